@@ -1,7 +1,9 @@
 import type { Command } from 'commander';
 import { accountNameBody } from '../contracts/accounts';
+import type { Once } from '../db/once';
 import { listAccounts, nameAccount } from '../db/operators/accounts';
 import { jsonOption, printCsv, printOne, tableOption, type ReadOptions } from './output';
+import { keyed, keyOption } from './retries';
 import {
   accountOption,
   databaseUrlOption,
@@ -46,18 +48,24 @@ export function registerAccounts(program: Command): void {
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
+    .addOption(keyOption())
     .action(
-      ({
-        account,
-        displayName,
-        by,
-        reason,
-        ...options
-      }: ActionOptions & Record<'account' | 'displayName', string>) =>
-        withPool('accounts', options.databaseUrl, async (pool) => {
-          const name = { accountId: account, displayName: displayName === 'none' ? null : displayName };
-          await nameAccount(pool, name, { by, reason });
-          printOne(options, name, () => `${account}  ${name.displayName ?? 'has no display name'}`);
-        }),
+      keyed(
+        (
+          {
+            account,
+            displayName,
+            by,
+            reason,
+            ...options
+          }: ActionOptions & Record<'account' | 'displayName', string>,
+          once: Once,
+        ) =>
+          withPool('accounts', options.databaseUrl, async (pool) => {
+            const name = { accountId: account, displayName: displayName === 'none' ? null : displayName };
+            await once.run(pool, (connection) => nameAccount(connection, name, { by, reason }));
+            printOne(options, name, () => `${account}  ${name.displayName ?? 'has no display name'}`);
+          }),
+      ),
     );
 }

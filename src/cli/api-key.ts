@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { noteUnknownNames } from '../db/known-names';
+import type { Once } from '../db/once';
 import {
   issueApiKey,
   limitAccount,
@@ -9,9 +10,11 @@ import {
   rotateApiKey,
   type ApiKeyRow,
 } from '../db/operators/api-keys';
+import { issueOnce } from '../db/operators/issue-once';
 import { noteMissingDefault } from '../db/plans/default-plan';
 import { API_KEY_SCOPES, type ApiKeyScope } from '../domain/api-key-scopes';
 import { jsonOption, printList, printOne, tableOption, type OutputOptions, type ReadOptions } from './output';
+import { keyed, keyOption } from './retries';
 import {
   accountOption,
   databaseUrlOption,
@@ -70,7 +73,8 @@ export function registerApiKey(program: Command): void {
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
-    .action(create);
+    .addOption(keyOption())
+    .action(keyed(create));
   group
     .command('list')
     .description('list keys by id, including revoked ones')
@@ -88,7 +92,8 @@ export function registerApiKey(program: Command): void {
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
-    .action(rotate);
+    .addOption(keyOption())
+    .action(keyed(rotate));
   group
     .command('revoke')
     .description('revoke a key; all processes reject it within two seconds')
@@ -109,10 +114,11 @@ export function registerApiKey(program: Command): void {
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
-    .action(limit);
+    .addOption(keyOption())
+    .action(keyed(limit));
 }
 
-async function create(options: CreateOptions): Promise<void> {
+async function create(options: CreateOptions, once: Once): Promise<void> {
   const { databaseUrl, account, operator = false, days, address, by, reason } = options;
   const key = {
     accountId: account,
@@ -125,7 +131,7 @@ async function create(options: CreateOptions): Promise<void> {
   await withPool('api-key', databaseUrl, async (pool) => {
     const isUnplanned = key.scope === 'trade' && key.plan === undefined;
     const warnings = isUnplanned ? await noteMissingDefault(pool, account) : [];
-    const created = await issueApiKey(pool, key, { by, reason });
+    const created = await issueOnce(pool, once, (connection) => issueApiKey(connection, key, { by, reason }));
     printNotes([...created.notes, ...warnings]);
     printKey(options, created, `it belongs to account ${account}`);
   });
@@ -155,15 +161,16 @@ async function revoke(keyId: string, { databaseUrl, json, ...author }: ActionOpt
   });
 }
 
-async function limit({
-  databaseUrl,
-  json,
-  account,
-  requestsPerSecond,
-  ...author
-}: LimitOptions): Promise<void> {
+async function limit(
+  { databaseUrl, json, account, requestsPerSecond, ...author }: LimitOptions,
+  once: Once,
+): Promise<void> {
   await withPool('api-key', databaseUrl, async (pool) => {
-    printNotes(await limitAccount(pool, account, requestsPerSecond ?? null, author));
+    printNotes(
+      await once.run(pool, (connection) =>
+        limitAccount(connection, account, requestsPerSecond ?? null, author),
+      ),
+    );
     printOne(
       { json },
       { accountId: account, requestsPerSecond: requestsPerSecond ?? null },
@@ -175,10 +182,14 @@ async function limit({
 async function rotate(
   keyId: string,
   { databaseUrl, json, overlapHours, ...author }: RotateOptions,
+  once: Once,
 ): Promise<void> {
   await withPool('api-key', databaseUrl, async (pool) => {
-    const created = await rotateApiKey(pool, keyId, overlapHours * HOUR_MS, author);
-    if (created === undefined) throw new Error(`there is no valid key ${keyId}`);
+    const created = await issueOnce(pool, once, async (connection) => {
+      const rotated = await rotateApiKey(connection, keyId, overlapHours * HOUR_MS, author);
+      if (rotated === undefined) throw new Error(`there is no valid key ${keyId}`);
+      return rotated;
+    });
     const { expiresAt } = created;
     const expiry = expiresAt === null ? '' : `, and expires ${expiresAt.toISOString()} itself`;
     printKey({ json }, created, `it replaces ${keyId}, which expires in ${overlapHours} hours${expiry}`);

@@ -5,6 +5,7 @@ import { orderResource } from '../contracts/order-api';
 import type { Sender } from '../contracts/order-messages';
 import type { OpenOrderScope } from '../contracts/trading';
 import type { Author } from '../db/audit-log';
+import type { Once } from '../db/once';
 import { recordCancels } from '../db/orders/cancels';
 import { findMassCancelProgress, listMassCancels, sweepMassCancel } from '../db/orders/mass-cancels';
 import { cancelAllOrders, cancelOrderAsOperator, withdrawMassCancel } from '../db/orders/order-actions';
@@ -85,10 +86,13 @@ export async function cancelAll(
   pool: Pool,
   scope: OpenOrderScope,
   { json, ...author }: Author & OutputOptions,
+  once: Once,
 ): Promise<void> {
-  const { request, notes } = await cancelAllOrders(pool, scope, author, commandLine());
+  const { request, notes } = await cancelAllOrders(pool, scope, author, commandLine(), once);
   printNotes(notes);
-  await sweepMassCancel(pool, request);
+  if (once.replayed?.wasLost === true) throw new Error('a restore has lost the progress of this request');
+  // By the time of a retry, the request may have ended. If not, a background task sweeps for it.
+  if (once.replayed === undefined) await sweepMassCancel(pool, request);
   printProgress({ json }, 'cancelling; this goes on if the command is interrupted');
   let shown = '';
   const progress = await pollUntil(async () => {

@@ -13,7 +13,9 @@ import {
 import { refuseMisspeltNames } from '../db/known-names';
 import { listCommissions } from '../db/money/commission-report';
 import { listSchedules, removeSchedule, setSchedule } from '../db/money/commission-schedules';
+import type { Once } from '../db/once';
 import { allPages, jsonOption, printCsv, printList, printOne, tableOption, type ReadOptions } from './output';
+import { keyed, keyOption } from './retries';
 import {
   accountOption,
   databaseUrlOption,
@@ -55,8 +57,11 @@ export function registerCommission(program: Command): void {
     .option('--minimum <amount>', 'for each order that has a fill')
     .option('--currency <currency>', "only without --percent. Default: each symbol's quote currency")
     .option('--decimals <number>', 'decimal places of --currency. Default: 2', wholeNumber)
-    .action(set);
-  addChange('remove', 'remove a schedule; a more general one then applies').action(remove);
+    .addOption(keyOption())
+    .action(keyed(set));
+  addChange('remove', 'remove a schedule; a more general one then applies')
+    .addOption(keyOption())
+    .action(keyed(remove));
   addList('list', 'list the schedules; the last one that matches an order applies').action(
     ({ databaseUrl, ...output }: ReadOptions) =>
       withPool('commission', databaseUrl, async (pool) =>
@@ -70,19 +75,19 @@ export function registerCommission(program: Command): void {
     .action(report);
 }
 
-function set({ databaseUrl, json, by, ...options }: ActionOptions): Promise<void> {
+function set({ databaseUrl, json, by, ...options }: ActionOptions, once: Once): Promise<void> {
   const request = parseOptions(scheduleRequestBody, options);
   return withPool('commission', databaseUrl, async (pool) => {
-    const { notes, ...schedule } = await setSchedule(pool, request, by);
+    const { notes, ...schedule } = await once.run(pool, (connection) => setSchedule(connection, request, by));
     printOne({ json }, schedule, describeSchedule);
     printNotes(notes);
   });
 }
 
-function remove({ databaseUrl, json, by, ...options }: ActionOptions): Promise<void> {
+function remove({ databaseUrl, json, by, ...options }: ActionOptions, once: Once): Promise<void> {
   const request = parseOptions(scheduleRemovalBody, options);
   return withPool('commission', databaseUrl, async (pool) => {
-    const { notes, removed } = await removeSchedule(pool, request, by);
+    const { notes, removed } = await once.run(pool, (connection) => removeSchedule(connection, request, by));
     const scope = Object.values(cellsOfScope(request)).join(', ');
     printOne({ json }, { removed }, () => `${removed ? 'removed the' : 'there is no'} schedule for ${scope}`);
     printNotes(notes);

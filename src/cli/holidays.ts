@@ -1,8 +1,10 @@
 import type { Command } from 'commander';
+import type { Once } from '../db/once';
 import { HOLIDAY_LIST } from '../files/reference-data';
 import { importHolidays, listHolidays, noteUnusedCalendars } from '../db/trading/holidays';
 import { printImported, printListFile, readListFile, type ListFileOptions } from './list-file';
 import { jsonOption, tableOption, type ReadOptions } from './output';
+import { keyed, keyOption } from './retries';
 import {
   answerOption,
   databaseUrlOption,
@@ -31,13 +33,16 @@ export function registerHolidays(program: Command): void {
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
-    .action((file: string, { databaseUrl, json, answer, ...author }: ListFileOptions) =>
-      withPool('holidays', databaseUrl, async (pool) => {
-        const read = await readListFile(file, HOLIDAY_LIST, answer);
-        await importHolidays(pool, read.items, author);
-        printImported({ json }, read, 'days');
-        printNotes(await noteUnusedCalendars(pool));
-      }),
+    .addOption(keyOption())
+    .action(
+      keyed((file: string, { databaseUrl, json, answer, ...author }: ListFileOptions, once: Once) =>
+        withPool('holidays', databaseUrl, async (pool) => {
+          const read = await readListFile(file, HOLIDAY_LIST, answer);
+          await once.run(pool, (connection) => importHolidays(connection, read.items, author));
+          printImported({ json }, read, 'days');
+          printNotes(await noteUnusedCalendars(pool));
+        }),
+      ),
     );
   group
     .command('list')

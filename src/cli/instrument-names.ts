@@ -1,9 +1,11 @@
 import type { Command } from 'commander';
 import { MAX_NAMES } from '../contracts/instrument-names';
+import type { Once } from '../db/once';
 import { changeInstrumentNames, listInstrumentNames } from '../db/trading/instrument-names';
 import { NAME_LIST } from '../files/reference-data';
 import { printImported, printListFile, readListFile, type ListFileOptions } from './list-file';
 import { jsonOption, printOne, tableOption, type ReadOptions } from './output';
+import { keyed, keyOption } from './retries';
 import {
   answerOption,
   databaseUrlOption,
@@ -37,7 +39,8 @@ export function registerInstrumentNames(instruments: Command): void {
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
-    .action(importFile);
+    .addOption(keyOption())
+    .action(keyed(importFile));
   group
     .command('remove')
     .description('remove symbol mappings')
@@ -47,17 +50,26 @@ export function registerInstrumentNames(instruments: Command): void {
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
-    .action((names: readonly string[], { databaseUrl, json, source, ...author }: RemoveOptions) =>
-      withPool('instruments', databaseUrl, async (pool) => {
-        const known = await listInstrumentNames(pool);
-        const missing = names.filter((name) =>
-          known.every((each) => each.name !== name || each.source !== source),
-        );
-        if (missing.length > 0)
-          throw new Error(`${source ?? 'every source'} has no name ${missing.join(', ')}`);
-        await changeInstrumentNames(pool, { removed: names.map((name) => ({ source, name })) }, author);
-        printOne({ json }, { removed: names }, () => `removed ${names.join(', ')}`);
-      }),
+    .addOption(keyOption())
+    .action(
+      keyed((names: readonly string[], { databaseUrl, json, source, ...author }: RemoveOptions, once: Once) =>
+        withPool('instruments', databaseUrl, async (pool) => {
+          await once.run(pool, async (connection) => {
+            const known = await listInstrumentNames(connection);
+            const missing = names.filter((name) =>
+              known.every((each) => each.name !== name || each.source !== source),
+            );
+            if (missing.length > 0)
+              throw new Error(`${source ?? 'every source'} has no name ${missing.join(', ')}`);
+            await changeInstrumentNames(
+              connection,
+              { removed: names.map((name) => ({ source, name })) },
+              author,
+            );
+          });
+          printOne({ json }, { removed: names }, () => `removed ${names.join(', ')}`);
+        }),
+      ),
     );
   group
     .command('list')
@@ -75,12 +87,15 @@ export function registerInstrumentNames(instruments: Command): void {
 async function importFile(
   file: string,
   { databaseUrl, json, answer, ...author }: ListFileOptions,
+  once: Once,
 ): Promise<void> {
   const read = await readListFile(file, NAME_LIST, answer);
   if (read.items.length > MAX_NAMES)
     throw new Error(`nothing was imported from ${file}\nit has more than ${MAX_NAMES} names`);
   await withPool('instruments', databaseUrl, async (pool) => {
-    printNotes(await changeInstrumentNames(pool, { names: read.items }, author));
+    printNotes(
+      await once.run(pool, (connection) => changeInstrumentNames(connection, { names: read.items }, author)),
+    );
     printImported({ json }, read, 'names');
   });
 }

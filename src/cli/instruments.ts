@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { RATE_COLUMNS, TERM_COLUMNS, type Instrument } from '../contracts/instruments';
 import { didYouMean } from '../db/known-names';
+import type { Once } from '../db/once';
 import { hasMarginAccounts } from '../db/valuation/change-checks';
 import { findRates, NEEDS_PROFIT, takesRates } from '../db/trading/rates';
 import { findTerms } from '../db/money/terms';
@@ -15,10 +16,11 @@ import {
   listUnlistedSymbols,
   removeInstruments,
 } from '../db/trading/instruments';
-import type { Pool } from '../db/pool';
+import type { Pool, Queryable } from '../db/pool';
 import { registerInstrumentNames } from './instrument-names';
 import { printImported, printListFile, readListFile, type ListFileOptions } from './list-file';
 import { jsonOption, printOne, tableOption, type ReadOptions } from './output';
+import { keyed, keyOption } from './retries';
 import {
   allowCloseOutOption,
   answerOption,
@@ -55,7 +57,8 @@ export function registerInstruments(program: Command): void {
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
-    .action(importFile);
+    .addOption(keyOption())
+    .action(keyed(importFile));
   group
     .command('remove')
     .description('remove instruments. Without any, every symbol can be traded')
@@ -65,24 +68,8 @@ export function registerInstruments(program: Command): void {
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
-    .action(
-      (
-        symbols: readonly string[],
-        { databaseUrl, json, allowCloseOut, ...author }: ActionOptions & Allowances,
-      ) =>
-        withPool('instruments', databaseUrl, async (pool) => {
-          const { removed, notes } = await removeInstruments(pool, symbols, author, { allowCloseOut });
-          removed.sort();
-          const missing = symbols.filter((symbol) => !removed.includes(symbol));
-          printOne({ json }, { removed }, () => (removed.length > 0 ? `removed ${removed.join(', ')}` : []));
-          await warnOfUnlistedSymbols(pool);
-          printNotes(notes);
-          if (missing.length === 0) return;
-          const known = (await listInstruments(pool)).map(({ symbol }) => symbol);
-          const hints = missing.map((symbol) => didYouMean(symbol, known));
-          throw new Error(`there is no instrument ${missing.join(', ')}${hints.join('')}`);
-        }),
-    );
+    .addOption(keyOption())
+    .action(keyed(remove));
   group
     .command('list')
     .description('list all instruments as CSV')
@@ -103,9 +90,39 @@ export function registerInstruments(program: Command): void {
   registerInstrumentNames(group);
 }
 
+function remove(
+  symbols: readonly string[],
+  { databaseUrl, json, allowCloseOut, ...author }: ActionOptions & Allowances,
+  once: Once,
+): Promise<void> {
+  const print = (removed: string[]): void => {
+    printOne({ json }, { removed }, () => (removed.length > 0 ? `removed ${removed.join(', ')}` : []));
+  };
+  return withPool('instruments', databaseUrl, async (pool) => {
+    const { removed, notes } = await once.run(pool, async (connection) => {
+      const result = await removeInstruments(connection, symbols, author, { allowCloseOut });
+      if (result.removed.length > 0) return result;
+      print([]);
+      throw await notFound(connection, symbols);
+    });
+    print(removed.sort());
+    await warnOfUnlistedSymbols(pool);
+    printNotes(notes);
+    const missing = symbols.filter((symbol) => !removed.includes(symbol));
+    if (missing.length > 0) throw await notFound(pool, missing);
+  });
+}
+
+async function notFound(queryable: Queryable, missing: readonly string[]): Promise<Error> {
+  const known = (await listInstruments(queryable)).map(({ symbol }) => symbol);
+  const hints = missing.map((symbol) => didYouMean(symbol, known));
+  return new Error(`there is no instrument ${missing.join(', ')}${hints.join('')}`);
+}
+
 async function importFile(
   path: string,
   { databaseUrl, json, answer, restate, allowCloseOut, ...author }: ListFileOptions & Allowances,
+  once: Once,
 ): Promise<void> {
   const kind = restate === true ? { ...INSTRUMENT_LIST, onlyBeside: {} } : INSTRUMENT_LIST;
   const fields = kind.fields.filter((name) => !MARGIN_COLUMNS.includes(name));
@@ -114,7 +131,9 @@ async function importFile(
   await withPool('instruments', databaseUrl, async (pool) => {
     const read = await withRates(pool, plain, kind, (rated) => readListFile(path, rated, answer));
     const losing = await listLosingStopOrders(pool, read.items);
-    const notes = await importInstruments(pool, read.items, author, { restate, allowCloseOut });
+    const notes = await once.run(pool, (connection) =>
+      importInstruments(connection, read.items, author, { restate, allowCloseOut }),
+    );
     printImported({ json }, read, 'instruments');
     if (losing.length > 0)
       console.error(

@@ -8,10 +8,12 @@ import { findNight, findNightState } from '../db/nights/night-state';
 import { setClosingPrices, todayOf, type Calendar } from '../db/nights/nights';
 import { runNight } from '../db/nights/run-night';
 import { importSwaps, listSwapRates, textOf } from '../db/nights/swap-rates';
+import type { Once } from '../db/once';
 import type { SwapRate } from '../domain/nights/swap';
 import { CLOSING_PRICE_LIST, SWAP_LIST } from '../files/night-lists';
 import { printImported, readListFile, type ListFileOptions } from './list-file';
 import { cellsIn, jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
+import { keyed, keyOption } from './retries';
 import {
   accountOption,
   answerOption,
@@ -48,15 +50,18 @@ export function registerSwaps(program: Command): void {
     .option('--plan <name>', 'only for this plan', parseField(planNameField))
     .addOption(dayOption('--from <date>', 'first trading day (default: the present one)'))
     .option('--allow-high', 'accept rates that seem to be in another unit')
-    .action((file: string, { databaseUrl, json, answer, by, ...options }: ListFileOptions) =>
-      withPool('swaps', databaseUrl, async (pool) => {
-        const read = await readListFile(file, SWAP_LIST, answer);
-        const { notes } = await fromFile(swapImportBody, { ...options, rates: read.items }, (request) =>
-          importSwaps(pool, request, by, calendar()),
-        );
-        printImported({ json }, read, 'rates');
-        printNotes(notes);
-      }),
+    .addOption(keyOption())
+    .action(
+      keyed((file: string, { databaseUrl, json, answer, by, ...options }: ListFileOptions, once: Once) =>
+        withPool('swaps', databaseUrl, async (pool) => {
+          const read = await readListFile(file, SWAP_LIST, answer);
+          const { notes } = await fromFile(swapImportBody, { ...options, rates: read.items }, (request) =>
+            once.run(pool, (connection) => importSwaps(connection, request, by, calendar())),
+          );
+          printImported({ json }, read, 'rates');
+          printNotes(notes);
+        }),
+      ),
     );
   add(group, 'list', 'list the rates of today, and of later days')
     .addOption(tableOption())
@@ -87,16 +92,25 @@ export function registerNight(program: Command): void {
   withFile(add(group, 'prices', 'supply or correct closing prices'), CLOSING_PRICE_LIST.fields)
     .addOption(dayOption('--day <date>', 'trading day, e.g. 2026-03-14').makeOptionMandatory())
     .option('--allow-far', 'accept prices that are far from the known ones')
+    .addOption(keyOption())
     .action(
-      (file: string, { databaseUrl, json, answer, by, day, ...options }: ListFileOptions & { day: string }) =>
-        withPool('night', databaseUrl, async (pool) => {
-          const read = await readListFile(file, CLOSING_PRICE_LIST, answer);
-          await fromFile(closingPricesBody, { ...options, prices: read.items }, (request) =>
-            setClosingPrices(pool, { ...request, day }, by, calendar()),
-          );
-          printImported({ json }, read, 'prices');
-          printNotes(['the schedule books them within five minutes, and "tekil night run" at once']);
-        }),
+      keyed(
+        (
+          file: string,
+          { databaseUrl, json, answer, by, day, ...options }: ListFileOptions & { day: string },
+          once: Once,
+        ) =>
+          withPool('night', databaseUrl, async (pool) => {
+            const read = await readListFile(file, CLOSING_PRICE_LIST, answer);
+            await fromFile(closingPricesBody, { ...options, prices: read.items }, (request) =>
+              once.run(pool, (connection) =>
+                setClosingPrices(connection, { ...request, day }, by, calendar()),
+              ),
+            );
+            printImported({ json }, read, 'prices');
+            printNotes(['the schedule books them within five minutes, and "tekil night run" at once']);
+          }),
+      ),
     );
   add(group, 'run', 'book what is due now; safe to repeat. Exits with 1 if something waits')
     .addOption(accountOption('only this account'))

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { defaultPlanRequestBody, planChangeBody, type Plan } from '../contracts/plans';
+import type { Once } from '../db/once';
 import { namesOf } from '../db/valuation/change-checks';
 import { noteMissingDefault, setDefaultPlan } from '../db/plans/default-plan';
 import { listPlans, setPlan } from '../db/plans/plans';
@@ -8,6 +9,7 @@ import { nounFor } from '../domain/noun-for';
 import { TERM_NAMES } from '../domain/plans';
 import { describePrices, wholeNumber } from './commission';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
+import { keyed, keyOption } from './retries';
 import {
   allowCloseOutOption,
   databaseUrlOption,
@@ -42,11 +44,13 @@ export function registerPlan(program: Command): void {
       withoutPercentSign,
     )
     .option('--decimals <number>', 'decimal places of a conversion. Default: 2', wholeNumber)
-    .action(set);
+    .addOption(keyOption())
+    .action(keyed(set));
   addChange('default', 'choose the plan of new accounts; "unchecked" gives them unlimited credit')
     .option('--existing <plan>', 'the plan for the accounts that have no terms yet')
     .addOption(allowCloseOutOption())
-    .action(setDefault);
+    .addOption(keyOption())
+    .action(keyed(setDefault));
   group
     .command('list')
     .description('list the plans, and count their accounts')
@@ -59,20 +63,25 @@ export function registerPlan(program: Command): void {
 function set(
   plan: string,
   { databaseUrl, json, by, symbol, ...options }: ActionOptions & { readonly symbol?: string },
+  once: Once,
 ): Promise<void> {
   const symbols = symbol === undefined ? {} : { symbols: symbol.split(',').map((each) => each.trim()) };
   const change = parseRuleOptions(planChangeBody, { ...options, ...symbols, plan });
   return withPool('plan', databaseUrl, async (pool) => {
-    const { notes, ...changed } = await setPlan(pool, change, by);
+    const { notes, ...changed } = await setPlan(pool, change, by, once);
     printOne({ json }, changed, describePlan);
     printNotes(notes);
   });
 }
 
-function setDefault(plan: string, { databaseUrl, json, by, ...options }: ActionOptions): Promise<void> {
+function setDefault(
+  plan: string,
+  { databaseUrl, json, by, ...options }: ActionOptions,
+  once: Once,
+): Promise<void> {
   const request = parseRuleOptions(defaultPlanRequestBody, { ...options, plan });
   return withPool('plan', databaseUrl, async (pool) => {
-    const { notes, ...result } = await setDefaultPlan(pool, request, by);
+    const { notes, ...result } = await setDefaultPlan(pool, request, by, once);
     printOne({ json }, result, ({ joined }) => [
       ...(joined === 0 ? [] : [`${joined} ${nounFor(joined, 'account')} joined ${request.existing}`]),
       `the default plan is ${plan}`,

@@ -3,10 +3,12 @@ import type { z } from 'zod';
 import { loadStandaloneConfig } from '../config/config';
 import { pairRequestBody, priceRequestBody, type PriceBody } from '../contracts/prices';
 import { FieldRefusedError, noteUnknownNames, type Names, type Noted } from '../db/known-names';
+import type { Once } from '../db/once';
 import { setPair } from '../db/valuation/currency-pairs';
 import { listPrices, setPrice } from '../db/valuation/operator-prices';
 import type { Pool } from '../db/pool';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
+import { keyed, keyOption } from './retries';
 import {
   allowCloseOutOption,
   databaseUrlOption,
@@ -39,14 +41,31 @@ export function registerPrice(program: Command): void {
     );
   addChange('set', 'set the price of a symbol that is closed or halted, or has no good price')
     .argument('<price>')
-    .action((symbol: string, price: string, options: ActionOptions) =>
-      change(priceRequestBody, { symbol, price }, options, (pool, request, by) =>
-        setPrice(pool, request, by, { tradingDayEnd: loadStandaloneConfig().TRADING_DAY_END }),
+    .addOption(keyOption())
+    .action(
+      keyed((symbol: string, price: string, options: ActionOptions, once: Once) =>
+        change(priceRequestBody, { symbol, price }, options, (pool, request, by) =>
+          once.run(pool, (connection) =>
+            setPrice(
+              connection,
+              request,
+              by,
+              { tradingDayEnd: loadStandaloneConfig().TRADING_DAY_END },
+              once,
+            ),
+          ),
+        ),
       ),
     );
-  addChange('pair', 'make an instrument the one that converts between its two currencies').action(
-    (symbol: string, options: ActionOptions) => change(pairRequestBody, { symbol }, options, setPair),
-  );
+  addChange('pair', 'make an instrument the one that converts between its two currencies')
+    .addOption(keyOption())
+    .action(
+      keyed((symbol: string, options: ActionOptions, once: Once) =>
+        change(pairRequestBody, { symbol }, options, (pool, request, by) =>
+          once.run(pool, (connection) => setPair(connection, request, by)),
+        ),
+      ),
+    );
 }
 
 function change<T>(

@@ -2,12 +2,15 @@ import { Option, type Command } from 'commander';
 import { loadConfig } from '../config/config';
 import { decimalField } from '../contracts/fields';
 import { DIFFERENCE_DECISIONS, POSITION_CAUSES, type DifferenceBody } from '../contracts/differences';
-import { decideDifference, listDifferences, type DifferenceCommand } from '../db/reconciliation/differences';
+import type { Once } from '../db/once';
+import { decideOnce } from '../db/reconciliation/decide-once';
+import { listDifferences, type DifferenceCommand } from '../db/reconciliation/differences';
 import { recheckDifferences } from '../db/reconciliation/compare-statements';
 import { createLogger } from '../platform/logger';
 import { connectExecutionDelivery } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
 import { allPages, jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
+import { keyed, keyOption } from './retries';
 import { databaseUrlOption, operatorOption, parseField, reasonOption, withPool } from './shared';
 import { addStatementCommands, addStatementListCommands } from './statement-files';
 
@@ -63,8 +66,11 @@ export function registerReconcile(program: Command): void {
       .option('--account <accountId>', 'the account of --order')
       .option('--order <clientOrderId>', 'the order of a trade for which the statement names none')
       .addOption(jsonOption())
-      .action((id: string, { databaseUrl, json, account, order, ...command }: DecisionOptions) =>
-        decide({ databaseUrl, json }, { id, decision, ...command, order: orderOf(account, order) }),
+      .addOption(keyOption())
+      .action(
+        keyed((id: string, { databaseUrl, json, account, order, ...command }: DecisionOptions, once: Once) =>
+          decide({ databaseUrl, json }, { id, decision, ...command, order: orderOf(account, order) }, once),
+        ),
       );
   }
 }
@@ -78,9 +84,13 @@ function orderOf(
   throw new Error('--account and --order must be given together');
 }
 
-async function decide({ databaseUrl, json }: ReadOptions, command: DifferenceCommand): Promise<void> {
+async function decide(
+  { databaseUrl, json }: ReadOptions,
+  command: DifferenceCommand,
+  once: Once,
+): Promise<void> {
   await withPool('reconcile', databaseUrl, async (pool) => {
-    const { difference, adopted } = await decideDifference(pool, command);
+    const { difference, adopted } = await decideOnce(pool, once, command);
     printOne({ json }, difference, describeDifference);
     if (adopted === undefined) return;
     const config = loadConfig();

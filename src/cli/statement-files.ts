@@ -3,6 +3,7 @@ import { basename } from 'node:path';
 import type { Command } from 'commander';
 import { fieldFaults } from '../contracts/fields';
 import { findMisspelt } from '../db/known-names';
+import type { Once } from '../db/once';
 import { formatOfAnswers } from '../files/statements/statement-answers';
 import { describeQuestion } from '../files/statements/statement-file';
 import { previewStatement } from '../files/statements/statement-preview';
@@ -22,6 +23,7 @@ import {
   type OutputOptions,
   type ReadOptions,
 } from './output';
+import { keyed, keyOption } from './retries';
 import {
   answerOption,
   databaseUrlOption,
@@ -89,7 +91,8 @@ export function addStatementCommands(group: Command): void {
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
-    .action(importFile);
+    .addOption(keyOption())
+    .action(keyed(importFile));
 }
 
 /** `tekil reconcile statements|withdraw` */
@@ -116,12 +119,18 @@ export function addStatementListCommands(group: Command): void {
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
-    .action((id: string, { databaseUrl, json, reason, by }: ActionOptions) =>
-      withPool('reconcile', databaseUrl, async (pool) => {
-        const statement = await withdrawStatement(pool, { id, reason, by });
-        if (statement === undefined) throw new Error(`there is no statement ${id}`);
-        printOne({ json }, statement, describeStatement);
-      }),
+    .addOption(keyOption())
+    .action(
+      keyed((id: string, { databaseUrl, json, reason, by }: ActionOptions, once: Once) =>
+        withPool('reconcile', databaseUrl, async (pool) => {
+          const statement = await once.run(pool, async (connection) => {
+            const withdrawn = await withdrawStatement(connection, { id, reason, by });
+            if (withdrawn === undefined) throw new Error(`there is no statement ${id}`);
+            return withdrawn;
+          });
+          printOne({ json }, statement, describeStatement);
+        }),
+      ),
     );
 }
 
@@ -148,7 +157,7 @@ function cellsOfStatement(statement: StatementBody): Cells {
   };
 }
 
-async function importFile(path: string, options: ImportOptions): Promise<void> {
+async function importFile(path: string, options: ImportOptions, once: Once): Promise<void> {
   const { databaseUrl, source, by, reason, from, to, answer = [] } = options;
   await withPool(
     'reconcile',
@@ -161,11 +170,15 @@ async function importFile(path: string, options: ImportOptions): Promise<void> {
       };
       const background = { source: await findSourceFormat(pool, source), format: given.format };
       const agreed = await checkReading(options, given.file, given.answers, background);
-      const { notes = [], ...imported } = await importStatementFile(pool, {
-        ...{ source, from, to, name: basename(path), importedBy: by, reason },
-        ...given,
-        ...(agreed && { answers: agreed, confirm: true }),
-      });
+      const { notes = [], ...imported } = await importStatementFile(
+        pool,
+        {
+          ...{ source, from, to, name: basename(path), importedBy: by, reason },
+          ...given,
+          ...(agreed && { answers: agreed, confirm: true }),
+        },
+        once,
+      );
       const open = await countOpenDifferences(pool, source);
       const similar = (await findMisspelt(pool, 'source', [source]))?.similar;
       printOne(options, { ...imported, notes, openDifferences: open }, ({ trades, positions, usage }) => [

@@ -8,12 +8,14 @@ import {
   type ChangedTradingRule,
   type TradingRule,
 } from '../contracts/trading';
+import type { Once } from '../db/once';
 import { noteMassCancels } from '../db/orders/mass-cancels';
 import { changeTradingRule, listTradingRules } from '../db/trading/trading-rules';
 import { ORDER_LIMITS, TRADING_STATES, type OrderLimit } from '../domain/trading-rules';
 import { readQuotes } from '../services/shared/gate-board';
 import { addMassCancelCommands, cancelAll } from './cancels';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
+import { keyed, keyOption } from './retries';
 import {
   accountOption,
   allowCloseOutOption,
@@ -94,7 +96,8 @@ export function registerTrading(program: Command): void {
     .addOption(databaseUrlOption())
     .addOption(gateUrlOption())
     .addOption(jsonOption())
-    .action(setRule);
+    .addOption(keyOption())
+    .action(keyed(setRule));
   addTermOptions(set);
   registerExplain(group);
   group
@@ -111,7 +114,8 @@ export function registerTrading(program: Command): void {
     .addOption(operatorOption())
     .addOption(databaseUrlOption().makeOptionMandatory(false))
     .addOption(jsonOption())
-    .action(cancelAllInScope);
+    .addOption(keyOption())
+    .action(keyed(cancelAllInScope));
   addMassCancelCommands(group);
   addLimitOptions(set);
   group.showHelpAfterError(
@@ -161,21 +165,27 @@ export function addTermOptions(set: Command): Command {
     .addOption(allowCloseOutOption());
 }
 
-async function setRule({ databaseUrl, gateUrl, json, by, ...options }: SetOptions): Promise<void> {
+async function setRule(
+  { databaseUrl, gateUrl, json, by, ...options }: SetOptions,
+  once: Once,
+): Promise<void> {
   const change = parseRuleOptions(tradingRuleChangeBody, options);
   const findQuotedSymbols = async (filter: string): Promise<string[]> =>
     (await readQuotes({ QUOTE_GATE_URL: gateUrl }, filter)).symbols.map(({ symbol }) => symbol);
   await withPool('trading', databaseUrl, async (pool) => {
-    const { notes, ...changed } = await changeTradingRule(pool, change, by, findQuotedSymbols);
+    const { notes, ...changed } = await changeTradingRule(pool, change, by, findQuotedSymbols, once);
     printOne({ json }, changed, (rule) => [describeRule(rule), ...rule.otherRules.map(describeOther)]);
     printNotes(notes);
   });
 }
 
-function cancelAllInScope({ databaseUrl, by, json, ...options }: CancelAllOptions): Promise<void> {
+function cancelAllInScope(
+  { databaseUrl, by, json, ...options }: CancelAllOptions,
+  once: Once,
+): Promise<void> {
   const { reason, ...scope } = parseRuleOptions(cancelAllRequestBody, options);
   return withPool('trading', databaseUrl ?? loadConfig().DATABASE_URL, (pool) =>
-    cancelAll(pool, scope, { by, reason, json }),
+    cancelAll(pool, scope, { by, reason, json }, once),
   );
 }
 

@@ -1,10 +1,12 @@
 import { Option, type Command } from 'commander';
 import type { Venue, VenueChange } from '../contracts/venues';
 import { UnknownNameError } from '../db/known-names';
+import type { Once } from '../db/once';
 import { noteMassCancels } from '../db/orders/mass-cancels';
 import { changeVenue, listVenues } from '../db/venues/venues';
 import { TRADING_STATES } from '../domain/trading-rules';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
+import { keyed, keyOption } from './retries';
 import {
   databaseUrlOption,
   operatorOption,
@@ -41,19 +43,21 @@ export function registerVenues(program: Command): void {
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
-    .action(setVenue);
+    .addOption(keyOption())
+    .action(keyed(setVenue));
 }
 
 async function setVenue(
   venue: string,
   { databaseUrl, json, by, ...change }: ActionOptions & VenueChange,
+  once: Once,
 ): Promise<void> {
   if ((change.state ?? change.stopOrders) === undefined) {
     throw new Error('nothing was changed: --state, --stop-orders or --no-stop-orders is required');
   }
   await withPool('venues', databaseUrl, async (pool) => {
     try {
-      const changed = await changeVenue(pool, venue, change, by);
+      const changed = await changeVenue(pool, venue, change, by, once);
       printOne({ json }, changed, describeVenue);
       if (changed.state !== 'HALTED') printNotes(await noteMassCancels(pool, { venue }));
     } catch (error) {

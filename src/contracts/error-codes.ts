@@ -200,5 +200,9 @@ export const problemBody = z
       .meta({ description: 'VENUE_REQUIRED: what an order can close at each venue.' }),
     replaceId: clientOrderIdField.optional().meta({ description: 'An error of a replacement: its id.' }),
     groupId: groupIdField.optional().meta({ description: 'An error of an order group: its id.' }),
+    keyId: z
+      .string()
+      .optional()
+      .meta({ description: 'ALREADY_DECIDED: the API key that an earlier attempt has created.' }),
   })
   .meta({ id: 'Problem' });

@@ -19,7 +19,7 @@ export const publishedAction = auditEntry
   .partial({ id: true, before: true, after: true, sameAccount: true, input: true })
   .extend({
     at: z.iso.datetime(),
-    /** Set if a recovery has written the entry: the lost action that it repeats. */
+    /** Set if a recovery has written the entry: the lost action that it repeats. Also set for the receipt of an idempotency key. */
     repeats: z.string().nullish(),
     /** An entry that is too large for one message is sent as parts of its JSON text. */
     part: z.object({ index: z.int().min(0), text: z.string() }).optional(),

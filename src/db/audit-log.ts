@@ -4,6 +4,7 @@ import type { OrderKey } from '../domain/order';
 import type { Names } from './known-names';
 import { exclusive, LOCKS } from './locks';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from './pool';
+import { RECEIPT } from './receipts';
 import { atomically, type Database } from './transaction';
 
 /** Who does something, and why. */
@@ -154,7 +155,7 @@ const EARLIER_ENTRIES = `
 
 /** SQL that is true for an entry with the subject, account, person and action that `listActions` was given. */
 const matches = (values: string): string => `
-  ($2::text is null or subject = $2::text)
+  action <> '${RECEIPT}' and ($2::text is null or subject = $2::text)
   and ($4::text is null or audit_names(subject, ${values}) && ($4::text || array(select key_id from api_keys where account_id = $4::text)))
   and ($5::text is null or done_by not like 'api-key:%' and strpos(lower(done_by), lower($5::text)) > 0
        or done_by in (select 'api-key:' || key_id from api_keys where strpos(lower(account_id), lower($5::text)) > 0))

@@ -11,6 +11,12 @@ export function setNotes(response: Response, notes: readonly string[]): void {
   response.setHeader(NOTES_HEADER, notes.join(' | ').replaceAll(/[^ -~]/g, '?'));
 }
 
+/** Puts warnings before those that the response has already. */
+export function addNotes(response: Response, notes: readonly string[]): void {
+  const earlier = response.getHeader(NOTES_HEADER);
+  setNotes(response, earlier === undefined ? notes : [...notes, String(earlier)]);
+}
+
 /** Moves the warnings of a result to the header. */
 export function noting<T>(response: Response, { notes, ...result }: Noted<T>): Omit<Noted<T>, 'notes'> {
   setNotes(response, notes);

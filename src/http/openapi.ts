@@ -9,8 +9,9 @@ import { problemBody, type ErrorCode } from '../contracts/error-codes';
 import { API } from './api';
 import { NOTES_HEADER } from './notes';
 import { forGenerators } from './openapi-generators';
-import { problems, REQUEST_ID } from './openapi-responses';
+import { problems, REPLAYED, REQUEST_ID } from './openapi-responses';
 import { OPERATOR_PREFIX, type Answer, type Operation } from './operation';
+import { KEY_HEADER } from './retries';
 
 const DESCRIPTION = `
 Submit, read and cancel orders. Send your API key with each request, as \`Authorization: Bearer KEY\`.
@@ -18,6 +19,9 @@ Submit, read and cancel orders. Send your API key with each request, as \`Author
 Submitting an order is safe to retry: if you don't get an answer, send the same request again. The account of the API
 key and the \`clientOrderId\` identify the order. A retry gets the first answer, byte for byte, with the header
 \`Idempotency-Replayed: true\`.
+
+Every other change is safe to retry, too. Its \`x-retry\` says why: it has its own \`id\`, a repeat is \`harmless\`, or it takes
+a \`key\` in the header \`Idempotency-Key\`.
 
 Quantities and prices are JSON strings, because most programs read a JSON number as a double and may lose digits.
 
@@ -74,18 +78,31 @@ function describePaths(): ZodOpenApiPathsObject {
       Object.entries<Operation<never>>(each),
     )) {
       const item = (paths[operation.path] ??= {});
-      item[operation.method] = { operationId, tags: [tag], ...describeOperation(operation) };
+      item[operation.method] = { operationId, tags: [tag], ...describeOperation(withKey(operation)) };
     }
   }
   return paths;
 }
 
+/** Adds what all operations with an `Idempotency-Key` have. */
+function withKey(operation: Operation<never>): Operation<never> {
+  const { retry, answer, errors = [] } = operation;
+  if (retry !== 'key') return operation;
+  return {
+    ...operation,
+    headers: KEY_HEADER,
+    answer: { ...answer, headers: { ...REQUEST_ID, ...REPLAYED } },
+    errors: [...errors, 'IDEMPOTENCY_KEY_REUSED'],
+  };
+}
+
 function describeOperation(operation: Operation<never>): ZodOpenApiOperationObject {
-  const { summary, description, params, headers, query, body, answer, otherAnswer } = operation;
+  const { summary, description, retry, params, headers, query, body, answer, otherAnswer } = operation;
   const content = body && { 'application/json': { schema: body.schema, example: body.example } };
   return {
     summary,
     ...(description === undefined ? {} : { description }),
+    ...(retry && { 'x-retry': retry }),
     requestParams: {
       ...(params && { path: params }),
       ...(headers && { header: headers }),

@@ -2,11 +2,13 @@ import type { Request, Response } from 'express';
 import type { z } from 'zod';
 import type { ErrorCode } from '../contracts/error-codes';
 import { operatorActionBody } from '../contracts/operator-views';
+import type { Once } from '../db/once';
 import type { Permission } from '../domain/api-key-scopes';
 import type { ApiDeps, OperatorDeps } from './dependencies';
 import type { DocumentedHeaders } from './openapi-responses';
 import { parseBody, parseQuery } from './parse-request';
 import { sendJson, type JsonResponse } from './responses';
+import { handleOnce, type Retry } from './retries';
 
 export const OPERATOR_PREFIX = '/v1/operator';
 
@@ -30,6 +32,8 @@ export interface Answer<Result = unknown> {
 interface Declaration<Deps, Path = unknown, Query = unknown, Body = unknown, Result = unknown> {
   readonly route: `${Method} /v1/${string}`;
   readonly permission: Permission;
+  /** Required unless the method is GET. */
+  readonly retry?: Retry;
   readonly summary: string;
   readonly description?: string;
   /** A value that doesn't fit still reaches the handler, which answers as for anything else that doesn't exist. */
@@ -62,6 +66,8 @@ interface Call<Path, Query, Body> extends Exchange {
   readonly params: Readonly<Record<keyof Path, string>>;
   readonly query: Query;
   readonly body: Body;
+  /** Only with `retry: 'key'`. */
+  readonly once: Once;
 }
 
 /** A value that becomes a `T` in JSON. */
@@ -103,7 +109,9 @@ export function operation<Path, Query, Body, Result, Deps = ApiDeps & OperatorDe
     const body = declared.body === undefined ? undefined : parseBody(declared.body.schema, request);
     const call = { ...exchange, params: request.params, query, body } as Call<Path, Query, Body>;
     if ('respond' in declared) return declared.respond(deps, call);
-    const result = await declared.handle(deps, call);
+    const result = await (declared.retry === 'key'
+      ? handleOnce(declared.route, request, response, (once) => declared.handle(deps, { ...call, once }))
+      : declared.handle(deps, call));
     sendJson(response, declared.statusOf?.(result) ?? declared.answer.status ?? 200, result);
   };
   return { ...declared, method: method.toLowerCase() as Lowercase<Method>, path, run };

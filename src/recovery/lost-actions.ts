@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { PublishedAction } from '../contracts/published';
 import { NO_REASON } from '../db/audit-log';
 import { findPublicationState } from '../db/books';
+import { RECEIPT } from '../db/receipts';
 import { markAsRepetition, storeLostActions, taskOf, type FoundAction } from '../db/recovery/lost-actions';
 import { isAboutNights, restoreNightAction } from '../db/recovery/lost-nights';
 import { restorePlanHistory, withCopiedTerms } from '../db/recovery/lost-plans';
@@ -53,12 +54,14 @@ export async function restoreActions(recovery: Recovery): Promise<string[]> {
     restored.add(entry);
   }
   const found = classify(
-    lost.filter(({ entry }) => !restored.has(entry)),
+    lost.filter(({ entry }) => !restored.has(entry) && entry.action !== RECEIPT),
     inForce,
   );
   if (found.length > 0) say(`lost actions of operators: ${found.length}`);
   if (isDryRun) return [...left, ...found.filter(({ state }) => state === 'waiting').map(taskOf)];
-  await storeLostActions(pool, found);
+  // Receipts come last, so that the numbers of the listed actions have no gaps.
+  const receipts = lost.filter(({ entry }) => entry.action === RECEIPT);
+  await storeLostActions(pool, [...found, ...classify(receipts, inForce)]);
   return left;
 }
 

@@ -6,9 +6,9 @@ import { registerInstruments } from '../../src/cli/instruments';
 import type { ReadLine } from '../../src/files/statements/statement-file';
 import { listDifferences } from '../../src/db/reconciliation/differences';
 import { createNameFinder } from '../../src/db/trading/instrument-names';
-import { importStatement } from '../../src/db/reconciliation/statements';
 import type { Execution } from '../../src/domain/execution';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
+import { importStatement } from '../support/import-statement';
 import { anAcceptedOrder, anExecutionOf, applyTo, verdictsOf } from '../support/orders';
 import { runTekil } from '../support/run-tekil';
 

@@ -8,10 +8,10 @@ import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { countParkedHeldFills } from '../../src/db/operators/backlog';
 import { wakeByPositions } from '../../src/db/order-groups/wakes';
 import { listDifferences } from '../../src/db/reconciliation/differences';
-import { importStatement } from '../../src/db/reconciliation/statements';
 import type { Execution } from '../../src/domain/execution';
 import { balancesOf } from '../money/movements';
 import { api, setup as setupGroup } from '../order-groups/played-venues';
+import { importStatement } from '../support/import-statement';
 import { secondText } from '../support/report-time';
 import { runTekil } from '../support/run-tekil';
 

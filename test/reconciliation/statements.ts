@@ -10,8 +10,9 @@ import { replayOf, type ReplayParts } from '../../src/db/recovery/replays';
 import { inTransaction } from '../../src/db/transaction';
 import type { OrderKey } from '../../src/domain/order';
 import { decideDifference, listDifferences } from '../../src/db/reconciliation/differences';
-import { importStatement, type ImportedStatement } from '../../src/db/reconciliation/statements';
+import type { ImportedStatement } from '../../src/db/reconciliation/statements';
 import type { Execution } from '../../src/domain/execution';
+import { importStatement } from '../support/import-statement';
 import { seeded } from '../support/seeded';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 

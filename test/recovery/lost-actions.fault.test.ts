@@ -8,7 +8,7 @@ import { decideAdjustment, listAdjustments, proposeAdjustment } from '../../src/
 import { findPosition } from '../../src/db/positions/positions';
 import { closeDay, findDayReport } from '../../src/db/reconciliation/day-reports';
 import { decideDifference, listDifferences } from '../../src/db/reconciliation/differences';
-import { importStatement, withdrawStatement } from '../../src/db/reconciliation/statements';
+import { withdrawStatement } from '../../src/db/reconciliation/statements';
 import { beginRecovery } from '../../src/db/books';
 import { listWaitingActions } from '../../src/db/recovery/lost-actions';
 import { markRecoverySeen } from '../../src/db/recovery/recovery-runs';
@@ -18,6 +18,7 @@ import { restoreActions } from '../../src/recovery/lost-actions';
 import { recover } from '../../src/recovery/recovery';
 import { TESTER } from '../support/author';
 import { startHttpApi } from '../support/http-api';
+import { importStatement } from '../support/import-statement';
 import { anAcceptedOrder, anExecutionOf, anOrderCommand, applyTo, DEADLINE_RULES } from '../support/orders';
 import { runTekil } from '../support/run-tekil';
 import { filledBy } from './restores';

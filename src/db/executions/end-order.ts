@@ -7,8 +7,7 @@ import { canonicalTimestamp } from '../../domain/timestamp';
 import { bookExecutionsWithin } from './apply-executions';
 import { recordAction, subjectOfOrder, type Author } from '../audit-log';
 import { requireCompleteBooks } from '../books';
-import type { Pool } from '../pool';
-import { inTransaction } from '../transaction';
+import { atomically, type Database } from '../transaction';
 import { lockAcceptedOrder, type LockedOrder } from '../orders/order-updates';
 
 /**
@@ -17,11 +16,11 @@ import { lockAcceptedOrder, type LockedOrder } from '../orders/order-updates';
  * @returns the execution, which the order's workflow must get, or why the order can't be ended
  */
 export async function endOrder(
-  pool: Pool,
+  database: Database,
   key: OrderKey,
   author: Author,
 ): Promise<Execution | { readonly refusal: string }> {
-  return inTransaction(pool, async (connection) => {
+  return atomically(database, async (connection) => {
     const order = await lockAcceptedOrder(connection, key);
     const { accountId, clientOrderId, status, reports } = order;
     if (isTerminal(status)) {

@@ -11,8 +11,8 @@ import { assert } from '../../domain/assert';
 import { lockSubject, recordAction, subjectOfAll, subjectOfScope, type Author } from '../audit-log';
 import { didYouMean, FieldRefusedError, refuseMisspeltNames, type Noted } from '../known-names';
 import { requirePlan } from './plan-terms';
-import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
-import { inTransaction } from '../transaction';
+import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+import { atomically, type Database } from '../transaction';
 import { findTerms } from './terms';
 
 /** Plans have their own table and action, because version 0.6.0 would take their schedules for those of all accounts. */
@@ -66,13 +66,13 @@ export function listSchedules(
  * @throws {FieldRefusedError}
  */
 export function setSchedule(
-  pool: Pool,
+  database: Database,
   request: ScheduleRequest,
   by: string,
 ): Promise<Noted<CommissionSchedule>> {
   const { accountId, symbol, currency, reason } = request;
   const prices = pricesOf(request);
-  return inTransaction(pool, async (connection) => {
+  return atomically(database, async (connection) => {
     await checkPlan(connection, request);
     if (currency !== undefined) await requireCurrency(connection, currency);
     if (symbol !== undefined) await requireSettlement(connection, symbol);
@@ -91,11 +91,11 @@ export function setSchedule(
  * @throws {FieldRefusedError}
  */
 export function removeSchedule(
-  pool: Pool,
+  database: Database,
   { reason, ...scope }: ScheduleRemoval,
   by: string,
 ): Promise<Noted<{ readonly removed: boolean }>> {
-  return inTransaction(pool, async (connection) => {
+  return atomically(database, async (connection) => {
     await checkPlan(connection, scope);
     const removed = (await changeSchedule(connection, scope, undefined, { by, reason })) !== undefined;
     return { removed, notes: removed ? [] : await refuseMisspeltNames(connection, scope) };

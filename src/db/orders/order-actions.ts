@@ -13,8 +13,9 @@ import {
 } from '../audit-log';
 import { refuseMisspeltNames, requireAccount, type Noted } from '../known-names';
 import { LOCKS, shared } from '../locks';
+import { Once } from '../once';
 import type { Pool } from '../pool';
-import { atomically, inTransaction, type Database } from '../transaction';
+import { atomically, type Database } from '../transaction';
 import { requireVenues } from '../venues/venues';
 import { endMassCancel, findOperatorsCancel, storeOperatorsCancel, type MassCancel } from './mass-cancels';
 import { findOrder, type OrderRow } from './orders';
@@ -82,16 +83,22 @@ export async function cancelAllOrders(
   scope: OpenOrderScope,
   author: Author,
   sentBy: Sender,
+  once = new Once(),
 ): Promise<Noted<{ readonly request: MassCancel }>> {
-  await requireVenues(pool, scope);
-  const notes = await refuseMisspeltNames(pool, scope);
   const subject = subjectOfMassCancel(scope);
   const entry = { ...author, action: 'cancel all orders', subject, after: scope, input: scope } as const;
-  return inTransaction(pool, async (connection) => {
-    // Otherwise a halt could be lifted between the look at it and the commit, and the request would miss that.
-    if (scope.untilResumed === true) await connection.query(`select ${shared(LOCKS.rules)}`);
-    await recordAction(connection, entry);
-    return { request: await storeOperatorsCancel(connection, scope, sentBy), notes };
+  return once.runSteps(pool, {
+    isUrgent: true,
+    async prepare() {
+      await requireVenues(pool, scope);
+      return refuseMisspeltNames(pool, scope);
+    },
+    async change(connection, notes) {
+      // Otherwise a halt could be lifted between the look at it and the commit, and the request would miss that.
+      if (scope.untilResumed === true) await connection.query(`select ${shared(LOCKS.rules)}`);
+      await recordAction(connection, entry);
+      return { request: await storeOperatorsCancel(connection, scope, sentBy), notes };
+    },
   });
 }
 

@@ -5,10 +5,10 @@ import { recordAction, subjectOfScope, type Author } from '../audit-log';
 import { requireCheckedBooks } from '../books';
 import { FieldRefusedError, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
+import { Once } from '../once';
 import { judgeAccounts, namesOf } from '../valuation/change-checks';
 import { firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { applyWithPlan, findRule, listTradingRules, termsOfRule } from '../trading/trading-rules';
-import { inTransaction } from '../transaction';
 import { BATCH_ACCOUNTS, inBatch, storeMembers } from './members';
 import { requirePlan } from '../money/plan-terms';
 import { hasTerms, listWithoutTerms } from './without-terms';
@@ -37,20 +37,27 @@ export async function setDefaultPlan(
   pool: Pool,
   { plan, existing, allowCloseOut = false, reason }: DefaultPlanRequest,
   by: string,
+  once = new Once(),
 ): Promise<Noted<{ readonly defaultPlan: string | null; readonly joined: number }>> {
-  await requireCheckedBooks(pool);
-  if (plan !== null) await requirePlan(pool, plan);
-  const accounts = await listWithoutTerms(pool);
-  if (existing === undefined && plan !== null && accounts.length > 0)
-    throw new FieldRefusedError(
-      'existing',
-      `must name a plan for the accounts without terms: ${namesOf(accounts, MAX_NAMED)}. With "unchecked", they trade as before`,
-    );
-  const { joined, notes } =
-    existing === undefined
-      ? { joined: 0, notes: [] as string[] }
-      : await joinAll(pool, accounts, existing, { by, reason, allowCloseOut });
-  await inTransaction(pool, (connection) => storeDefaultPlan(connection, plan, { by, reason }));
+  const { joined, notes } = await once.runSteps(pool, {
+    async prepare() {
+      await requireCheckedBooks(pool);
+      if (plan !== null) await requirePlan(pool, plan);
+      const accounts = await listWithoutTerms(pool);
+      if (existing === undefined && plan !== null && accounts.length > 0)
+        throw new FieldRefusedError(
+          'existing',
+          `must name a plan for the accounts without terms: ${namesOf(accounts, MAX_NAMED)}. With "unchecked", they trade as before`,
+        );
+      return existing === undefined
+        ? { joined: 0, notes: [] as string[] }
+        : joinAll(pool, accounts, existing, { by, reason, allowCloseOut });
+    },
+    async change(connection, joining) {
+      await storeDefaultPlan(connection, plan, { by, reason });
+      return joining;
+    },
+  });
   const late = plan === null ? [] : await listWithoutTerms(pool);
   if (late.length > 0)
     notes.push(

@@ -5,6 +5,7 @@ import { assert } from '../../domain/assert';
 import { FIXED_TERMS, followPlan, termsIn, UNCHECKED, type AccountTerms } from '../../domain/plans';
 import { recordAction, type Author } from '../audit-log';
 import { FieldRefusedError, findMisspelt, noteUnknownSymbols, type Noted } from '../known-names';
+import { Once } from '../once';
 import { judgeAccounts } from '../valuation/change-checks';
 import { listSchedules } from '../money/commission-schedules';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
@@ -53,22 +54,35 @@ export function floorsOf(plan: Plan | undefined): Map<string, string> {
  * Creates or changes a plan, and returns when its accounts have the change. If it is interrupted, order-worker finishes it.
  * @throws {FieldRefusedError}
  */
-export async function setPlan(pool: Pool, change: PlanChange, by: string): Promise<Noted<Plan>> {
+export async function setPlan(
+  pool: Pool,
+  change: PlanChange,
+  by: string,
+  once = new Once(),
+): Promise<Noted<Plan>> {
   const { symbols, minMarginRate, reason, ...others } = change;
   const floors =
     minMarginRate === undefined ? [] : (symbols ?? [ALL_SYMBOLS]).map((key) => [key, minMarginRate] as const);
   const edit = { ...others, floors: Object.fromEntries(floors) };
-  const [current] = await listPlans(pool, change.plan);
-  const terms = checkedTerms(current, edit);
-  const notes = await noteTerms(pool, change);
-  if (symbols !== undefined && minMarginRate !== null) notes.push(...(await checkSymbols(pool, symbols)));
-  if (current !== undefined && change.allowCloseOut !== true)
-    notes.push(...(await judgePlan(pool, current, terms, edit.floors)));
-  await inTransaction(pool, (connection) => applyPlanEdit(connection, edit, { by, reason }));
+  const changed = await once.runSteps(pool, {
+    async prepare() {
+      const [current] = await listPlans(pool, change.plan);
+      const terms = checkedTerms(current, edit);
+      const notes = await noteTerms(pool, change);
+      if (symbols !== undefined && minMarginRate !== null) notes.push(...(await checkSymbols(pool, symbols)));
+      if (current !== undefined && change.allowCloseOut !== true)
+        notes.push(...(await judgePlan(pool, current, terms, edit.floors)));
+      return notes;
+    },
+    async change(connection, notes) {
+      await applyPlanEdit(connection, edit, { by, reason });
+      const [plan] = await listPlans(connection, change.plan);
+      assert(plan !== undefined, 'it was just stored');
+      return { ...plan, notes };
+    },
+  });
   await copyPlans(pool);
-  const [plan] = await listPlans(pool, change.plan);
-  assert(plan !== undefined, 'it was just stored');
-  return { ...plan, notes };
+  return { ...changed, isCopying: false };
 }
 
 /** Returns the terms after a change. @throws {FieldRefusedError} */

@@ -3,9 +3,11 @@ import { describeQuestion, openStatement, refuseOpenQuestions } from '../../file
 import { noteAmbiguousColumns, RowTally } from '../../files/statements/statement-usage';
 import type { ImportedStatementBody, StatementFormat, StatementPeriod } from '../../contracts/statements';
 import type { FileBytes } from '../../files/tables/table-rows';
-import type { Pool } from '../pool';
+import { Once } from '../once';
+import type { Pool, PoolClient } from '../pool';
+import { bookStatedFees } from './stated-fees';
 import { findSourceFormat } from './statement-sources';
-import { importStatement } from './statements';
+import { prepareImport } from './statements';
 
 export interface StatementFile extends StatementPeriod {
   readonly source: string;
@@ -28,14 +30,27 @@ export interface StatementFile extends StatementPeriod {
 export async function importStatementFile(
   pool: Pool,
   statement: StatementFile,
+  once = new Once(),
 ): Promise<ImportedStatementBody> {
+  const imported = await once.runSteps(pool, {
+    prepare: () => prepareFile(pool, statement),
+    change: (connection, store) => store(connection),
+  });
+  await bookStatedFees(pool, imported);
+  return imported;
+}
+
+async function prepareFile(
+  pool: Pool,
+  statement: StatementFile,
+): Promise<(connection: PoolClient) => Promise<ImportedStatementBody>> {
   const { source, file, format, answers = {}, confirm, ...named } = statement;
   const known = await findSourceFormat(pool, source);
   const opened = await openStatement(file, answers, { source: known, format });
   refuseOpenQuestions(opened);
   const { skipLines, ...kept } = answers;
   let tally = new RowTally();
-  const imported = await importStatement(pool, {
+  const store = await prepareImport(pool, {
     ...named,
     source,
     lines() {
@@ -49,11 +64,14 @@ export async function importStatementFile(
       learned: { ...opened.learned, ...(confirm === true && withConfirmed(opened, known.learned)) },
     },
   });
-  const notes = [
-    ...opened.warnings.map(describeQuestion),
-    ...opened.notes,
-    ...noteAmbiguousColumns(opened.tables),
-    ...(imported.notes ?? []),
-  ];
-  return { ...imported, ...(notes.length === 0 ? {} : { notes }), usage: tally.usage(opened) };
+  return async (connection) => {
+    const imported = await store(connection);
+    const notes = [
+      ...opened.warnings.map(describeQuestion),
+      ...opened.notes,
+      ...noteAmbiguousColumns(opened.tables),
+      ...(imported.notes ?? []),
+    ];
+    return { ...imported, ...(notes.length === 0 ? {} : { notes }), usage: tally.usage(opened) };
+  };
 }

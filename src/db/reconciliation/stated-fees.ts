@@ -16,7 +16,7 @@ export async function bookStatedFees(pool: Pool, { id, source, importedBy }: Sta
       select p.account_id as "accountId", p.symbol as "symbol", p.source as "source", ${rfc3339('due')} as "at"
       from statement_positions p join instrument_terms t on t.symbol = p.symbol and t.settlement = 'spot',
            least(p.at, now()) as due, moved_in_kind(p.source, p.account_id, p.symbol, due) as moved
-      where p.source = $1::text and p.statement_id = $2::bigint
+      where p.source = $1::text and p.statement_id = (select id from statements where id = $2::bigint and withdrawal is null)
         and case when moved <> 0 then p.quantity = booked_quantity(p.source, p.account_id, p.symbol, due) + moved end`,
     values: [source, id],
   });

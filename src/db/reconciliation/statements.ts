@@ -10,7 +10,7 @@ import { assert } from '../../domain/assert';
 import { NO_REASON, recordAction, type Action, type Author } from '../audit-log';
 import { findMisspelt } from '../known-names';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
-import { atomically, inTransaction, type Database } from '../transaction';
+import { atomically, type Database } from '../transaction';
 import {
   compareMissingFills,
   compareOpenDifferences,
@@ -21,7 +21,6 @@ import {
 import { compareAmounts } from './compare-money';
 import { matchTrades } from './content-trades';
 import { PAGE_ROWS } from './pages';
-import { bookStatedFees } from './stated-fees';
 import { StatementAmounts } from './statement-amounts';
 import { StatementDigest } from './statement-digest';
 import { findSourceFormat, keepSourceFormat, type SourceFormat } from './statement-sources';
@@ -49,20 +48,23 @@ const COLUMNS = `
   imported_by as "importedBy", ${rfc3339('imported_at')} as "importedAt", withdrawal as "withdrawal"`;
 
 /**
- * Stores a statement and updates the differences of its source, all in one transaction. Importing it again changes nothing,
- * unless it names another period or another statement has contradicted it in the meantime.
+ * Checks a statement, and returns the transaction that stores it and updates the differences of its source. Importing it again
+ * changes nothing, unless it names another period or another statement has contradicted it in the meantime.
  *
  * Unless it says otherwise, it must contain all fills since the end of the previous statement. So a missing trade is noticed
  * even if it was the last one of the day.
  * @throws {StatementError} if it has mistakes
  */
-export async function importStatement(pool: Pool, statement: ImportedStatement): Promise<StatementBody> {
+export async function prepareImport(
+  pool: Pool,
+  statement: ImportedStatement,
+): Promise<(connection: PoolClient) => Promise<StatementBody>> {
   const { source, importedBy, reason = NO_REASON, known = { answers: {}, learned: {} } } = statement;
   if (RESERVED_SOURCES.includes(source)) throw new StatementError(`source ${RESERVED_SOURCE}`);
   const digest = new StatementDigest(statement.format?.compareMoney === true);
   for await (const line of statement.lines()) digest.add(line);
   await refuseMisspeltAccounts(pool, [...digest.accounts], statement.accounts);
-  const result = await inTransaction(pool, async (connection) => {
+  return async (connection) => {
     await lockSource(connection, source);
     const learned = { ...known.learned, ...(digest.accounts.size > 1 ? { severalAccounts: true } : {}) };
     await keepSourceFormat(connection, source, { ...known, learned, by: importedBy });
@@ -80,9 +82,7 @@ export async function importStatement(pool: Pool, statement: ImportedStatement):
     await recordAction(connection, { action: 'import statement', by: importedBy, reason, ...entry });
     if (digest.isQuiet && imported.coversFrom === imported.coversTo) notes.push(NO_TIME);
     return { ...imported, ...(notes.length === 0 ? {} : { notes }) };
-  });
-  await bookStatedFees(pool, result);
-  return result;
+  };
 }
 
 const NO_TIME =

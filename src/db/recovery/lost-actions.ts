@@ -2,6 +2,7 @@ import type { PublishedAction } from '../../contracts/published';
 import type { LostActionBody } from '../../contracts/system-state';
 import { postgresText } from '../executions/quarantine';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
+import { RECEIPT } from '../receipts';
 import { inTransaction } from '../transaction';
 
 /** `settled`: it is in force again, or a later action has replaced it. */
@@ -80,7 +81,7 @@ export function listWaitingActions(queryable: Queryable): Promise<LostActionBody
 /** Lists all lost actions, oldest first. */
 export function listLostActions(queryable: Queryable): Promise<Omit<LostAction, 'id' | 'entry'>[]> {
   return allRows(queryable, {
-    text: `select ${COLUMNS}, state as "state" from lost_actions l order by l.number`,
+    text: `select ${COLUMNS}, state as "state" from lost_actions l where action <> '${RECEIPT}' order by l.number`,
   });
 }
 

@@ -4,8 +4,8 @@ import { assert } from '../../domain/assert';
 import { nounFor } from '../../domain/noun-for';
 import { recordAction, type Author } from '../audit-log';
 import { TURNS } from '../locks';
-import { firstRow, rfc3339, type Pool, type Queryable } from '../pool';
-import { inTransaction } from '../transaction';
+import { firstRow, rfc3339, type Queryable } from '../pool';
+import { atomically, type Database } from '../transaction';
 import { closeLostActions, listWaitingActions, taskOf } from './lost-actions';
 
 /** Records that a recovery has begun. Returns its id. */
@@ -41,8 +41,8 @@ export async function recordRecoveryEnd(
 }
 
 /** Somebody has done what the latest recovery has left, so no lost action may be applied any more. */
-export function markRecoverySeen(pool: Pool, author: Author): Promise<void> {
-  return inTransaction(pool, async (connection) => {
+export function markRecoverySeen(database: Database, author: Author): Promise<void> {
+  return atomically(database, async (connection) => {
     await connection.query(
       'update recoveries set seen_at = coalesce(seen_at, now()) where id = (select max(id) from recoveries)',
     );

@@ -26,7 +26,7 @@ import { firstRow, type PoolClient } from '../pool';
 import { importHolidays, listHolidays } from '../trading/holidays';
 import { importInstruments, listInstruments, removeInstruments } from '../trading/instruments';
 import { applyRuleChange, findRule } from '../trading/trading-rules';
-import { changeVenue, findVenueTerms, lockRouting } from '../venues/venues';
+import { applyVenueChange, findVenueTerms, lockRouting } from '../venues/venues';
 import { accountName } from './name-setting';
 import { defaultPlan, planTerms } from './lost-plans';
 import { convertingInstrument, operatorPrice } from './price-settings';
@@ -144,7 +144,7 @@ function venueTerms({ subject: venue, input, after }: PublishedAction): Setting<
     },
     write: (connection, changes, { by, reason }) => {
       const terms = Object.fromEntries([...changes].map(([name, term]) => [name, term?.value]));
-      return changeVenue(
+      return applyVenueChange(
         connection,
         venue,
         { ...terms, ...(note == null ? {} : { note }), reason: stateReason ?? reason },

@@ -12,8 +12,9 @@ import { findRivals, type RuleMember } from '../../domain/rule-precedence';
 import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
 import { recordAction, subjectOfScope } from '../audit-log';
 import { requireCheckedBooks } from '../books';
-import { noteOtherSpellings, type FindQuotedSymbols, type Names } from '../known-names';
+import { noteOtherSpellings, type FindQuotedSymbols, type Names, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
+import { Once } from '../once';
 import { draftOf, judgeRule } from '../valuation/change-checks';
 import { noteHalt, noteRule } from '../valuation/change-notes';
 import { noteMassCancels } from '../orders/mass-cancels';
@@ -131,8 +132,32 @@ export async function changeTradingRule(
   request: TradingRuleChange,
   changedBy: string,
   findQuoted?: FindQuotedSymbols,
+  once = new Once(),
 ): Promise<ChangedTradingRule> {
   // Whatever takes time happens before or after the lock that holds up orders.
+  const { rule, change, notes } = await once.runSteps(pool, {
+    isUrgent: request.state === 'HALTED',
+    prepare: () => judgeRequest(pool, request, findQuoted),
+    change: async (connection, judged) => ({
+      ...judged,
+      rule: await applyWithPlan(connection, request, changedBy),
+    }),
+  });
+  if (restricts(change)) notes.push(...(await noteOtherSpellings(pool, change)));
+  if (change.reservePercent != null && rule.funds === undefined)
+    notes.push('the reserve has no effect until funds is "cash"');
+  if (change.state !== undefined && once.replayed === undefined)
+    notes.push(...(await (change.state === 'HALTED' ? noteHalt : noteMassCancels)(pool, change)));
+  const otherRules: ChangedTradingRule['otherRules'] = [];
+  for (const member of membersOf(change)) otherRules.push(...(await listRivals(pool, rule, member)));
+  return { ...rule, otherRules: otherRules.slice(0, MAX_OTHER_RULES), notes };
+}
+
+async function judgeRequest(
+  pool: Pool,
+  request: TradingRuleChange,
+  findQuoted?: FindQuotedSymbols,
+): Promise<Noted<{ readonly change: TradingRuleChange }>> {
   if (request.plan !== undefined) await requireCheckedBooks(pool);
   const change = await withPlanTerms(pool, request, () => findRule(pool, request));
   const notes = await checkRuleChange(pool, change, findQuoted);
@@ -140,15 +165,7 @@ export async function changeTradingRule(
     const draft = draftOf(await findRule(pool, change), wholeOf(change));
     notes.push(...(await judgeRule(pool, change, draft)), ...(await noteRule(pool, change, draft)));
   }
-  const rule = await applyWithPlan(pool, request, changedBy);
-  if (restricts(change)) notes.push(...(await noteOtherSpellings(pool, change)));
-  if (change.reservePercent != null && rule.funds === undefined)
-    notes.push('the reserve has no effect until funds is "cash"');
-  if (change.state !== undefined)
-    notes.push(...(await (change.state === 'HALTED' ? noteHalt : noteMassCancels)(pool, change)));
-  const otherRules: ChangedTradingRule['otherRules'] = [];
-  for (const member of membersOf(change)) otherRules.push(...(await listRivals(pool, rule, member)));
-  return { ...rule, otherRules: otherRules.slice(0, MAX_OTHER_RULES), notes };
+  return { change, notes };
 }
 
 function wholeOf(change: TradingRuleChange): TradingRuleChange {

@@ -49,8 +49,7 @@ export async function requirePrice(queryable: Queryable, symbol: string): Promis
 }
 
 const RETRY_WINDOW = '12 hours';
-const REPEATED =
-  'this request was carried out before, so nothing was changed. To set the price again, give another reason';
+const SET_AGAIN = 'To set the price again, give another reason or an idempotency key';
 
 /** Sets the price of a symbol that is closed or halted, or that has no good price from the feed. @throws {FieldRefusedError} */
 export function setPrice(
@@ -58,6 +57,7 @@ export function setPrice(
   request: PriceRequest,
   by: string,
   terms: SampleTerms,
+  { hasKey } = { hasKey: false },
 ): Promise<Noted<PriceBody>> {
   const { symbol, price, reason, allowCloseOut } = request;
   const input = { symbol, price, allowCloseOut, tradingDayEnd: terms.tradingDayEnd };
@@ -65,9 +65,9 @@ export function setPrice(
   const entry = { action: 'set price', subject, by, reason, input } as const;
   return atomically(database, async (connection) => {
     await lockSubject(connection, subject);
-    // A repetition could release a later halt, or bring back a price from before a split.
-    if (await isRecorded(connection, entry, RETRY_WINDOW))
-      return { ...(await requirePrice(connection, symbol)), notes: [REPEATED] };
+    // Without a key, it may be a retry, which could release a later halt, or bring back a price from before a split.
+    if (!hasKey && (await isRecorded(connection, entry, RETRY_WINDOW)))
+      return answerRepeat(connection, request);
     // The sampler leaves a locked row out, so the accounts are judged before the lock.
     await requireSettable(connection, request);
     const notes = await judgePrice(connection, request);
@@ -87,6 +87,20 @@ export function setPrice(
       );
     return { ...after, notes };
   });
+}
+
+/** @throws {FieldRefusedError} if the sender could believe that it has replaced another price of an operator */
+async function answerRepeat(
+  queryable: Queryable,
+  { symbol, price }: PriceRequest,
+): Promise<Noted<PriceBody>> {
+  const present = await requirePrice(queryable, symbol);
+  if (present.source === 'operator' && !decimal(price).eq(present.price ?? price))
+    throw new FieldRefusedError(
+      'price',
+      `stays ${present.price}, which has replaced the ${price} of an equal request. ${SET_AGAIN}`,
+    );
+  return { ...present, notes: [`this request was carried out before, so nothing was changed. ${SET_AGAIN}`] };
 }
 
 /** A price that differs from the last one by more than this share may be a typing error. */

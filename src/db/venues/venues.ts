@@ -5,9 +5,9 @@ import { MAIN_VENUE } from '../../domain/venue';
 import { recordAction } from '../audit-log';
 import { UnknownNameError } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
+import { Once } from '../once';
 import { IS_OPEN } from '../orders/open-orders';
-import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
-import { atomically, type Database } from '../transaction';
+import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 
 const MAIN_FIRST = `name <> '${MAIN_VENUE}', name`;
 const TERMS =
@@ -66,37 +66,50 @@ export function findVenueTerms(queryable: Queryable, venue: string): Promise<Ven
 
 /** Changes which orders a venue gets. Every order that is accepted afterwards was routed accordingly. @throws {UnknownNameError} */
 export async function changeVenue(
-  database: Database,
+  pool: Pool,
+  venue: string,
+  change: VenueChange,
+  by: string,
+  once = new Once(),
+): Promise<Venue> {
+  const terms = await once.runSteps(pool, {
+    isUrgent: change.state === 'HALTED',
+    prepare: () => Promise.resolve(),
+    change: (connection) => applyVenueChange(connection, venue, change, by),
+  });
+  const changed = (await listVenues(pool)).find(({ name }) => name === venue);
+  assert(changed !== undefined, 'the venue was changed before');
+  return { ...changed, ...terms };
+}
+
+export async function applyVenueChange(
+  connection: PoolClient,
   venue: string,
   { reason, ...change }: VenueChange,
   by: string,
-): Promise<Venue> {
-  await atomically(database, async (connection) => {
-    await lockRouting(connection);
-    await requireVenues(connection, { venue });
-    const before = await findVenueTerms(connection, venue);
-    const after = await firstRow<VenueTerms>(connection, {
-      text: `
+): Promise<VenueTerms | undefined> {
+  await lockRouting(connection);
+  await requireVenues(connection, { venue });
+  const before = await findVenueTerms(connection, venue);
+  const after = await firstRow<VenueTerms>(connection, {
+    text: `
         update venues
         set state = coalesce($2::text, state), state_reason = case when $2::text is null then state_reason else $3::text end,
             takes_stop_orders = coalesce($4::boolean, takes_stop_orders),
             note = coalesce($5::text, case when $2::text is null then note end)
         where name = $1::text returning ${TERMS}`,
-      values: [venue, change.state, reason, change.stopOrders, change.note],
-    });
-    await recordAction(connection, {
-      action: 'change venue',
-      subject: venue,
-      by,
-      reason,
-      before,
-      after,
-      input: change,
-    });
+    values: [venue, change.state, reason, change.stopOrders, change.note],
   });
-  const changed = (await listVenues(database)).find(({ name }) => name === venue);
-  assert(changed !== undefined, 'the venue was changed before');
-  return changed;
+  await recordAction(connection, {
+    action: 'change venue',
+    subject: venue,
+    by,
+    reason,
+    before,
+    after,
+    input: change,
+  });
+  return after;
 }
 
 /** Stores the result of the health checks. An unchanged one is only renewed now and then, well before it expires. */

@@ -104,6 +104,7 @@ function decisionOf(decision: OperatorDecision, summary: string): Operation<ApiD
     decision === 'adopt' ? adoptRequestBody : decisionRequestBody;
   return operation({
     route: `POST /v1/operator/executions/{executionRef}/${decision}`,
+    retry: 'harmless',
     permission: 'operate',
     summary,
     description:

@@ -52,6 +52,7 @@ export const PRICE_OPERATIONS = {
   }),
   setPrice: operation({
     route: 'POST /v1/operator/prices',
+    retry: 'key',
     permission: 'operate',
     summary: 'Set the price of a symbol that is closed or halted, or has no good price',
     description: `${NEEDS_FUNDS} The price counts until the symbol trades again and has two new readings.`,
@@ -60,21 +61,30 @@ export const PRICE_OPERATIONS = {
       example: { symbol: 'GBPUSD', price: '1.25', reason: 'the official close' },
     },
     answer: ONE_PRICE,
-    async handle({ pool, tradingDayEnd }, { body, response }) {
+    async handle({ pool, tradingDayEnd }, { body, response, once }) {
       requirePermission(response, 'funds');
-      return noting(response, await setPrice(pool, body, operatorOf(response), { tradingDayEnd }));
+      return noting(
+        response,
+        await once.run(pool, (connection) =>
+          setPrice(connection, body, operatorOf(response), { tradingDayEnd }, once),
+        ),
+      );
     },
   }),
   setConvertingInstrument: operation({
     route: 'POST /v1/operator/prices/pair',
+    retry: 'key',
     permission: 'operate',
     summary: 'Make an instrument the one that converts between its two currencies',
     description: NEEDS_FUNDS,
     body: { schema: pairRequestBody, example: { symbol: 'GBPUSD', reason: 'the future expires' } },
     answer: ONE_PRICE,
-    async handle({ pool }, { body, response }) {
+    async handle({ pool }, { body, response, once }) {
       requirePermission(response, 'funds');
-      return noting(response, await setPair(pool, body, operatorOf(response)));
+      return noting(
+        response,
+        await once.run(pool, (connection) => setPair(connection, body, operatorOf(response))),
+      );
     },
   }),
 };

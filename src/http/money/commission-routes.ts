@@ -64,23 +64,31 @@ export const COMMISSION_OPERATIONS = {
   }),
   setCommissionSchedule: operation({
     route: 'POST /v1/operator/commissions',
+    retry: 'key',
     permission: 'funds',
     summary: 'Set the commission schedule for everything, an account or a symbol',
     description: `${NEEDS_FUNDS} Replaces the whole schedule of this account and symbol. Orders and groups that are accepted already keep theirs.`,
     body: { schema: scheduleRequestBody, example: EXAMPLE_REQUEST },
     answer: { description: 'The schedule', schema: scheduleBody, example: EXAMPLE_SCHEDULE },
-    handle: async ({ pool }, { body, response }) =>
-      noting(response, await setSchedule(pool, body, operatorOf(response))),
+    handle: async ({ pool }, { body, response, once }) =>
+      noting(
+        response,
+        await once.run(pool, (connection) => setSchedule(connection, body, operatorOf(response))),
+      ),
   }),
   removeCommissionSchedule: operation({
     route: 'POST /v1/operator/commissions/remove',
+    retry: 'key',
     permission: 'funds',
     summary: 'Remove a commission schedule',
     description: `${NEEDS_FUNDS} A more general schedule then applies to new orders, if there is one.`,
     body: { schema: scheduleRemovalBody, example: { accountId: 'acme', reason: 'the offer has ended' } },
     answer: { description: 'The schedule is gone', schema: removedScheduleBody, example: { removed: true } },
-    handle: async ({ pool }, { body, response }) =>
-      noting(response, await removeSchedule(pool, body, operatorOf(response))),
+    handle: async ({ pool }, { body, response, once }) =>
+      noting(
+        response,
+        await once.run(pool, (connection) => removeSchedule(connection, body, operatorOf(response))),
+      ),
   }),
   getCommissionReport: operation({
     route: 'GET /v1/operator/commissions/report',

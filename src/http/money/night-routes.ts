@@ -33,6 +33,7 @@ export const NIGHT_OPERATIONS = {
   }),
   importSwapRates: operation({
     route: 'POST /v1/operator/swaps',
+    retry: 'key',
     permission: 'operate',
     summary: 'Set the swap rates of some symbols',
     description: `${NEEDS_FUNDS} An earlier \`from\` revises the nights since then.`,
@@ -46,9 +47,14 @@ export const NIGHT_OPERATIONS = {
     },
     answer: { description: 'The rates of the request', schema: swapRatesBody },
     errors: ['ORDERS_MISSING'],
-    async handle({ pool, tradingDayEnd }, { body, response }) {
+    async handle({ pool, tradingDayEnd }, { body, response, once }) {
       requirePermission(response, 'funds');
-      return noting(response, await importSwaps(pool, body, operatorOf(response), { tradingDayEnd }));
+      return noting(
+        response,
+        await once.run(pool, (connection) =>
+          importSwaps(connection, body, operatorOf(response), { tradingDayEnd }),
+        ),
+      );
     },
   }),
   getNightState: operation({
@@ -60,6 +66,7 @@ export const NIGHT_OPERATIONS = {
   }),
   runNight: operation({
     route: 'POST /v1/operator/nights',
+    retry: 'harmless',
     permission: 'operate',
     summary: 'Book the swaps and conversions that are due',
     description: `${NEEDS_FUNDS} Safe to repeat. What it can't book within a few seconds is left to the schedule.`,
@@ -83,6 +90,7 @@ export const NIGHT_OPERATIONS = {
   }),
   setClosingPrices: operation({
     route: 'POST /v1/operator/nights/{day}',
+    retry: 'key',
     permission: 'operate',
     summary: 'Supply or correct closing prices',
     description: `${NEEDS_FUNDS} The schedule revises the nights from that day on within five minutes.`,
@@ -94,10 +102,12 @@ export const NIGHT_OPERATIONS = {
     },
     answer: { schema: nightBody },
     errors: ['ORDERS_MISSING'],
-    async handle({ pool, tradingDayEnd }, { params, body, response }) {
+    async handle({ pool, tradingDayEnd }, { params, body, response, once }) {
       requirePermission(response, 'funds');
       const { day } = parseValue(nightPath, params);
-      await setClosingPrices(pool, { ...body, day }, operatorOf(response), { tradingDayEnd });
+      await once.run(pool, (connection) =>
+        setClosingPrices(connection, { ...body, day }, operatorOf(response), { tradingDayEnd }),
+      );
       return findNight(pool, day);
     },
   }),

@@ -43,6 +43,7 @@ const NOT_FINAL = {
 export const TRANSFER_OPERATIONS = {
   transferMoney: operation({
     route: 'POST /v1/operator/transfers',
+    retry: 'id',
     permission: 'funds',
     summary: 'Deposit, withdraw, transfer or correct money',
     description:
@@ -66,6 +67,7 @@ export const TRANSFER_OPERATIONS = {
   }),
   chargeAccount: operation({
     route: 'POST /v1/operator/charges',
+    retry: 'id',
     permission: 'funds',
     summary: 'Book a fee, a credit or another amount between the firm and an account',
     description:

@@ -25,12 +25,15 @@ export const ACCOUNT_OPERATIONS = {
   }),
   nameAccount: operation({
     route: 'PATCH /v1/operator/accounts/{accountId}',
+    retry: 'key',
     permission: 'operate',
     summary: 'Set or remove the display name of an account',
     params: z.object({ accountId: accountIdField }),
     body: { schema: accountChangeBody, example: { displayName: 'Acme Trading Ltd', reason: 'new client' } },
     answer: { schema: accountNameBody },
-    handle: ({ pool }, { params: { accountId }, body: { displayName, reason }, response }) =>
-      nameAccount(pool, { accountId, displayName }, authorOf(response, reason)),
+    handle: ({ pool }, { params: { accountId }, body: { displayName, reason }, response, once }) =>
+      once.run(pool, (connection) =>
+        nameAccount(connection, { accountId, displayName }, authorOf(response, reason)),
+      ),
   }),
 };

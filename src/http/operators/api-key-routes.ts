@@ -7,6 +7,7 @@ import {
   ownKeyBody,
 } from '../../contracts/api-keys';
 import { issueApiKey, listApiKeys, revokeApiKey } from '../../db/operators/api-keys';
+import { issueOnce } from '../../db/operators/issue-once';
 import { PERMISSIONS_OF } from '../../domain/api-key-scopes';
 import { authorOf, holderOf, requirePermission } from '../authentication';
 import { noting } from '../notes';
@@ -51,9 +52,11 @@ export const API_KEY_OPERATIONS = {
   }),
   createApiKey: operation({
     route: 'POST /v1/operator/api-keys',
+    retry: 'key',
     permission: 'operate',
     summary: 'Create an API key for a client or an observer',
-    description: 'Sending the request again creates another key. The reason is recorded in the audit log.',
+    description:
+      'The secret is not stored, so a retry with the same `Idempotency-Key` gets `ALREADY_DECIDED` with the `keyId`. Without that header, it creates another key. The reason is recorded in the audit log.',
     body: {
       schema: newApiKeyBody,
       example: { accountId: 'ana', scope: 'observer', days: 90, reason: 'new at the desk' },
@@ -64,8 +67,8 @@ export const API_KEY_OPERATIONS = {
       schema: createdApiKeyBody,
       example: { keyId: EXAMPLE_KEY_ID, key: `tk_${EXAMPLE_KEY_ID}_…` },
     },
-    errors: ['ORDERS_MISSING'],
-    async handle({ pool }, { body: { accountId, scope, plan, days, reason }, response }) {
+    errors: ['ALREADY_DECIDED', 'ORDERS_MISSING'],
+    async handle({ pool }, { body: { accountId, scope, plan, days, reason }, response, once }) {
       // Such a key outlives the one that creates it, so being an operator is not enough.
       if (PERMISSIONS_OF[scope].includes('cancel') || plan !== undefined)
         requirePermission(response, 'funds');
@@ -76,12 +79,15 @@ export const API_KEY_OPERATIONS = {
       const expiresAt = days === undefined ? null : new Date(Date.now() + days * DAY_MS);
       return noting(
         response,
-        await issueApiKey(pool, { accountId, scope, plan, expiresAt }, authorOf(response, reason)),
+        await issueOnce(pool, once, (connection) =>
+          issueApiKey(connection, { accountId, scope, plan, expiresAt }, authorOf(response, reason)),
+        ),
       );
     },
   }),
   revokeApiKey: operation({
     route: 'POST /v1/operator/api-keys/{keyId}/revoke',
+    retry: 'harmless',
     ...OPERATOR_ACTION,
     summary: 'Revoke an API key',
     params: z.object({ keyId: z.string() }),

@@ -23,17 +23,21 @@ export const SYSTEM_OPERATIONS = {
   }),
   finishRecovery: operation({
     route: 'POST /v1/operator/recovery/seen',
+    retry: 'key',
     ...OPERATOR_ACTION,
     summary: 'Say that everything is done that the latest recovery has left',
     answer: { schema: recoveryBody },
     errors: ['INVALID_PATH'],
-    async handle({ pool }, { body: { reason }, response }) {
-      await markRecoverySeen(pool, { by: operatorOf(response), reason });
+    async handle({ pool }, { body: { reason }, response, once }) {
+      await once.run(pool, (connection) =>
+        markRecoverySeen(connection, { by: operatorOf(response), reason }),
+      );
       return findRecovery(pool);
     },
   }),
   decideLostAction: operation({
     route: 'POST /v1/operator/recovery/decisions',
+    retry: 'harmless',
     permission: 'operate',
     summary: 'Apply an action again that a restore has lost, or dismiss it',
     description: 'Sending the same decision again changes nothing.',

@@ -18,6 +18,7 @@ const EXAMPLE_RESULT = {
 export const BATCH_OPERATIONS = {
   submitOrders: operation({
     route: 'POST /v1/orders/batch',
+    retry: 'id',
     permission: 'trade',
     summary: 'Submit up to 100 orders',
     description:

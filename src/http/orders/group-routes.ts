@@ -111,6 +111,7 @@ const CANCEL_ANSWERS = {
 export const GROUP_OPERATIONS = {
   submitOrderGroup: operation({
     route: 'POST /v1/order-groups',
+    retry: 'id',
     permission: 'trade',
     summary: 'Submit a bracket or a TWAP',
     description:
@@ -154,6 +155,7 @@ export const GROUP_OPERATIONS = {
   }),
   cancelOrderGroup: operation({
     route: 'POST /v1/order-groups/{groupId}/cancel',
+    retry: 'harmless',
     permission: 'cancel',
     summary: 'Cancel an order group',
     description:
@@ -180,6 +182,7 @@ export const OPERATOR_GROUP_OPERATIONS = {
   }),
   submitOrderGroupAsOperator: operation({
     route: 'POST /v1/operator/order-groups',
+    retry: 'id',
     permission: 'operate',
     summary: 'Submit a bracket or a TWAP for an account',
     description: 'Works as `POST /v1/order-groups`. The reason is recorded in the audit log.',
@@ -214,6 +217,7 @@ export const OPERATOR_GROUP_OPERATIONS = {
   }),
   cancelOrderGroupAsOperator: operation({
     route: 'POST /v1/operator/order-groups/{accountId}/{groupId}/cancel',
+    retry: 'harmless',
     ...OPERATOR_ACTION,
     summary: 'Cancel an order group of any account',
     params: operatorPath,

@@ -39,6 +39,7 @@ const EXAMPLE_COUNT = { openOrders: 12, cancelsRequested: 3, protectiveStops: 2 
 export const MASS_CANCEL_OPERATIONS = {
   cancelOwnOrders: operation({
     route: 'POST /v1/cancel-all',
+    retry: 'id',
     permission: 'cancel',
     summary: 'Ask the venues to cancel all open orders, or those of a symbol or a side',
     description:
@@ -86,10 +87,11 @@ export const OPERATOR_MASS_CANCEL_OPERATIONS = {
   }),
   cancelAll: operation({
     route: 'POST /v1/operator/cancel-all',
+    retry: 'key',
     permission: 'operate',
     summary: 'Cancel all open orders, or those of an account, a symbol or a venue',
     description:
-      'Requests cancels until no order is open, also while Temporal is down. Halt trading first, and set `untilResumed`; without that, new orders are cancelled as well while the request runs. Sending it again repeats the refused cancels at once.',
+      'Requests cancels until no order is open, also while Temporal is down. Halt trading first, and set `untilResumed`; without that, new orders are cancelled as well while the request runs. A new request repeats the refused cancels at once.',
     body: {
       schema: cancelAllRequestBody,
       example: { accountId: 'acme', untilResumed: true, reason: 'asked for by phone' },
@@ -102,10 +104,17 @@ export const OPERATOR_MASS_CANCEL_OPERATIONS = {
     },
     // A process of 0.4.0 or earlier can still answer this.
     errors: ['TEMPORAL_UNAVAILABLE'],
-    async handle(deps, { body: { reason, ...scope }, response }) {
+    async handle(deps, { body: { reason, ...scope }, response, once }) {
       const author = authorOf(response, reason);
-      const { request, notes } = await cancelAllOrders(deps.cancelPool, scope, author, senderOf(response));
-      await sweep(deps, request);
+      const { request, notes } = await cancelAllOrders(
+        deps.cancelPool,
+        scope,
+        author,
+        senderOf(response),
+        once,
+      );
+      // By the time of a retry, the request may have ended. If not, a background task sweeps for it.
+      if (once.replayed === undefined) await sweep(deps, request);
       setNotes(response, notes);
       return countOpenOrders(deps.cancelPool, scope);
     },
@@ -123,6 +132,7 @@ export const OPERATOR_MASS_CANCEL_OPERATIONS = {
   }),
   withdrawMassCancel: operation({
     route: 'POST /v1/operator/mass-cancels/{massCancelId}/withdraw',
+    retry: 'harmless',
     ...OPERATOR_ACTION,
     summary: 'End a running cancel-all',
     description:

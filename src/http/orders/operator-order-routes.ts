@@ -78,6 +78,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
   }),
   submitOrderAsOperator: operation({
     route: 'POST /v1/operator/orders',
+    retry: 'id',
     permission: 'operate',
     summary: 'Submit an order for an account',
     description:
@@ -161,6 +162,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
   }),
   cancelOrderAsOperator: operation({
     route: 'POST /v1/operator/orders/{accountId}/{clientOrderId}/cancel',
+    retry: 'harmless',
     ...OPERATOR_ACTION,
     summary: 'Ask the venue to cancel an order',
     params: orderPath,
@@ -179,6 +181,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
   }),
   replaceOrderAsOperator: operation({
     route: 'POST /v1/operator/orders/{accountId}/{clientOrderId}/replace',
+    retry: 'id',
     permission: 'operate',
     summary: 'Ask the venue to replace an order',
     description:
@@ -195,6 +198,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
   }),
   askVenue: operation({
     route: 'POST /v1/operator/orders/{accountId}/{clientOrderId}/ask',
+    retry: 'harmless',
     ...OPERATOR_ACTION,
     summary: 'Ask the venue to report everything about an order again',
     params: orderPath,
@@ -210,32 +214,39 @@ export const OPERATOR_ORDER_OPERATIONS = {
   }),
   endOrder: operation({
     route: 'POST /v1/operator/orders/{accountId}/{clientOrderId}/end',
+    retry: 'key',
     ...OPERATOR_ACTION,
     summary: 'End an order that the venue has failed to resolve; nothing is sent to the venue',
     params: orderPath,
     answer: { schema: orderBody },
     errors: ['ORDER_NOT_FOUND', 'DECISION_IMPOSSIBLE', 'ORDERS_MISSING', 'TEMPORAL_UNAVAILABLE'],
-    async handle(deps, { params, body: { reason }, response }) {
+    async handle(deps, { params, body: { reason }, response, once }) {
       const { accountId, clientOrderId } = await requireOrder(deps, params);
       const key = { accountId, clientOrderId };
-      const execution = await endOrder(deps.pool, key, authorOf(response, reason));
-      if ('refusal' in execution) throw new ProblemError('DECISION_IMPOSSIBLE', execution.refusal);
-      // If this fails, the order has ended already, and a retry tells its workflow.
-      await deps.executions.deliver({ key, executions: [execution] });
+      const execution = await once.run(deps.pool, async (connection) => {
+        const ended = await endOrder(connection, key, authorOf(response, reason));
+        if ('refusal' in ended) throw new ProblemError('DECISION_IMPOSSIBLE', ended.refusal);
+        return ended;
+      });
+      // If this fails, the order has ended already, and a retry tells its workflow. After a restore, that would end it anew.
+      if (once.replayed?.wasLost !== true) await deps.executions.deliver({ key, executions: [execution] });
       return orderResource(await requireOrder(deps, params));
     },
   }),
   markOrderSeen: operation({
     route: 'POST /v1/operator/orders/{accountId}/{clientOrderId}/seen',
+    retry: 'key',
     ...OPERATOR_ACTION,
     summary: 'Say that the reason why an order needs attention was seen',
     params: orderPath,
     body: { schema: orderSeenBody, example: EXAMPLE_REASON },
     answer: { schema: orderBody },
     errors: ['ORDER_NOT_FOUND'],
-    async handle(deps, { params, body: { reason, attention }, response }) {
+    async handle(deps, { params, body: { reason, attention }, response, once }) {
       const order = await requireOrder(deps, params);
-      await markOrderSeen(deps.pool, order, attention ?? order.attention, authorOf(response, reason));
+      await once.run(deps.pool, (connection) =>
+        markOrderSeen(connection, order, attention ?? order.attention, authorOf(response, reason)),
+      );
       return orderResource(await requireOrder(deps, params));
     },
   }),

@@ -116,6 +116,7 @@ export const REPLACE_ANSWERS = {
 export const ORDER_OPERATIONS = {
   submitOrder: operation({
     route: 'POST /v1/orders',
+    retry: 'id',
     permission: 'trade',
     summary: 'Submit an order',
     description:
@@ -168,6 +169,7 @@ export const ORDER_OPERATIONS = {
   }),
   cancelOrder: operation({
     route: 'POST /v1/orders/{clientOrderId}/cancel',
+    retry: 'harmless',
     permission: 'cancel',
     summary: 'Ask the venue to cancel an order',
     description:
@@ -201,6 +203,7 @@ export const ORDER_OPERATIONS = {
   }),
   replaceOrder: operation({
     route: 'POST /v1/orders/{clientOrderId}/replace',
+    retry: 'id',
     permission: 'trade',
     summary: 'Ask the venue to replace an order',
     description:

@@ -58,6 +58,7 @@ export const ADJUSTMENT_OPERATIONS = {
   }),
   proposeAdjustment: operation({
     route: 'POST /v1/operator/adjustments',
+    retry: 'id',
     permission: 'operate',
     summary: 'Propose to change a position without a trade',
     description:
@@ -77,6 +78,7 @@ export const ADJUSTMENT_OPERATIONS = {
 function decisionOf(name: 'book' | 'discard', summary: string): Operation<ApiDeps & OperatorDeps> {
   return operation({
     route: `POST /v1/operator/adjustments/{adjustmentId}/${name}`,
+    retry: 'harmless',
     ...OPERATOR_ACTION,
     summary,
     params: z.object({ adjustmentId: adjustmentIdField }),

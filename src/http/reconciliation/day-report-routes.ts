@@ -125,6 +125,7 @@ export const DAY_REPORT_OPERATIONS = {
   }),
   closeDay: operation({
     route: 'POST /v1/operator/days/{accountId}/{day}/close',
+    retry: 'harmless',
     ...OPERATOR_ACTION,
     summary: 'Close a trading day of an account: store its report',
     params: dayPath,

@@ -11,9 +11,15 @@ import {
   type DifferenceBody,
   type DifferenceDecision,
 } from '../../contracts/differences';
+import type { Once } from '../../db/once';
 import { recheckDifferences } from '../../db/reconciliation/compare-statements';
+import { decideOnce } from '../../db/reconciliation/decide-once';
 import { DifferenceRefusedError } from '../../db/reconciliation/difference-refused';
-import { decideDifference, groupDifferences, listDifferences } from '../../db/reconciliation/differences';
+import {
+  groupDifferences,
+  listDifferences,
+  type DifferenceCommand,
+} from '../../db/reconciliation/differences';
 import type { ExecutionBatch } from '../../domain/execution';
 import { orderWorkflowId } from '../../domain/order';
 import { mayApproveMoney, operatorOf } from '../authentication';
@@ -108,6 +114,7 @@ export const DIFFERENCE_OPERATIONS = {
 function decisionOfOne(decision: DifferenceDecision, summary: string): Operation<ApiDeps & OperatorDeps> {
   return operation({
     route: `POST /v1/operator/differences/{differenceId}/${decision}`,
+    retry: 'key',
     permission: 'operate',
     summary,
     description:
@@ -118,10 +125,10 @@ function decisionOfOne(decision: DifferenceDecision, summary: string): Operation
     errors: ['DIFFERENCE_NOT_FOUND', 'DECISION_IMPOSSIBLE', 'ORDERS_MISSING', 'TEMPORAL_UNAVAILABLE'],
     async handle(
       { pool, executions, adjustmentsNeedFunds },
-      { params: { differenceId: id }, body: command, response },
+      { params: { differenceId: id }, body: command, response, once },
     ) {
       try {
-        const { difference, adopted } = await decideDifference(pool, {
+        const { difference, adopted } = await decideOnce(pool, once, {
           ...{ ...command, id, decision },
           by: operatorOf(response),
           mayMoveMoney: mayApproveMoney(response, adjustmentsNeedFunds),
@@ -143,6 +150,7 @@ function decisionOfOne(decision: DifferenceDecision, summary: string): Operation
 function decisionOfMany(decision: DifferenceDecision, summary: string): Operation<ApiDeps & OperatorDeps> {
   return operation({
     route: `POST /v1/operator/differences/${decision}`,
+    retry: 'key',
     permission: 'operate',
     summary,
     description:
@@ -157,28 +165,44 @@ function decisionOfMany(decision: DifferenceDecision, summary: string): Operatio
       },
     },
     errors: ['ORDERS_MISSING', 'TEMPORAL_UNAVAILABLE'],
-    /** Decides one difference after the other, because a refusal must not undo the others. */
-    async handle({ pool, executions, adjustmentsNeedFunds }, { body: { ids, reason }, response }) {
-      const by = operatorOf(response);
-      const mayMoveMoney = mayApproveMoney(response, adjustmentsNeedFunds);
-      const differences: DifferenceBody[] = [];
-      const refusals: { readonly id: string; readonly detail: string }[] = [];
-      const adopted: ExecutionBatch[] = [];
-      for (const id of ids) {
-        try {
-          const decided = await decideDifference(pool, { id, decision, reason, by, mayMoveMoney });
-          differences.push(decided.difference);
-          if (decided.adopted !== undefined) adopted.push(decided.adopted);
-        } catch (error) {
-          if (!(error instanceof DifferenceRefusedError)) throw error;
-          refusals.push({ id, detail: error.message });
-        }
-      }
-      // If this fails, the decisions are stored already, and a retry delivers the executions again.
-      for (const batch of oneForEachOrder(adopted)) await executions.deliver(batch);
-      return { differences, refusals };
+    handle(deps, { body: { ids, reason }, response, once }) {
+      const command = {
+        decision,
+        reason,
+        by: operatorOf(response),
+        mayMoveMoney: mayApproveMoney(response, deps.adjustmentsNeedFunds),
+      };
+      return once.runSteps(deps.pool, {
+        prepare: () => decideEach(deps, ids, command, once),
+        change: (_, decided) => Promise.resolve(decided),
+      });
     },
   });
+}
+
+/** Decides one difference after the other, because a refusal must not undo the others. */
+async function decideEach(
+  { pool, executions }: ApiDeps & OperatorDeps,
+  ids: readonly string[],
+  command: Omit<DifferenceCommand, 'id'>,
+  once: Once,
+) {
+  const differences: DifferenceBody[] = [];
+  const refusals: { readonly id: string; readonly detail: string }[] = [];
+  const adopted: ExecutionBatch[] = [];
+  for (const id of ids) {
+    try {
+      const decided = await decideOnce(pool, once.part(id), { ...command, id });
+      differences.push(decided.difference);
+      if (decided.adopted !== undefined) adopted.push(decided.adopted);
+    } catch (error) {
+      if (!(error instanceof DifferenceRefusedError)) throw error;
+      refusals.push({ id, detail: error.message });
+    }
+  }
+  // If this fails, the decisions are stored already, and a retry delivers the executions again.
+  for (const batch of oneForEachOrder(adopted)) await executions.deliver(batch);
+  return { differences, refusals };
 }
 
 function oneForEachOrder(batches: readonly ExecutionBatch[]): ExecutionBatch[] {

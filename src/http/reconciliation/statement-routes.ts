@@ -129,6 +129,7 @@ export const STATEMENT_OPERATIONS = {
   }),
   importStatement: operation({
     route: 'POST /v1/operator/statements',
+    retry: 'key',
     permission: 'operate',
     summary: 'Compare a statement of a broker with the fills',
     description: 'Importing the same content again changes nothing.',
@@ -147,14 +148,15 @@ export const STATEMENT_OPERATIONS = {
       schema: importedStatementBody,
       example: { ...EXAMPLE_STATEMENT, usage: EXAMPLE_USAGE },
     },
-    handle({ pool }, { body: { content, contentEncoding, ...named }, response }) {
+    handle({ pool }, { body: { content, contentEncoding, ...named }, response, once }) {
       const file = bytesOf(content, contentEncoding);
       const statement = { ...named, file, importedBy: operatorOf(response) };
-      return refusing(() => importStatementFile(pool, statement));
+      return refusing(() => importStatementFile(pool, statement, once));
     },
   }),
   previewStatement: operation({
     route: 'POST /v1/operator/statements/preview',
+    retry: 'harmless',
     permission: 'observe',
     summary: 'Read a statement without comparing it',
     description: 'Shows the first trades as Tekil reads them, how they were understood, and what is unclear.',
@@ -174,6 +176,7 @@ export const STATEMENT_OPERATIONS = {
   }),
   withdrawStatement: operation({
     route: 'POST /v1/operator/statements/{statementId}/withdraw',
+    retry: 'key',
     permission: 'operate',
     summary: 'Withdraw a statement that was imported by mistake',
     description: 'It no longer counts, and earlier ones count again. Importing it again undoes this.',
@@ -188,12 +191,14 @@ export const STATEMENT_OPERATIONS = {
       },
     },
     errors: ['STATEMENT_NOT_FOUND'],
-    async handle({ pool }, { params: { statementId: id }, body: { reason }, response }) {
+    handle({ pool }, { params: { statementId: id }, body: { reason }, response, once }) {
       const by = operatorOf(response);
-      const statement = await withdrawStatement(pool, { id, reason, by });
-      if (statement === undefined)
-        throw new ProblemError('STATEMENT_NOT_FOUND', `there is no statement ${id}`);
-      return statement;
+      return once.run(pool, async (connection) => {
+        const statement = await withdrawStatement(connection, { id, reason, by });
+        if (statement === undefined)
+          throw new ProblemError('STATEMENT_NOT_FOUND', `there is no statement ${id}`);
+        return statement;
+      });
     },
   }),
 };

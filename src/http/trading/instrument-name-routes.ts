@@ -22,6 +22,7 @@ export const INSTRUMENT_NAME_OPERATIONS = {
   }),
   changeInstrumentNames: operation({
     route: 'PATCH /v1/operator/instrument-names',
+    retry: 'key',
     permission: 'operate',
     summary: 'Add, replace or remove names of symbols',
     description:
@@ -31,8 +32,13 @@ export const INSTRUMENT_NAME_OPERATIONS = {
       example: { names: [EXAMPLE_NAME], reason: 'the list of the venue' },
     },
     answer: ALL_NAMES,
-    async handle({ pool }, { body: { reason, ...change }, response }) {
-      setNotes(response, await changeInstrumentNames(pool, change, authorOf(response, reason)));
+    async handle({ pool }, { body: { reason, ...change }, response, once }) {
+      setNotes(
+        response,
+        await once.run(pool, (connection) =>
+          changeInstrumentNames(connection, change, authorOf(response, reason)),
+        ),
+      );
       return { names: await listInstrumentNames(pool) };
     },
   }),

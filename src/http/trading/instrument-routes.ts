@@ -27,6 +27,7 @@ const EXAMPLE = {
 export const INSTRUMENT_OPERATIONS = {
   defineInstrument: operation({
     route: 'POST /v1/operator/instruments',
+    retry: 'key',
     permission: 'operate',
     summary: 'Add or replace an instrument',
     description:
@@ -34,16 +35,20 @@ export const INSTRUMENT_OPERATIONS = {
     body: { schema: instrumentDefinitionBody, example: EXAMPLE },
     answer: { description: 'All instruments', schema: instrumentListBody },
     errors: ['DECISION_IMPOSSIBLE'],
-    async handle({ pool }, { body: { reason, allowCloseOut, ...instrument }, response }) {
+    async handle({ pool }, { body: { reason, allowCloseOut, ...instrument }, response, once }) {
       requirePermission(response, 'funds');
-      const notes = await importInstruments(pool, [instrument], authorOf(response, reason), {
-        allowCloseOut,
-      }).catch((error: unknown) => {
-        if (!(error instanceof TermsRefusedError)) throw error;
-        const detail =
-          'this changes what past trades are worth, which only "tekil instruments import --restate" can do';
-        throw new ProblemError('DECISION_IMPOSSIBLE', detail, { cause: error });
-      });
+      const notes = await once
+        .run(pool, (connection) =>
+          importInstruments(connection, [instrument], authorOf(response, reason), {
+            allowCloseOut,
+          }),
+        )
+        .catch((error: unknown) => {
+          if (!(error instanceof TermsRefusedError)) throw error;
+          const detail =
+            'this changes what past trades are worth, which only "tekil instruments import --restate" can do';
+          throw new ProblemError('DECISION_IMPOSSIBLE', detail, { cause: error });
+        });
       const unlisted = (await listUnlistedSymbols(pool)).slice(0, MAX_NOTED_SYMBOLS);
       setNotes(response, [
         ...unlisted.map(

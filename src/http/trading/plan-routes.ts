@@ -43,19 +43,21 @@ export const PLAN_OPERATIONS = {
   }),
   setPlan: operation({
     route: 'POST /v1/operator/plans',
+    retry: 'key',
     permission: 'funds',
     summary: 'Create or change a plan',
-    description: `${NEEDS_FUNDS} A changed term reaches the accounts that still have the old value, before the answer. Safe to repeat.`,
+    description: `${NEEDS_FUNDS} A changed term reaches the accounts that still have the old value, before the answer.`,
     body: { schema: planChangeBody, example: { ...EXAMPLE_TERMS, minMarginRate: '20%' } },
     answer: { description: 'The plan', schema: planBody, example: EXAMPLE_PLAN },
-    handle: async ({ pool }, { body, response }) =>
-      noting(response, await setPlan(pool, body, operatorOf(response))),
+    handle: async ({ pool }, { body, response, once }) =>
+      noting(response, await setPlan(pool, body, operatorOf(response), once)),
   }),
   setDefaultPlan: operation({
     route: 'POST /v1/operator/plans/default',
+    retry: 'key',
     permission: 'funds',
     summary: 'Choose the plan of new accounts',
-    description: `${NEEDS_FUNDS} An account joins it with its first key that can trade. One without terms can then only reduce its positions. Safe to repeat.`,
+    description: `${NEEDS_FUNDS} An account joins it with its first key that can trade. One without terms can then only reduce its positions.`,
     body: {
       schema: defaultPlanRequestBody,
       example: { plan: 'retail', existing: 'unchecked', reason: 'going live' },
@@ -66,8 +68,8 @@ export const PLAN_OPERATIONS = {
       example: { defaultPlan: 'retail', joined: 2 },
     },
     errors: ['ORDERS_MISSING'],
-    handle: async ({ pool }, { body, response }) =>
-      noting(response, await setDefaultPlan(pool, body, operatorOf(response))),
+    handle: async ({ pool }, { body, response, once }) =>
+      noting(response, await setDefaultPlan(pool, body, operatorOf(response), once)),
   }),
   listAccountsWithoutTerms: operation({
     route: 'GET /v1/operator/accounts-without-terms',

@@ -78,6 +78,7 @@ export const TRADING_OPERATIONS = {
   }),
   changeTradingRule: operation({
     route: 'PATCH /v1/operator/trading-rules',
+    retry: 'key',
     permission: 'operate',
     summary: 'Change limits, or halt and resume trading',
     description:
@@ -85,12 +86,12 @@ export const TRADING_OPERATIONS = {
     body: { schema: tradingRuleChangeBody, example: EXAMPLE_CHANGE },
     answer: { description: 'The rule', schema: changedRuleBody, example: EXAMPLE_ANSWER },
     errors: ['ORDERS_MISSING'],
-    async handle({ pool, readQuotes, marginNeedsFunds }, { body: change, response }) {
+    async handle({ pool, readQuotes, marginNeedsFunds }, { body: change, response, once }) {
       if (change.plan !== undefined || (marginNeedsFunds && concernsMargin(change)))
         requirePermission(response, 'funds');
       const findQuotedSymbols = async (filter: string): Promise<string[]> =>
         (await readQuotes(filter)).symbols.map(({ symbol }) => symbol);
-      const changed = await changeTradingRule(pool, change, operatorOf(response), findQuotedSymbols);
+      const changed = await changeTradingRule(pool, change, operatorOf(response), findQuotedSymbols, once);
       setNotes(response, changed.notes);
       return changed;
     },

@@ -29,6 +29,7 @@ export const VENUE_OPERATIONS = {
   }),
   changeVenue: operation({
     route: 'PATCH /v1/operator/venues/{venue}',
+    retry: 'key',
     permission: 'operate',
     summary: 'Halt, restrict or resume a venue',
     description:
@@ -36,8 +37,8 @@ export const VENUE_OPERATIONS = {
     params: z.object({ venue: venueField }),
     body: { schema: venueChangeBody, example: EXAMPLE_CHANGE },
     answer: { description: 'The venue', schema: venueBody, example: EXAMPLE_VENUE },
-    async handle({ pool }, { params, body, response }) {
-      const venue = await changeVenue(pool, params.venue, body, operatorOf(response));
+    async handle({ pool }, { params, body, response, once }) {
+      const venue = await changeVenue(pool, params.venue, body, operatorOf(response), once);
       if (venue.state !== 'HALTED') setNotes(response, await noteMassCancels(pool, params));
       return venue;
     },
