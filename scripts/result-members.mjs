@@ -17,15 +17,22 @@ function linesOf(route, { responses }) {
   });
 }
 
-const lines = Object.entries(paths).flatMap(([path, operations]) =>
-  Object.entries(operations).flatMap(([method, operation]) =>
-    linesOf(`${method.toUpperCase()} ${path}`, operation),
-  ),
+const routes = Object.entries(paths).flatMap(([path, operations]) =>
+  Object.entries(operations).map(([method, operation]) => [`${method.toUpperCase()} ${path}`, operation]),
 );
+const lines = routes.flatMap(([route, operation]) => linesOf(route, operation));
+const keyed = routes
+  .filter(([, operation]) => operation['x-retry'] === 'key')
+  .map(([route]) => `  '${route}',`);
 
 console.log(`// Written by "npm run openapi". Do not edit.
 
 /** Members that the result of an operation always has, by method, path and status. */
 export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
 ${lines.toSorted().join('\n')}
-};`);
+};
+
+/** The operations that take an idempotency key. */
+export const KEYED_ROUTES: readonly string[] = [
+${keyed.toSorted().join('\n')}
+];`);

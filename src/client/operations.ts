@@ -68,6 +68,8 @@ export interface CallOptions {
 export interface RequestOptions extends CallOptions {
   /** Gets the warnings that come with an answer to an operator, such as for an unknown account. */
   readonly onNotes?: (notes: readonly string[]) => void;
+  /** For an operator's change that has no id of its own: a call with the same key is its retry. Default: a new key. */
+  readonly idempotencyKey?: string | undefined;
 }
 
 /** The arguments after the path. The input can be left out if nothing in it is required. */

@@ -40,11 +40,14 @@ export class OutcomeUnknownError extends Error {
   override readonly name = 'OutcomeUnknownError';
   /** The order that the request was about. To learn the outcome, send the same request again. */
   readonly clientOrderId: string | undefined;
+  /** Set for an operator's change. Pass it with the same request, to learn the outcome. */
+  readonly idempotencyKey?: string | undefined;
 
-  constructor(clientOrderId: string | undefined, cause: unknown) {
+  constructor(clientOrderId: string | undefined, cause: unknown, idempotencyKey?: string) {
     const subject = clientOrderId === undefined ? 'the request' : `the request for order ${clientOrderId}`;
     super(`there was no final answer to ${subject} in time: ${textOf(cause)}`, { cause });
     this.clientOrderId = clientOrderId;
+    this.idempotencyKey = idempotencyKey;
   }
 }
 
@@ -72,6 +75,8 @@ const NOT_ADMITTED: ReadonlySet<string> = new Set(['UNAUTHENTICATED', 'NOT_PERMI
 
 /** The results of the attempts to send a request so far. */
 export class Outcome<T> {
+  /** The `Idempotency-Key` of the next attempt. */
+  idempotencyKey: string | undefined;
   readonly #clientOrderId: string | undefined;
   readonly #hasOwnKey: boolean;
   #result: Answered<'data', T> | undefined;
@@ -81,7 +86,7 @@ export class Outcome<T> {
 
   /**
    * @param clientOrderId the order that the request is about; its decision is waited for
-   * @param hasOwnKey true for a new transfer, charge or order group
+   * @param hasOwnKey true for a new transfer, charge or order group, and for a change with an idempotency key
    */
   constructor(clientOrderId?: string, hasOwnKey = false) {
     this.#hasOwnKey = hasOwnKey;
@@ -133,7 +138,7 @@ export class Outcome<T> {
   /** @throws {OutcomeUnknownError} if an attempt may have had an effect, and no later one has shown it */
   result(): Answered<'data', T> {
     if (this.#result === undefined || this.#doubt !== undefined) {
-      throw new OutcomeUnknownError(this.#clientOrderId, this.#doubt);
+      throw new OutcomeUnknownError(this.#clientOrderId, this.#doubt, this.idempotencyKey);
     }
     return this.#result;
   }

@@ -142,3 +142,31 @@ export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'POST /v1/orders/{clientOrderId}/cancel 202': ['accountId', 'clientOrderId'],
   'POST /v1/orders/{clientOrderId}/replace 202': ['replaceId', 'status'],
 };
+
+/** The operations that take an idempotency key. */
+export const KEYED_ROUTES: readonly string[] = [
+  'PATCH /v1/operator/accounts/{accountId}',
+  'PATCH /v1/operator/instrument-names',
+  'PATCH /v1/operator/trading-rules',
+  'PATCH /v1/operator/venues/{venue}',
+  'POST /v1/operator/api-keys',
+  'POST /v1/operator/cancel-all',
+  'POST /v1/operator/commissions',
+  'POST /v1/operator/commissions/remove',
+  'POST /v1/operator/differences/accept',
+  'POST /v1/operator/differences/adopt',
+  'POST /v1/operator/differences/{differenceId}/accept',
+  'POST /v1/operator/differences/{differenceId}/adopt',
+  'POST /v1/operator/instruments',
+  'POST /v1/operator/nights/{day}',
+  'POST /v1/operator/orders/{accountId}/{clientOrderId}/end',
+  'POST /v1/operator/orders/{accountId}/{clientOrderId}/seen',
+  'POST /v1/operator/plans',
+  'POST /v1/operator/plans/default',
+  'POST /v1/operator/prices',
+  'POST /v1/operator/prices/pair',
+  'POST /v1/operator/recovery/seen',
+  'POST /v1/operator/statements',
+  'POST /v1/operator/statements/{statementId}/withdraw',
+  'POST /v1/operator/swaps',
+];

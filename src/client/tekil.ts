@@ -1,5 +1,6 @@
 import { submitTogether } from './batch';
-import { newId, repeatFor, requireValid, send, type Connection } from './connection';
+import { call } from './call';
+import { newId, requireValid, type Connection } from './connection';
 import { streamEvents, type EventOptions } from './event-stream';
 import type {
   AnyInput,
@@ -16,7 +17,7 @@ import type {
   StrictOrder,
 } from './operations';
 import { readUntilEnd, StillOpenError } from './order-end';
-import { dataOf, named, Outcome, OutcomeUnknownError, RefusalError, type Answered } from './outcome';
+import { dataOf, named, OutcomeUnknownError, RefusalError, type Answered, type Outcome } from './outcome';
 import { pages } from './pages';
 import type { EventType, TypedEvent } from './typed-events';
 
@@ -367,22 +368,14 @@ export class Tekil {
     return (await this.#call('GET', '/v1/orders/{clientOrderId}', input, options, clientOrderId)).result();
   }
 
-  async #call<M extends Method, P extends PathOf<M>>(
+  #call<M extends Method, P extends PathOf<M>>(
     method: M,
     path: P,
     input: AnyInput = {},
-    { timeoutMs = this.#timeoutMs, onNotes }: RequestOptions = {},
+    { timeoutMs = this.#timeoutMs, ...options }: RequestOptions = {},
     clientOrderId?: string,
   ): Promise<Outcome<Output<M, P>>> {
-    const hasOwnId = path === TRANSFERS || path === CHARGES || (method === 'POST' && path === GROUPS);
-    const outcome = new Outcome<Output<M, P>>(clientOrderId, hasOwnId);
-    const message = { ...input, method, path };
-    await repeatFor(timeoutMs, async (leftMs) => {
-      const answer = await send(this.#connection, message, leftMs);
-      if ('notes' in answer) onNotes?.(answer.notes);
-      return outcome.take(answer);
-    });
-    return outcome;
+    return call(this.#connection, { ...input, method, path }, { ...options, timeoutMs, clientOrderId });
   }
 }
 

@@ -4,6 +4,7 @@ import { dataOf, isUnanswered, messageOf, useMayAct, useRefresh, type Answer } f
 import { amountOf, commaDoubt } from './figures';
 import { Known } from './known';
 import { recordNotes } from './notes';
+import { forgetKeys } from './retries';
 import type { Deal } from './trades';
 import { capitalised, inWords } from './words';
 
@@ -161,6 +162,7 @@ function ActionForm<T>(props: FormProps<T>): ReactElement {
   const element = useRef<HTMLFormElement>(null);
   const [form, setForm] = useState(() => new FormData());
   useEffect(() => {
+    forgetKeys();
     // The fields may begin with values.
     if (element.current !== null) setForm(new FormData(element.current));
   }, []);
@@ -177,6 +179,7 @@ function ActionForm<T>(props: FormProps<T>): ReactElement {
       onChange={({ currentTarget }) => {
         setForm(new FormData(currentTarget));
         setAsked('');
+        forgetKeys();
       }}
     >
       {preview === undefined ? description : null}

@@ -24,6 +24,7 @@ import {
 import type { TradingDayEnd } from '../domain/deadlines';
 import { recordAnswer, recordDayEnd, recordTime, serverTimeMs } from './clock';
 import { recordNotes } from './notes';
+import { sendChange } from './retries';
 import type { Schemas } from './schemas';
 import { recordSignOn } from './sign-on';
 import { fieldName, inWords } from './words';
@@ -35,6 +36,7 @@ const SESSION_TIMEOUT_MS = 20_000;
 const REFRESH_INTERVAL_MS = 3_000;
 /** The server refuses requests with a session that lack this header. */
 const HEADERS = { 'x-tekil-console': '1' };
+const CONNECTION = { url: '', headers: HEADERS };
 
 const tekil = new Tekil({ headers: HEADERS, timeoutMs: TIMEOUT_MS });
 
@@ -62,7 +64,7 @@ async function read<T>(
 ): Promise<Answer<T>> {
   const outcome = new Outcome<T>();
   await repeatFor(timeoutMs, async (leftMs) => {
-    const answer = await send({ url: '', headers: HEADERS }, { ...input, method: 'GET', path }, leftMs);
+    const answer = await send(CONNECTION, { ...input, method: 'GET', path }, leftMs);
     if ('cause' in answer) return outcome.take(answer);
     const server = answer.status >= 500 ? SERVERS[(answer.body as Schemas['Problem']).code] : undefined;
     if (server !== undefined) throw new OutageError(server);
@@ -85,7 +87,11 @@ function calls<M extends Method>(method: M) {
     await new Promise((resolve) => setTimeout(resolve));
     const answer = await (method === 'GET'
       ? read<Output<M, P>>(path, input, { ...options, onNotes })
-      : tekil.request(method, path, ...([input, { ...options, onNotes }] as unknown as Rest<M, P>)));
+      : sendChange<Output<M, P>>(
+          CONNECTION,
+          { ...(input as AnyInput), method, path },
+          { timeoutMs: TIMEOUT_MS, ...options, onNotes },
+        ));
     recordAnswer();
     return answer;
   };

@@ -1,0 +1,73 @@
+import { newId, repeatFor, send, type Connection, type Message } from './connection';
+import type { RequestOptions, Schemas } from './operations';
+import { Outcome, type Answer, type NoAnswer } from './outcome';
+import { KEYED_ROUTES } from './result-members';
+
+const ROUTES_WITH_OWN_ID = [
+  'POST /v1/operator/transfers',
+  'POST /v1/operator/charges',
+  'POST /v1/order-groups',
+];
+
+interface Call extends RequestOptions {
+  readonly timeoutMs: number;
+  /** The order that the request is about. */
+  readonly clientOrderId?: string | undefined;
+  /** Like `idempotencyKey`, if no attempt with that key has been answered. */
+  readonly unansweredKey?: string | undefined;
+}
+
+/** Sends a request until its outcome is known, or the time is over. */
+export async function call<T>(
+  connection: Connection,
+  message: Message,
+  { timeoutMs, onNotes, clientOrderId, idempotencyKey = '', unansweredKey }: Call,
+): Promise<Outcome<T>> {
+  const route = `${message.method} ${message.path}`;
+  const isKeyed = KEYED_ROUTES.includes(route);
+  const outcome = new Outcome<T>(clientOrderId, isKeyed || ROUTES_WITH_OWN_ID.includes(route));
+  const ownsKey = idempotencyKey === '';
+  if (isKeyed) outcome.idempotencyKey = ownsKey ? (unansweredKey ?? newId()) : idempotencyKey;
+  await repeatFor(timeoutMs, async (leftMs) => {
+    const endsAtMs = performance.now() + leftMs;
+    const answer = await send(withKey(connection, outcome.idempotencyKey), message, leftMs);
+    const keyId = ownsKey ? issuedKeyOf(answer) : undefined;
+    if (keyId === undefined) {
+      if ('notes' in answer) onNotes?.(answer.notes);
+      return outcome.take(answer);
+    }
+    // Nobody else has sent this request, so nobody has that secret. The next attempt asks for another one.
+    if (await revoke(connection, keyId, endsAtMs - performance.now())) outcome.idempotencyKey = newId();
+    return outcome.take({ cause: `the answer with the secret of the API key ${keyId} was lost` });
+  });
+  return outcome;
+}
+
+/** The key replaces one in the headers of all requests, which would make each later change a retry. */
+function withKey(connection: Connection, key: string | undefined): Connection {
+  if (key === undefined) return connection;
+  const others = Object.entries(connection.headers).filter(
+    ([name]) => name.toLowerCase() !== 'idempotency-key',
+  );
+  // A header can't have every character.
+  const value = key.replaceAll(/[^ -~]/g, (character) => `%${character.charCodeAt(0)};`);
+  return { ...connection, headers: { ...Object.fromEntries(others), 'idempotency-key': value } };
+}
+
+/** The API key that an earlier attempt has created. */
+function issuedKeyOf(answer: Answer | NoAnswer): string | undefined {
+  return 'status' in answer && answer.status === 409 ? (answer.body as Schemas['Problem']).keyId : undefined;
+}
+
+/** Returns true if the key is certainly void. A restore may have lost it. */
+async function revoke(connection: Connection, keyId: string, timeoutMs: number): Promise<boolean> {
+  const message = {
+    method: 'POST',
+    path: '/v1/operator/api-keys/{keyId}/revoke',
+    params: { path: { keyId } },
+    body: { reason: 'its secret was never shown' },
+  };
+  const answer = await send(connection, message, timeoutMs);
+  if ('cause' in answer) return false;
+  return answer.status === 200 || (answer.body as Schemas['Problem']).code === 'API_KEY_NOT_FOUND';
+}

@@ -1,0 +1,33 @@
+import { call } from '../client/call';
+import type { Connection, Message } from '../client/connection';
+import type { RequestOptions } from '../client/operations';
+import type { Answered } from '../client/outcome';
+
+/** The idempotency keys of the changes without an answer, by their requests. */
+const unanswered = new Map<string, string | undefined>();
+
+/** Makes whatever is sent next a new request. */
+export function forgetKeys(): void {
+  unanswered.clear();
+}
+
+/** Sends a change. If it gets no answer, the same change is its retry. @throws {OutcomeUnknownError} */
+export async function sendChange<T>(
+  connection: Connection,
+  message: Message,
+  options: RequestOptions & { readonly timeoutMs: number },
+): Promise<Answered<'data', T>> {
+  const request = JSON.stringify(message);
+  const unansweredKey = isKillSwitch(message) ? undefined : unanswered.get(request);
+  unanswered.set(request, unansweredKey);
+  const outcome = await call<T>(connection, message, { ...options, unansweredKey });
+  if (unanswered.has(request)) unanswered.set(request, outcome.idempotencyKey);
+  const answer = outcome.result();
+  unanswered.delete(request);
+  return answer;
+}
+
+/** Each press counts, because somebody may have resumed trading since the last one. */
+function isKillSwitch({ path, body }: Message): boolean {
+  return path === '/v1/operator/cancel-all' || (body as { state?: string } | undefined)?.state === 'HALTED';
+}
