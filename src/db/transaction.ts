@@ -74,7 +74,8 @@ export async function atomically<T>(
     await database.query('release savepoint atomically');
     return result;
   } catch (error) {
-    await undo();
+    // On a silent connection, that would wait as well. The whole transaction fails.
+    if (databaseFault(error) !== 'unreachable') await undo();
     throw error;
   }
 }

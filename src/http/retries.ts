@@ -31,14 +31,14 @@ export async function handleOnce<Result>(
 ): Promise<Result> {
   const once = onceOf(route, request, response);
   try {
-    return await handle(once);
-  } catch (error) {
-    throw problemOf(error);
-  } finally {
+    const result = await handle(once);
     if (once.replayed !== undefined && !response.headersSent) {
       response.setHeader('Idempotency-Replayed', 'true');
       addNotes(response, once.notes);
     }
+    return result;
+  } catch (error) {
+    throw problemOf(error);
   }
 }
 

@@ -9,6 +9,7 @@ import type { Operation } from '../../src/http/operation';
 import { commandsOf } from '../support/commands';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { runTekil } from '../support/run-tekil';
+import type { TestDatabase } from '../support/test-database';
 
 /** The members of a request. They become path, query and body, or arguments and options. */
 export type Fields = Readonly<Record<string, unknown>>;
@@ -31,12 +32,12 @@ export interface Desk {
 export const COMMANDS = new Map(commandsOf(tekilProgram()));
 export const OPERATIONS = new Map(API.Operator.flatMap((each) => Object.entries<Operation<never>>(each)));
 
-function hasOption(command: string, flag: string): boolean {
+export function hasOption(command: string, flag: string): boolean {
   return COMMANDS.get(command)!.options.some(({ long }) => long === flag);
 }
 
-export async function openDesk(): Promise<Desk> {
-  const api = await startHttpApi();
+export async function openDesk(database?: TestDatabase): Promise<Desk> {
+  const api = await startHttpApi({}, database);
   const client = await api.client('desk', 'operator', { mayMoveMoney: true });
   const by = `api-key:${client.key.split('_')[1]}`;
   const folder = mkdtempSync(join(tmpdir(), 'tekil-desk-'));
@@ -64,11 +65,14 @@ export async function openDesk(): Promise<Desk> {
 async function callOperation(
   client: HttpClient,
   { method, path }: Operation<never>,
-  fields: Fields,
+  { idempotencyKey, ...fields }: Fields,
 ): Promise<Outcome> {
   const url = path.replaceAll(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(String(fields[name])));
   const rest = Object.fromEntries(Object.entries(fields).filter(([name]) => !path.includes(`{${name}}`)));
-  const headers = { 'content-type': 'application/json' };
+  const headers = {
+    'content-type': 'application/json',
+    ...(typeof idempotencyKey === 'string' && { 'idempotency-key': idempotencyKey }),
+  };
   const answer = await (method === 'get'
     ? client.get(`${url}?${new URLSearchParams(rest as Record<string, string>).toString()}`)
     : client.call(method.toUpperCase(), url, { headers, body: JSON.stringify(rest) }));

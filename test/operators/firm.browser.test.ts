@@ -1,5 +1,7 @@
 import { openNights } from '../../src/db/nights/nights';
 import { runNight } from '../../src/db/nights/run-night';
+import { importSwaps, listSwapRates } from '../../src/db/nights/swap-rates';
+import { changeTradingRule, findRule } from '../../src/db/trading/trading-rules';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../src/domain/trading-day';
 import { Market, SAMPLING } from '../margin/market';
 import { testWithBrowser } from '../support/browser';
@@ -110,4 +112,41 @@ testWithBrowser('a swap rate and a missing closing price are set, and the firm s
   await open('/positions?by=symbol');
   await page.locator('.sums > div', { hasText: 'Swaps50.00 USD' }).waitFor();
   await page.getByRole('row', { name: 'ES main 1 0 1 250,000.00 USD' }).waitFor();
+});
+
+/** Each request arrives, and its answer is lost, until the dialog has given up. */
+async function withoutAnswers(url: string, press: () => Promise<void>): Promise<void> {
+  const { page, see } = await desk();
+  await page.route(url, (route) =>
+    route.request().method() === 'GET' ? route.continue() : route.fetch().then(() => route.abort()),
+  );
+  await press();
+  await see('It may be done all the same');
+  await page.unrouteAll({ behavior: 'wait' });
+}
+
+testWithBrowser('a form that is sent again undoes no correction', async () => {
+  const { open, see, begin, submit, finish } = await desk();
+  await open('/swaps');
+  await begin('New rate', { Symbol: 'EURUSD', Long: '-7', Short: '1', Days: '360' });
+  await withoutAnswers('**/operator/swaps', submit);
+  const rates = [{ symbol: 'EURUSD', long: '-2.5', short: '1', daysPerYear: 360 as const }];
+  await importSwaps(market.pool, { rates, reason: 'corrected' }, 'bob', SAMPLING);
+  await finish();
+  await see('and not again now');
+  expect(await listSwapRates(market.pool, { from: '2999-01-01', symbols: ['EURUSD'] })).toMatchObject(rates);
+});
+
+testWithBrowser('a second press of Halt halts, although the first one has no answer', async () => {
+  const { open, see, begin, submit, finish } = await desk();
+  const state = async () => (await findRule(market.pool, {}))?.state;
+  await open('/');
+  await begin('Halt trading');
+  await submit();
+  await see('Halt?');
+  await withoutAnswers('**/trading-rules', submit);
+  expect(await state()).toBe('HALTED');
+  await changeTradingRule(market.pool, { state: 'ACTIVE', reason: 'resumed' }, 'bob');
+  await finish();
+  expect(await state()).toBe('HALTED');
 });

@@ -4,17 +4,10 @@ import { askVenueAsOperator, cancelOrderAsOperator } from '../../src/db/orders/o
 import { findOrder } from '../../src/db/orders/orders';
 import { allRows } from '../../src/db/pool';
 import { anOrder } from '../support/http-api';
-import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
-import { PRICE_CASES } from '../margin/action-cases';
-import { COMMISSION_CASES, TRANSFER_CASES } from '../money/action-cases';
-import { NIGHT_CASES } from '../nights/action-cases';
-import { MASS_CANCEL_CASES } from '../orders/action-cases';
-import { PLAN_CASES } from '../plans/action-cases';
-import { RECOVERY_CASES } from '../recovery/action-cases';
-import { NAME_CASES } from './account-cases';
-import { ACTION_CASES, aDifference, aTransfer, type Scene } from './action-cases';
+import { anAcceptedOrder } from '../support/orders';
+import { aDifference, aTransfer } from './action-cases';
+import { aSceneAt, CASES, hashTables } from './all-cases';
 import { COMMANDS, openDesk, OPERATIONS, type Desk, type Fields } from './desk';
-import { INSTRUMENT_CASES } from './instrument-cases';
 
 // As in the routes, Temporal is a fake.
 jest.mock('../../src/services/shared/temporal-client', () => ({
@@ -29,19 +22,6 @@ jest.mock('../../src/db/orders/mass-cancels', () => ({
   ...jest.requireActual<object>('../../src/db/orders/mass-cancels'),
   findMassCancelProgress: () => ({ requested: 0, confirmed: 0, stillOpen: 0, endedAt: 'now' }),
 }));
-
-const ALL_CASES = [
-  ...ACTION_CASES,
-  ...COMMISSION_CASES,
-  ...INSTRUMENT_CASES,
-  ...MASS_CANCEL_CASES,
-  ...NAME_CASES,
-  ...NIGHT_CASES,
-  ...PLAN_CASES,
-  ...PRICE_CASES,
-  ...RECOVERY_CASES,
-  ...TRANSFER_CASES,
-];
 
 /** Commands that only read, or that install, run and repair Tekil. */
 const NO_ACTIONS = `
@@ -63,20 +43,8 @@ beforeAll(async () => {
 });
 afterAll(() => desk.stop());
 
-async function aScene(): Promise<Scene> {
-  const { pool } = desk.api;
-  const order = await anAcceptedOrder(pool, { type: 'limit', limitPrice: '1.1' });
-  await applyTo(pool, order, anExecutionOf(order, 'FILL'));
-  return { desk, pool, order, accountId: order.request.accountId };
-}
-
-/** A hash of each table. Duplicates are counted in the background. */
-const readTables = () =>
-  allRows(desk.api.pool, {
-    text: `
-      select tablename, md5(query_to_xml(format('select t::text from %I t order by 1', tablename), true, false, '')::text)
-      from pg_tables where schemaname = current_schema() and tablename <> 'duplicates' order by tablename`,
-  });
+const aScene = () => aSceneAt(desk);
+const readTables = () => hashTables(desk.api.pool);
 
 const entriesWith = (reason: string) =>
   allRows<AuditEntry>(desk.api.pool, {
@@ -85,18 +53,16 @@ const entriesWith = (reason: string) =>
   });
 
 describe('an action of an operator', () => {
-  const cases = ALL_CASES.flatMap((each) => each.ways.map((way) => ({ ...each, way })));
-
   test('has a case for each operation and command', () => {
     const changing = [
       ...[...OPERATIONS].filter(([, { permission }]) => permission !== 'observe').map(([id]) => id),
       ...[...COMMANDS.keys()].filter((command) => !NO_ACTIONS.includes(command)),
     ];
     // Running the night decides nothing: it only does now what the schedule would do.
-    expect(new Set([...cases.map(({ way }) => way), 'runNight', 'night run'])).toEqual(new Set(changing));
+    expect(new Set([...CASES.map(({ way }) => way), 'runNight', 'night run'])).toEqual(new Set(changing));
   });
 
-  test.each(cases)('has one audit entry, and none if it fails: $action by $way', async (each) => {
+  test.each(CASES)('has one audit entry, and none if it fails: $action by $way', async (each) => {
     const { action, way, refused, values } = each;
     const reason = `${action} by ${way}`;
     const fields = { ...(await each.given(await aScene())), reason };
