@@ -1,0 +1,104 @@
+/** What the model knows of the market, and what an account is worth by that. It imports nothing of Tekil. */
+
+export interface Listing {
+  symbol: string;
+  readonly currency: string;
+  readonly marginRate: number;
+  readonly lotSize: number;
+  /** The true price. */
+  price: number;
+  /** The last price that Tekil could be certain of: that of sound trading, of the close or of an operator. */
+  certain: number;
+  /** All prices that have been true. */
+  readonly prices: number[];
+  feed: keyof typeof FEEDS;
+  isHalted: boolean;
+  isClosed: boolean;
+  isGiven: boolean;
+  /** What has happened since it last traded soundly. */
+  troubles: string[];
+}
+
+/** The bid and the ask, as multiples of the true price. */
+const FEEDS = {
+  sound: [0.99995, 1.00005],
+  missing: null,
+  'high ask': [0.99995, 1.19],
+  'low bid': [0.83, 1.00005],
+  tenfold: [9.9995, 10.0005],
+  tenth: [0.099995, 0.100005],
+} as const;
+
+/** A share of each amount that covers a sound spread. The judge's doubles are far more exact than that. */
+const TOLERANCE = 0.0002;
+
+export const textOf = (value: number): string => String(Number(value.toFixed(9)));
+
+export function quoteOf({ feed, price }: Listing): string | null {
+  return FEEDS[feed]?.map((factor) => textOf(price * factor)).join('/') ?? null;
+}
+
+export const isSound = ({ troubles }: Listing): boolean => troubles.length === 0;
+
+/** True if nothing that Tekil has seen lately is near the true price. */
+export const isHidden = ({ feed, isGiven }: Listing): boolean =>
+  !isGiven && (feed === 'tenfold' || feed === 'tenth');
+
+export interface Holding {
+  readonly listing: Listing;
+  readonly quantity: number;
+  readonly averagePrice: number;
+  /** The signed quantity that was filled after the market's close, at the true price. */
+  readonly afterHours: number;
+}
+
+export interface Books {
+  readonly balances: Readonly<Record<string, number>>;
+  readonly holdings: readonly Holding[];
+}
+
+export function pairOf(listings: readonly Listing[], currency: string): Listing | undefined {
+  return listings.find(({ symbol }) => symbol === `${currency}USD` || symbol === `USD${currency}`);
+}
+
+export function inDollars(amount: number, pair: Listing | undefined, price = pair?.price ?? 1): number {
+  return pair?.currency === 'USD' ? amount * price : amount / price;
+}
+
+/** The P&L less the maintenance margin, at the true price and at each other one that Tekil may rightly go by. */
+function surplusesOf({ listing, quantity, averagePrice, afterHours }: Holding): number[] {
+  const { price, certain, marginRate } = listing;
+  const at = (each: number): number =>
+    quantity * (each - averagePrice) - (Math.abs(quantity) * each * marginRate) / 2;
+  // The close is certain, but says nothing about what was traded after it.
+  if (listing.isClosed) return [at(price), at(certain) + afterHours * (price - certain)];
+  // Nobody can see a loss then, but there is no gain either.
+  return isHidden(listing) ? [at(price), Math.max(at(price), at(averagePrice))] : [at(price)];
+}
+
+/** The equity less the maintenance margin, in USD. An account is sound if `least` is positive, and fails if `most` is negative. */
+export function surplusOf(books: Books, listings: readonly Listing[]): Record<'least' | 'most', number> {
+  const parts = [
+    ...Object.entries(books.balances).map(([currency, size]) => ({ currency, size, values: [size] })),
+    ...books.holdings.map((each) => ({
+      currency: each.listing.currency,
+      size: each.quantity * each.listing.price,
+      values: surplusesOf(each),
+    })),
+  ];
+  const surplus = { least: 0, most: 0 };
+  for (const { currency, size, values } of parts) {
+    const pair = pairOf(listings, currency);
+    const tolerance = Math.abs(size) * TOLERANCE;
+    surplus.least += inDollars(Math.min(...values) - tolerance, pair);
+    surplus.most += inDollars(Math.max(...values) + tolerance, pair);
+  }
+  return surplus;
+}
+
+/** The symbols that an account holds, and those that convert its money. */
+export function dependenciesOf({ balances, holdings }: Books, listings: readonly Listing[]): Listing[] {
+  const held = holdings.map(({ listing }) => listing);
+  const currencies = [...Object.keys(balances), ...held.map(({ currency }) => currency)];
+  return [...new Set([...held, ...currencies.flatMap((each) => pairOf(listings, each) ?? [])])];
+}
