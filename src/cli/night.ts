@@ -102,13 +102,16 @@ export function registerNight(program: Command): void {
         ) =>
           withPool('night', databaseUrl, async (pool) => {
             const read = await readListFile(file, CLOSING_PRICE_LIST, answer);
-            await fromFile(closingPricesBody, { ...options, prices: read.items }, (request) =>
+            const notes = await fromFile(closingPricesBody, { ...options, prices: read.items }, (request) =>
               once.run(pool, (connection) =>
                 setClosingPrices(connection, { ...request, day }, by, calendar()),
               ),
             );
             printImported({ json }, read, 'prices');
-            printNotes(['the schedule books them within five minutes, and "tekil night run" at once']);
+            printNotes([
+              ...notes,
+              'the schedule books them within five minutes, and "tekil night run" at once',
+            ]);
           }),
       ),
     );

@@ -10,6 +10,7 @@ import { recordAction, type Action } from '../audit-log';
 import { findBooksState, requireCheckedBooks } from '../books';
 import { FieldRefusedError } from '../known-names';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+import { noteReplacedChanges } from '../replaced-changes';
 import { atomically, type Database } from '../transaction';
 import { refuseRows, refuseUnknownSymbols } from './refusals';
 import { lockNights, reviseNightsFrom } from './revisions';
@@ -112,13 +113,13 @@ export async function isNightReady(queryable: Queryable, accountId: string, day:
   return row !== undefined;
 }
 
-/** Supplies or corrects closing prices. @throws {FieldRefusedError} */
+/** Supplies or corrects closing prices, and returns notes. @throws {FieldRefusedError} */
 export function setClosingPrices(
   database: Database,
   request: ClosingPrices & { readonly day: string },
   by: string,
   calendar: Calendar,
-): Promise<void> {
+): Promise<string[]> {
   const { day, reason } = request;
   return atomically(database, async (connection) => {
     await requireCheckedBooks(connection);
@@ -126,7 +127,7 @@ export function setClosingPrices(
     await openNights(connection, calendar);
     const night = await requireNight(connection, day);
     const changes = await checkPrices(connection, request, day < nextDay(todayOf(calendar), -REVISED_NIGHTS));
-    if (changes.length === 0) return;
+    if (changes.length === 0) return [];
     const symbols = changes.map(({ stored, price, pricedAt }) => ({
       ...stored,
       price,
@@ -136,11 +137,10 @@ export function setClosingPrices(
     const [before, after] = [changes.map(({ stored }) => stored), symbols].map((rows) =>
       Object.fromEntries(rows.map(({ symbol, price }) => [symbol, price])),
     );
-    await changeNight(
-      connection,
-      { ...night, symbols },
-      { action: 'set closing prices', by, reason, before, after },
-    );
+    const action = { action: 'set closing prices', by, reason, before, after } as const;
+    const notes = await noteReplacedChanges(connection, { ...action, input: { day } });
+    await changeNight(connection, { ...night, symbols }, action);
+    return notes;
   });
 }
 

@@ -8,6 +8,7 @@ import { recordAction, subjectOfAll } from '../audit-log';
 import { requireCheckedBooks } from '../books';
 import { didYouMean, FieldRefusedError, valuesOf, type Noted } from '../known-names';
 import { allRows, type PoolClient, type Queryable } from '../pool';
+import { noteReplacedChanges } from '../replaced-changes';
 import { atomically, type Database } from '../transaction';
 import { knownPrice, openNights, todayOf, type Calendar } from './nights';
 import { refuseRows, refuseUnknownSymbols } from './refusals';
@@ -63,16 +64,9 @@ export function importSwaps(
       const [id, input, after] = [randomUUID(), { plan, from, rates: changed }, textsOf(changed)];
       const before = textsOf(own.filter((rate) => rate.from <= from && nameOf(rate) in after));
       const subject = `${subjectOfAll(changed.map(nameOf), 'symbols')} of ${plan ?? 'all plans'} from ${from}`;
-      await recordAction(connection, {
-        id,
-        action: 'import swap rates',
-        subject,
-        by,
-        reason,
-        before,
-        after,
-        input,
-      });
+      const entry = { id, action: 'import swap rates', subject, by, reason, before, after, input } as const;
+      notes.push(...(await noteReplacedChanges(connection, entry)));
+      await recordAction(connection, entry);
       await storeSwaps(connection, input, id);
       await openNights(connection, calendar);
     }

@@ -9,6 +9,7 @@ import { Once } from '../once';
 import { judgeAccounts } from '../valuation/change-checks';
 import { listSchedules } from '../money/commission-schedules';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
+import { noteReplacedChanges } from '../replaced-changes';
 import { noteTerms } from '../trading/rule-checks';
 import { inTransaction } from '../transaction';
 import { BATCH_ACCOUNTS, copyPlans, listMembers, lockPlans, PLAN_FOR_BATCHES } from './members';
@@ -75,7 +76,7 @@ export async function setPlan(
       return notes;
     },
     async change(connection, notes) {
-      await applyPlanEdit(connection, edit, { by, reason });
+      notes.push(...(await applyPlanEdit(connection, edit, { by, reason })));
       const [plan] = await listPlans(connection, change.plan);
       assert(plan !== undefined, 'it was just stored');
       return { ...plan, notes };
@@ -155,8 +156,12 @@ async function judgePlan(pool: Pool, current: Plan, terms: AccountTerms, floors:
   return judgeAccounts(pool, changes, (connection) => storeFloors(connection, plan, floors));
 }
 
-/** Stores a change without judging it. `copyPlans` takes it to the accounts. @throws {FieldRefusedError} */
-export async function applyPlanEdit(connection: PoolClient, edit: PlanEdit, author: Author): Promise<void> {
+/** Stores a change without judging it, and returns notes. `copyPlans` takes it to the accounts. @throws {FieldRefusedError} */
+export async function applyPlanEdit(
+  connection: PoolClient,
+  edit: PlanEdit,
+  author: Author,
+): Promise<string[]> {
   const { plan, floors = {} } = edit;
   await lockPlans(connection);
   const [current] = await listPlans(connection, plan);
@@ -175,14 +180,17 @@ export async function applyPlanEdit(connection: PoolClient, edit: PlanEdit, auth
     ? undefined
     : await storeConversion(connection, plan, { ...terms, ...after });
   const oldFloors = Object.fromEntries([...floorsOf(current)].filter(([key]) => key in floors));
-  await recordAction(connection, {
+  const entry = {
     ...author,
     action: 'change plan',
     subject: plan,
     before: current && { ...termsIn(current), ...before, minMarginRates: oldFloors },
     after: { ...terms, ...after, minMarginRates: floors },
     input: { plan, ...termChanges.parse(edit), floors, convertsFrom, allowCloseOut: edit.allowCloseOut },
-  });
+  } as const;
+  const notes = await noteReplacedChanges(connection, entry);
+  await recordAction(connection, entry);
+  return notes;
 }
 
 interface Conversion {

@@ -12,7 +12,7 @@ import { setClosingPrices, todayOf } from '../../db/nights/nights';
 import { runNight } from '../../db/nights/run-night';
 import { importSwaps, listSwapRates } from '../../db/nights/swap-rates';
 import { operatorOf, requirePermission } from '../authentication';
-import { noting } from '../notes';
+import { noting, setNotes } from '../notes';
 import { operation } from '../operation';
 import { parseValue } from '../parse-request';
 
@@ -105,9 +105,10 @@ export const NIGHT_OPERATIONS = {
     async handle({ pool, tradingDayEnd }, { params, body, response, once }) {
       requirePermission(response, 'funds');
       const { day } = parseValue(nightPath, params);
-      await once.run(pool, (connection) =>
+      const notes = await once.run(pool, (connection) =>
         setClosingPrices(connection, { ...body, day }, operatorOf(response), { tradingDayEnd }),
       );
+      setNotes(response, notes);
       return findNight(pool, day);
     },
   }),
