@@ -130,10 +130,10 @@ async function importFile(
   if (plain.items.length === 0) throw new Error(`nothing was imported from ${path}\nit has no instruments`);
   await withPool('instruments', databaseUrl, async (pool) => {
     const read = await withRates(pool, plain, kind, (rated) => readListFile(path, rated, answer));
-    const losing = await listLosingStopOrders(pool, read.items);
-    const notes = await once.run(pool, (connection) =>
-      importInstruments(connection, read.items, author, { restate, allowCloseOut }),
-    );
+    const { losing, notes } = await once.run(pool, async (connection) => ({
+      losing: await listLosingStopOrders(connection, read.items),
+      notes: await importInstruments(connection, read.items, author, { restate, allowCloseOut }),
+    }));
     printImported({ json }, read, 'instruments');
     if (losing.length > 0)
       console.error(
@@ -223,9 +223,9 @@ async function withColumns(
 }
 
 /** Lists the symbols that have stop orders and whose row lacks the column. An empty cell is a member without a value. */
-async function listLosingStopOrders(pool: Pool, rows: readonly Instrument[]): Promise<string[]> {
+async function listLosingStopOrders(queryable: Queryable, rows: readonly Instrument[]): Promise<string[]> {
   const lacking = new Set(rows.filter((row) => !('stopOrders' in row)).map(({ symbol }) => symbol));
-  return (await listInstruments(pool))
+  return (await listInstruments(queryable))
     .filter(({ symbol, stopOrders }) => stopOrders != null && lacking.has(symbol))
     .map(({ symbol }) => symbol);
 }

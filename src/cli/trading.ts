@@ -103,7 +103,7 @@ export function registerTrading(program: Command): void {
   group
     .command('cancel-all')
     .description(
-      'cancel open orders until none is left; safe to repeat. Halt trading first; exits with 1 if orders stay open',
+      'cancel open orders until none is left. Halt trading first; exits with 1 if orders stay open',
     )
     .addOption(accountOption('only this account'))
     .option('--symbol <symbol>', 'only this symbol')

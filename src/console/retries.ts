@@ -23,7 +23,8 @@ export async function sendChange<T>(
   const outcome = await call<T>(connection, message, { ...options, unansweredKey });
   if (unanswered.has(request)) unanswered.set(request, outcome.idempotencyKey);
   const answer = outcome.result();
-  unanswered.delete(request);
+  // A refusal such as RATE_LIMITED says nothing about an earlier attempt.
+  if (answer.refusal === undefined || unansweredKey === undefined) unanswered.delete(request);
   return answer;
 }
 

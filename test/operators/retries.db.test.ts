@@ -88,6 +88,14 @@ describe('an idempotency key', () => {
     expect((await load('a.csv', '2026-12-25')).refusal).toContain('--idempotency-key was used at');
   });
 
+  test('keeps a retried import from warning of an effect that it does not have', async () => {
+    const [head, row] = ['symbol,base,quote,lot,tick,minQty,maxQty', 'GBPUSD,GBP,USD,1,0.0001,1,900'];
+    const load = () => desk.run('instruments import', { content: `${head}\n${row}`, idempotencyKey: 'k' });
+    await load();
+    await desk.run('instruments import', { content: `${head},stopOrders\n${row},stop` });
+    expect((await load()).notes).toMatch(/^note: this request was carried out.*\s*$/);
+  });
+
   test('is printed by a command that loses its connection', async () => {
     const { pool } = desk.api;
     const words = ['api-key', 'limit', '--account', 'ann', '--reason', 'cut off'];
