@@ -188,7 +188,10 @@ export const nightBody = z
       .meta({ description: 'Positive if the firm has received them.' }),
     withoutRate: z
       .array(symbolField)
-      .meta({ description: 'The first 100 symbols that are held now, and have no rate in any plan.' }),
+      .meta({
+        description:
+          'The first 100 symbols that are held now, and have no rate, or none in the plan of a holder.',
+      }),
     financedTwice: z
       .array(z.strictObject({ accountId: accountIdField, symbol: symbolField }))
       .meta({ description: "The first 100 positions that got both a swap and a venue's `FINANCING`." }),

@@ -3,11 +3,11 @@ import { assert } from '../../domain/assert';
 import { FIRM_SOURCE } from '../../domain/money';
 import { REVISED_NIGHTS } from '../../domain/nights/night';
 import { valuesOf } from '../known-names';
-import { IS_HELD } from '../valuation/prices';
 import { firstRow, rfc3339, type Queryable } from '../pool';
 import { HAS_ITS_PRICE } from './marks';
 import { endOf, listUnopenedDays, readNights, requireNight, type Calendar } from './nights';
 import { findProgress } from './revisions';
+import { WITHOUT_RATE } from './swap-notes';
 import { listSwapRates } from './swap-rates';
 
 /** The nights as operators see them. */
@@ -78,10 +78,7 @@ export async function findNight(queryable: Queryable, day: string): Promise<Nigh
       select array(select json_build_object('currency', currency, 'swaps', trim_scale(swaps)::text, 'converted', trim_scale(converted)::text,
                                             'conversionFees', trim_scale(conversion_fees)::text)
                    from night_totals where day = $1::date order by currency) as "totals",
-             array(select symbol from instrument_terms t
-                   where settlement = 'profit' and exists (select from swap_rates) and ${IS_HELD}
-                     and not exists (select from swap_rates r where r.symbol = t.symbol and from_day <= $1::date)
-                   order by symbol limit ${MAX_LISTED}) as "withoutRate",
+             array(${WITHOUT_RATE} order by symbol limit ${MAX_LISTED}) as "withoutRate",
              array(${FINANCED_TWICE} order by 1 limit ${MAX_LISTED}) as "financedTwice",
              array(select json_build_object('accountId', account_id, 'from', missed_from) from night_marks
                    where missed_on > $1::date - ${REVISED_NIGHTS} and missed_from <= $1::date

@@ -13,6 +13,7 @@ import { atomically, type Database } from '../transaction';
 import { knownPrice, openNights, todayOf, type Calendar } from './nights';
 import { refuseRows, refuseUnknownSymbols } from './refusals';
 import { lockNights, reviseNightsFrom } from './revisions';
+import { noteSwaps, WEEK_DAYS } from './swap-notes';
 
 /** Lists the rates that are in force on any day of a span. Default: all symbols, and no last day. */
 export async function listSwapRates(
@@ -70,6 +71,8 @@ export function importSwaps(
       await storeSwaps(connection, input, id);
       await openNights(connection, calendar);
     }
+    const recent = await listSwapRates(connection, { from: nextDay(from, -WEEK_DAYS) });
+    notes.push(...(await noteSwaps(connection, { plan, from, rates }, recent)));
     return { rates: rates.map((rate) => ({ ...rate, plan, from })), notes };
   });
 }
