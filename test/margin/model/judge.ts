@@ -16,7 +16,9 @@ async function readBooks(world: World, client: MarginAccount): Promise<Books> {
     const late = world.afterHours.find((each) => each.client === client && each.listing === listing);
     return { listing, quantity: amount, averagePrice: price, afterHours: late?.quantity ?? 0 };
   });
-  const balances = rows.filter(({ price }) => price === null).map(({ name, amount }) => [name, amount] as const);
+  const balances = rows
+    .filter(({ price }) => price === null)
+    .map(({ name, amount }) => [name, amount] as const);
   return { holdings, balances: Object.fromEntries(balances) };
 }
 
@@ -28,7 +30,8 @@ export async function assess(world: World, client: MarginAccount) {
     `client ${world.clients.indexOf(client)} has a surplus of ${least.toFixed(0)} to ${most.toFixed(0)}`,
     JSON.stringify(books.balances),
     ...books.holdings.map(
-      ({ quantity, listing, averagePrice }) => `${quantity} ${listing.symbol} from ${averagePrice}, now ${listing.price}`,
+      ({ quantity, listing, averagePrice }) =>
+        `${quantity} ${listing.symbol} from ${averagePrice}, now ${listing.price}`,
     ),
     ...troubled.map(({ symbol, troubles }) => `${symbol}: ${troubles.join(', ')}`),
   ];
@@ -55,14 +58,21 @@ export async function judgeRest(world: World, client: MarginAccount): Promise<vo
   if (most >= 0 || holdings.length === 0 || troubled.some(isHidden)) return;
   if (troubled.length === 0 && !world.unreported.some((each) => each.client === client))
     world.fault(`nothing was closed out, but ${facts}`);
-  const shown = await client.list('select level from margin_levels where account_id = $1 and troubled_since is not null');
+  const shown = await client.list(
+    'select level from margin_levels where account_id = $1 and troubled_since is not null',
+  );
   if (shown.length === 0) world.fault(`nobody is told that ${facts}`);
   else world.events.push('failing account shown');
 }
 
 /** A conversion has a price that was true, and takes no money that was paid out. */
 export async function judgeConversions(world: World): Promise<void> {
-  const { rows } = await world.pool.query<{ held: string; taken: number; given: number; rest: number | null }>(`
+  const { rows } = await world.pool.query<{
+    held: string;
+    taken: number;
+    given: number;
+    rest: number | null;
+  }>(`
     select held, taken::float8, coalesce(given, 0)::float8 as given, (
       select sum(amount)::float8 from money_entries where account_id = c.account_id and currency = held
       having bool_and(kind in ('DEPOSIT', 'WITHDRAWAL', 'TRANSFER', 'CONVERSION'))) as rest
@@ -73,7 +83,9 @@ export async function judgeConversions(world: World): Promise<void> {
     const pair = pairOf(world.listings, held)!;
     world.events.push('conversion');
     if (!pair.prices.some((price) => Math.abs(inDollars(taken, pair, price) - given) < 0.01))
-      world.fault(`${taken} ${held} became ${given} USD, but ${pair.symbol} was only at ${pair.prices.join(', ')}`);
+      world.fault(
+        `${taken} ${held} became ${given} USD, but ${pair.symbol} was only at ${pair.prices.join(', ')}`,
+      );
     if (rest !== null && rest < 0) world.fault(`${-rest} ${held} were paid out, and converted as well`);
   }
 }

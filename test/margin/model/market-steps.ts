@@ -88,7 +88,13 @@ const givePrice: Step = async (world, listing) => {
 
 const recover: Step = async (world, listing) => {
   const { isClosed } = listing;
-  Object.assign(listing, { feed: 'sound', isClosed: false, isGiven: false, certain: listing.price, troubles: [] });
+  Object.assign(listing, {
+    feed: 'sound',
+    isClosed: false,
+    isGiven: false,
+    certain: listing.price,
+    troubles: [],
+  });
   world.afterHours = world.afterHours.filter((each) => each.listing !== listing);
   if (isClosed) await world.list(listing);
   await setHalt(world, listing, false);

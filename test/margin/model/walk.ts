@@ -36,7 +36,10 @@ const EXPECTED = [
 ];
 
 /** Walks through a trading day's end for each seed. Returns the faults of each run's first bad step, and what no run has met. */
-export async function walkPrices(seeds: readonly number[], steps: number): Promise<Record<'faults' | 'unmet', string[]>> {
+export async function walkPrices(
+  seeds: readonly number[],
+  steps: number,
+): Promise<Record<'faults' | 'unmet', string[]>> {
   const faults: string[] = [];
   const events: string[] = [];
   for (const seed of seeds) {
@@ -58,7 +61,7 @@ async function walk(world: World, steps: number): Promise<void> {
   for (const client of [...world.clients, ...world.clients]) await trade(world, client);
   for (world.step = 1; world.step <= steps && world.faults.length === 0; world.step += 1) {
     if (world.step % SHARE_EVERY === 0) await changeShare(world);
-else await changeMarket(world, world.pick(world.listings));
+    else await changeMarket(world, world.pick(world.listings));
     moveSoundPrices(world);
     await world.read(2);
     if (world.step === lastOfDay) {
@@ -99,7 +102,12 @@ async function closeOut(world: World): Promise<void> {
     // No step is waited for, so a run doesn't depend on the machine's speed.
     await world.pool.query(`update close_out_claims set claimed_at = now() - interval '1 hour'`);
     await world.task('the close-out', () => world.market.closeOut());
-    const { rows } = await world.pool.query<{ account: string; id: string; symbol: string; quantity: number }>(`
+    const { rows } = await world.pool.query<{
+      account: string;
+      id: string;
+      symbol: string;
+      quantity: number;
+    }>(`
       select account_id as account, client_order_id as id, symbol, quantity::float8 from orders
       where closes_out and cumulative_quantity = 0`);
     if (rows.length === 0) return;

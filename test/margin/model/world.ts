@@ -17,7 +17,17 @@ const MINUTE_MS = 60_000;
 function aListing(symbol: string, currency: string, price: number, marginRate: number): Listing {
   const state = { feed: 'sound', isHalted: false, isClosed: false, isGiven: false } as const;
   const lotSize = symbol.includes('USD') ? 1000 : 1;
-  return { ...state, symbol, currency, marginRate, lotSize, price, certain: price, prices: [price], troubles: [] };
+  return {
+    ...state,
+    symbol,
+    currency,
+    marginRate,
+    lotSize,
+    price,
+    certain: price,
+    prices: [price],
+    troubles: [],
+  };
 }
 
 export interface Trade {
@@ -81,7 +91,11 @@ export class World {
     await pool.query('delete from margin_prices; delete from day_prices');
     for (const listing of world.listings) await world.list(listing);
     await world.read(5);
-    await setPlan(pool, { plan: 'fx', margin: 'USD', closeOut: true, convert: '0.5', reason: 'a test' }, 'ann');
+    await setPlan(
+      pool,
+      { plan: 'fx', margin: 'USD', closeOut: true, convert: '0.5', reason: 'a test' },
+      'ann',
+    );
     for (let count = 0; count < CLIENTS; count += 1) {
       const client = new MarginAccount(world.market);
       await createApiKey(pool, client.accountId);
@@ -137,7 +151,9 @@ export class World {
       this.#gateMs += 1_000;
       const decidedAt = new Date(this.#gateMs).toISOString();
       const verdicts = new Map(symbols.map((each) => [each, { ...this.market.verdict(each), decidedAt }]));
-      await this.task('the sampler', () => samplePage(this.pool, symbols, () => Promise.resolve(verdicts), this.terms));
+      await this.task('the sampler', () =>
+        samplePage(this.pool, symbols, () => Promise.resolve(verdicts), this.terms),
+      );
     }
   }
 
