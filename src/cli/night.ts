@@ -154,6 +154,7 @@ function describeNight({
   withoutRate,
   financedTwice,
   unrevised,
+  unconverted = [],
 }: NightBody): string[] {
   const parts = {
     'closing prices': prices.map(
@@ -167,6 +168,9 @@ function describeNight({
     ),
     "got both a swap and a venue's financing": financedTwice.map(
       ({ accountId, symbol }) => `${accountId}  ${symbol}`,
+    ),
+    'not converted, because the plan has too few decimals': unconverted.map(
+      ({ plan, neededDecimals }) => `${plan}  needs --decimals ${neededDecimals}`,
     ),
     'changed too late for a revision; use "tekil charge"': unrevised.map(
       ({ accountId, from }) => `${accountId}  from ${from}`,

@@ -43,7 +43,11 @@ export function registerPlan(program: Command): void {
       'convert other balances each night, for this fee; "none" ends that',
       withoutPercentSign,
     )
-    .option('--decimals <number>', 'decimal places of a conversion. Default: 2', wholeNumber)
+    .option(
+      '--decimals <number>',
+      'decimal places of a conversion. Default: those of the currency',
+      wholeNumber,
+    )
     .addOption(keyOption())
     .action(keyed(set));
   addChange('default', 'choose the plan of new accounts; "unchecked" gives them unlimited credit')

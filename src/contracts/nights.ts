@@ -131,6 +131,8 @@ const priceFields = {
 export const nightChange = z.object({
   day: dayField,
   endsAt: z.string(),
+  /** The decimals that a plan needs to convert into each currency. Only `open night` has them. */
+  decimals: z.record(z.string(), z.int()).optional(),
   symbols: z.array(
     z.object({
       ...priceFields,
@@ -195,6 +197,13 @@ export const nightBody = z
     financedTwice: z
       .array(z.strictObject({ accountId: accountIdField, symbol: symbolField }))
       .meta({ description: "The first 100 positions that got both a swap and a venue's `FINANCING`." }),
+    unconverted: z
+      .array(z.strictObject({ plan: z.string(), neededDecimals: z.int() }))
+      .optional()
+      .meta({
+        description:
+          'The plans that convert nothing in this night, because their `decimals` are too few for their currency.',
+      }),
     unrevised: z.array(z.strictObject({ accountId: accountIdField, from: dayField })).meta({
       description: 'The first 100 accounts with a recent change of a night that was too old to revise.',
     }),

@@ -54,7 +54,10 @@ export const planChangeBody = z
       .meta({ description: CONVERT }),
     decimals: decimalsField
       .exactOptional()
-      .meta({ description: 'Decimal places of a conversion. Default: 2.' }),
+      .meta({
+        description:
+          'Decimal places of a conversion. Default: those that the plan has, or else those of its currency.',
+      }),
     allowCloseOut: allowCloseOutField,
     reason: reasonField,
   })

@@ -13,6 +13,9 @@ export const CHARGE_KINDS = ['FEE', ...INCOME_KINDS] as const;
 /** Entries that the broker's payment system asks for. */
 export const TRANSFER_KINDS = ['DEPOSIT', 'WITHDRAWAL', 'TRANSFER', 'CORRECTION'] as const;
 
+/** The transfers that need available money. */
+export const PAYOUT_KINDS: readonly string[] = ['WITHDRAWAL', 'TRANSFER'];
+
 export const ENTRY_KINDS = [...TRADE_KINDS, ...MOVEMENT_KINDS, ...TRANSFER_KINDS] as const;
 
 /** The source of the `FEE` entries that are the firm's commissions. No venue may use it. */

@@ -62,7 +62,7 @@ function Night({ day }: { readonly day: string }): ReactElement {
 
   return (
     <Data of={night}>
-      {({ prices, totals, withoutRate, financedTwice, unrevised }) => (
+      {({ prices, totals, withoutRate, financedTwice, unrevised, unconverted = [] }) => (
         <>
           <Card title={`Closing prices of ${day}`} size={7}>
             <DataTable
@@ -105,6 +105,10 @@ function Night({ day }: { readonly day: string }): ReactElement {
               'Held without a swap rate': withoutRate.map((symbol) => ({ symbol })),
               'Financed by a venue as well': financedTwice,
               'Changed too late to be revised': unrevised,
+              'Plans that convert nothing': unconverted.map(({ plan, neededDecimals }) => ({
+                plan,
+                cause: `(needs ${neededDecimals} decimals)`,
+              })),
             }).map(
               ([text, rows]) =>
                 rows.length > 0 && (

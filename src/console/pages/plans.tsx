@@ -1,6 +1,5 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { placesOf } from '../../domain/money-text';
 import { UNCHECKED } from '../../domain/plans';
 import { Action, amountIn, filledIn, textIn } from '../action';
 import { api, useMayMoveMoney } from '../api';
@@ -101,7 +100,7 @@ function termsIn(form: FormData, plan: Plan | undefined): Partial<Schemas['PlanC
     closeOut: textIn(form, 'closeOut') === '',
     marginPrice: textIn(form, 'marginPrice') === '' ? null : 'higher',
     marginCheck: textIn(form, 'marginCheck') === '' ? null : 'strict',
-    ...(convert === '' ? { convert: null } : { convert, decimals: plan?.decimals ?? placesOf(margin).max }),
+    convert: convert === '' ? null : convert,
   };
 }
 

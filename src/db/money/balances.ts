@@ -13,9 +13,9 @@ const FUNDS_COLUMNS = `
 
 /** Takes the lock of `account_figures` for each account. Until the transaction ends, their checked orders and withdrawals wait. */
 export async function lockAccounts(connection: PoolClient, accountIds: readonly string[]): Promise<void> {
-  for (const accountId of accountIds.toSorted()) {
-    await connection.query(`select ${exclusive(LOCKS.account('$1::text'))}`, [accountId]);
-  }
+  await connection.query(`select ${exclusive(LOCKS.account('id'))} from unnest($1::text[]) id`, [
+    accountIds.toSorted(),
+  ]);
 }
 
 export interface PayableFunds extends Funds {

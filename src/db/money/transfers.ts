@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { BooksState } from '../../contracts/system-state';
 import type { TransferBody, TransferDecision, TransferRequest } from '../../contracts/transfers';
 import { decimal, decimalText, type Decimal } from '../../domain/decimal';
+import { PAYOUT_KINDS } from '../../domain/money';
 import { recordAction } from '../audit-log';
 import { requireAccount, UnknownNameError } from '../known-names';
 import { LOCKS, shared } from '../locks';
@@ -168,7 +169,7 @@ function isUncheckedDebit({ kind, amount }: TransferRequest): boolean {
 }
 
 function paysOut({ kind }: TransferRequest): boolean {
-  return kind === 'WITHDRAWAL' || kind === 'TRANSFER';
+  return PAYOUT_KINDS.includes(kind);
 }
 
 async function requireAccounts(

@@ -8,12 +8,13 @@ import { atomically, type Database } from '../transaction';
 import { findDayEnds, readAccounts } from './day-ends';
 import { claimMarks, readMarks, type Mark } from './marks';
 import { listEnds, readNights } from './nights';
+import { holdPayouts } from './payouts';
 import { findProgress, type Progress } from './revisions';
 import { listSwapRates } from './swap-rates';
 
 /** Nights are calculated in a snapshot, without locks. Balances are only locked for the last statement of a short transaction. */
 
-/** An account is read again if another run has booked it meanwhile, or its balance stays locked. */
+/** An account is read again if another run has booked it meanwhile, if it has had a payout, or if its balance stays locked. */
 const MAX_ATTEMPTS = 10;
 /** A transaction takes no further account once it has this many entries. */
 const TRANSACTION_ENTRIES = 450;
@@ -81,9 +82,12 @@ export async function calculate(
   for (const mark of marks) {
     const account = accounts.find(({ accountId }) => accountId === mark.accountId);
     if (account === undefined) continue;
-    const { revisions, waits } = reviseNights(await findDayEnds(connection, account, nights), rateOf);
+    const { revisions, waits, spentFrom } = reviseNights(
+      await findDayEnds(connection, account, nights),
+      rateOf,
+    );
     const earlier = mark.waits.filter(({ day }) => day < account.from);
-    bookings.set(mark.accountId, { mark: { ...mark, waits: [...earlier, ...waits] }, revisions });
+    bookings.set(mark.accountId, { mark: { ...mark, spentFrom, waits: [...earlier, ...waits] }, revisions });
   }
   return { progress, bookings: [...bookings.values()] };
 }
@@ -101,6 +105,10 @@ function* batchesOf(bookings: readonly Booking[]): Generator<Booking[]> {
   if (batch.length > 0) yield batch;
 }
 
+function spendsBalance({ revisions }: Booking): boolean {
+  return revisions.some(({ reference, amount }) => reference.endsWith(':from') && amount.startsWith('-'));
+}
+
 /** Returns the bookings that were still right. */
 async function post(
   connection: PoolClient,
@@ -108,9 +116,13 @@ async function post(
   progress: Progress,
 ): Promise<Booking[]> {
   await connection.query(WRITE_LIMITS);
+  const paidOut = await holdPayouts(
+    connection,
+    bookings.filter(spendsBalance).map(({ mark }) => mark),
+  );
   const claimed = await claimMarks(
     connection,
-    bookings.map(({ mark }) => mark),
+    bookings.map(({ mark }) => mark).filter(({ accountId }) => !paidOut.has(accountId)),
     progress,
   );
   const posted = bookings.filter(({ mark }) => claimed.has(mark.accountId));

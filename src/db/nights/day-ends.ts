@@ -6,6 +6,7 @@ import { sumOf, type Amounts, type Settled } from '../../domain/settlement';
 import { allRows, type Queryable } from '../pool';
 import { findPositionsByTrade } from '../positions/day-positions';
 import { findMoneySince } from '../positions/settle-position';
+import { IS_PAYOUT, listFlows } from './payouts';
 
 /** Reads accounts as they were at the ends of days, by the times of their trades. */
 
@@ -26,7 +27,7 @@ export interface AccountSince {
   readonly balances: Amounts;
   readonly positions: readonly { symbol: string; quantity: string; settled: Settled; hasMoved: boolean }[];
   /** The entries that follow from no position, added up by the last night before them. */
-  readonly laterEntries: readonly { after: string; currency: string; amount: string }[];
+  readonly laterEntries: readonly { after: string; currency: string; amount: string; hasPayout: boolean }[];
   readonly terms: Readonly<Record<string, { plan?: string; conversion?: Conversion }>>;
   readonly splits: readonly Split[];
   readonly booked: readonly BookedAmount[];
@@ -41,9 +42,9 @@ const READ_ACCOUNTS = `
       from positions where account_id = a.id and settled is not null and (quantity <> 0 or symbol = any (moved))
       order by symbol)) as "positions",
     to_json(array(
-      select json_build_object('after', after, 'currency', b.currency, 'amount', sum(amount)::text)
+      select json_build_object('after', after, 'currency', b.currency, 'amount', sum(amount)::text, 'hasPayout', bool_or(${IS_PAYOUT}))
       from balances b, lateral (
-        select amount, (select day from nights where ends_at <= occurred_at order by ends_at desc limit 1) as after from money_entries
+        select kind, amount, (select day from nights where ends_at <= occurred_at order by ends_at desc limit 1) as after from money_entries
         where account_id = b.account_id and currency = b.currency and occurred_at >= first.ends_at
           and kind <> all ('{${TRADE_KINDS.join()}}') order by occurred_at offset 0) e
       where b.account_id = a.id group by after, b.currency)) as "laterEntries",
@@ -74,6 +75,14 @@ export function readAccounts(
   return allRows<AccountSince>(queryable, { text: READ_ACCOUNTS, values });
 }
 
+/** The currencies that have had a payout, and that one of the account's nights may convert. */
+function currenciesPaidOut({ laterEntries, terms }: AccountSince): string[] {
+  const targets = Object.values(terms).flatMap(({ conversion }) => conversion?.currency ?? []);
+  return laterEntries
+    .filter(({ hasPayout, currency }) => hasPayout && targets.some((target) => target !== currency))
+    .map(({ currency }) => currency);
+}
+
 /** Takes back what came after each end. Only a position that has moved since needs further statements, which are those of a report. */
 export async function findDayEnds(
   queryable: Queryable,
@@ -102,12 +111,15 @@ export async function findDayEnds(
         later.push(await findMoneySince(queryable, key, settled, { atMs: night.endMs, position }));
     }
   }
+  const paidOut = currenciesPaidOut(account);
+  const flows = paidOut.length === 0 ? [] : await listFlows(queryable, account, paidOut);
   return ends.map(({ night, positions, later }) => ({
     night,
     positions,
     plan: account.terms[night.day]?.plan,
     conversion: account.terms[night.day]?.conversion,
     balances: sumOf([account.balances], sumOf(later)),
+    flows: flows.filter(({ after }) => after === night.day),
     splits: account.splits,
     booked: account.booked.filter(({ day }) => day === night.day),
   }));

@@ -18,6 +18,8 @@ export interface Mark {
   readonly entries: object;
   /** In the order of their days. */
   readonly waits: readonly Wait[];
+  /** The first night whose conversion depends on later days, because of a payout. Each booking calculates it again. */
+  readonly spentFrom?: string | undefined;
 }
 
 /** The times to which the changes since the mark `m` belong. Null means any time, as for a restatement. */
@@ -69,6 +71,7 @@ export function readMarks(queryable: Queryable, accountIds: readonly string[]): 
       lateral (select (select day from nights where ends_at > since.at order by ends_at limit 1) as day offset 0) changed,
       lateral (select least(
         case when since.is_unknown or changed.day < oldest then oldest else changed.day end,
+        case when m.spent_from < oldest then oldest else m.spent_from end,
         (select min(day) from jsonb_to_recordset(m.waits) w (day date, symbol text) where ${HAS_ITS_PRICE}),
         (select min(from_day) from night_revisions where number > coalesce(m.revision, booked) and from_day <= last)) as day offset 0) due`,
     values: [accountIds],
@@ -87,14 +90,16 @@ export async function claimMarks(
 ): Promise<Set<string>> {
   const rows = await allRows<{ accountId: string }>(connection, {
     text: `
-      insert into night_marks as m (account_id, version, revision, changes, entries, waits, missed_from, missed_on)
-      select "accountId", version + 1, $2::bigint, changes, entries, nullif(waits, '[]'), "missedFrom",
+      insert into night_marks as m (account_id, version, revision, changes, entries, waits, spent_from, missed_from, missed_on)
+      select "accountId", version + 1, $2::bigint, changes, entries, nullif(waits, '[]'), "spentFrom", "missedFrom",
              case when "missedFrom" is not null then (select max(day) from nights) end
-      from json_to_recordset($1::json) as ("accountId" text, version bigint, changes jsonb, entries jsonb, waits jsonb, "missedFrom" date)
+      from json_to_recordset($1::json)
+        as ("accountId" text, version bigint, changes jsonb, entries jsonb, waits jsonb, "spentFrom" date, "missedFrom" date)
       where ${ARE_BOOKS_COMPLETE} and ${THIS_DATABASE} = $3::text order by 1
       on conflict on constraint night_marks_pkey do update
       set version = excluded.version, revision = excluded.revision, changes = excluded.changes, entries = excluded.entries,
-          waits = excluded.waits, missed_from = least(m.missed_from, excluded.missed_from), missed_on = greatest(m.missed_on, excluded.missed_on)
+          waits = excluded.waits, spent_from = excluded.spent_from,
+          missed_from = least(m.missed_from, excluded.missed_from), missed_on = greatest(m.missed_on, excluded.missed_on)
       where excluded.version = m.version + 1
       returning account_id as "accountId"`,
     values: [JSON.stringify(marks), revision, database],

@@ -3,6 +3,7 @@ import { assert } from '../../domain/assert';
 import { FIRM_SOURCE } from '../../domain/money';
 import { REVISED_NIGHTS } from '../../domain/nights/night';
 import { valuesOf } from '../known-names';
+import { listUnconverted } from '../plans/decimals';
 import { firstRow, rfc3339, type Queryable } from '../pool';
 import { HAS_ITS_PRICE } from './marks';
 import { endOf, listUnopenedDays, readNights, requireNight, type Calendar } from './nights';
@@ -87,6 +88,7 @@ export async function findNight(queryable: Queryable, day: string): Promise<Nigh
     },
   );
   assert(night !== undefined && lists !== undefined, 'both return one row');
+  const unconverted = await listUnconverted(queryable, end.endsAt, night.decimals);
   const prices = [...night.symbols.values()].map(({ symbol, price, source, pricedAt, converts }) => ({
     symbol,
     price,
@@ -94,5 +96,11 @@ export async function findNight(queryable: Queryable, day: string): Promise<Nigh
     pricedAt,
     converts,
   }));
-  return { ...end, prices, rates: await listSwapRates(queryable, { from: day, to: day }), ...lists };
+  return {
+    ...end,
+    prices,
+    rates: await listSwapRates(queryable, { from: day, to: day }),
+    ...lists,
+    ...(unconverted.length > 0 && { unconverted }),
+  };
 }

@@ -9,6 +9,7 @@ import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-d
 import { recordAction, type Action } from '../audit-log';
 import { findBooksState, requireCheckedBooks } from '../books';
 import { FieldRefusedError } from '../known-names';
+import { findDecimals } from '../plans/decimals';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { noteReplacedChanges } from '../replaced-changes';
 import { atomically, type Database } from '../transaction';
@@ -67,8 +68,13 @@ export function openNights(database: Database, calendar: Calendar): Promise<stri
     const days = await listUnopenedDays(connection, calendar);
     for (const day of days) {
       const symbols = await listNewSymbols(connection, day);
+      const decimals = await findDecimals(connection);
       const action = { action: 'open night', by, reason: 'the trading day has ended' } as const;
-      await changeNight(connection, { day, endsAt: endOf(day, calendar).toISOString(), symbols }, action);
+      await changeNight(
+        connection,
+        { day, endsAt: endOf(day, calendar).toISOString(), symbols, decimals },
+        action,
+      );
     }
     return days;
   });
@@ -203,7 +209,7 @@ async function changeNight(
 /** Applies an audit entry. A recovery does so in the order in which they were published. */
 export async function storeNight(
   connection: PoolClient,
-  { day, endsAt, symbols }: NightChange,
+  { day, endsAt, symbols, decimals }: NightChange,
   entryId: string,
 ): Promise<void> {
   // A new night is booked however old it is. A price for an old one only reaches the accounts that wait for it.
@@ -213,13 +219,14 @@ export async function storeNight(
   });
   await connection.query({
     text: `
-      with night as (insert into nights (day, ends_at) values ($1::date, $2::timestamptz) on conflict do nothing)
+      with night as (
+        insert into nights (day, ends_at, currency_decimals) values ($1::date, $2::timestamptz, $4::jsonb) on conflict do nothing)
       insert into night_symbols (day, symbol, terms, converts, price, source, priced_at)
       select $1::date, * from json_to_recordset($3::json)
         as (symbol text, terms jsonb, converts boolean, price numeric, source text, "pricedAt" timestamptz)
       on conflict on constraint night_symbols_pkey do update
       set price = excluded.price, source = excluded.source, priced_at = excluded.priced_at`,
-    values: [day, endsAt, JSON.stringify(symbols)],
+    values: [day, endsAt, JSON.stringify(symbols), decimals],
   });
   await reviseNightsFrom(connection, revised?.from ?? day, entryId);
 }
@@ -258,9 +265,20 @@ export async function readNights(
       order by symbol`,
     values: [ends.map(({ day }) => day), symbols],
   });
+  const stored = await allRows<Pick<Night, 'day' | 'decimals'>>(queryable, {
+    text: `select day::text as "day", coalesce(currency_decimals, '{}') as "decimals" from nights where day = any ($1::date[])`,
+    values: [ends.map(({ day }) => day)],
+  });
   return ends.map(({ day, endsAt }) => {
+    const decimals = stored.find((row) => row.day === day)?.decimals;
     const own = rows.filter((row) => row.day === day);
     const pairs = own.filter(({ converts }) => converts);
-    return { day, endMs: Date.parse(endsAt), symbols: new Map(own.map((row) => [row.symbol, row])), pairs };
+    return {
+      day,
+      endMs: Date.parse(endsAt),
+      symbols: new Map(own.map((row) => [row.symbol, row])),
+      pairs,
+      decimals,
+    };
   });
 }

@@ -12,6 +12,7 @@ import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable 
 import { noteReplacedChanges } from '../replaced-changes';
 import { noteTerms } from '../trading/rule-checks';
 import { inTransaction } from '../transaction';
+import { findDecimals, noteDecimals } from './decimals';
 import { BATCH_ACCOUNTS, copyPlans, listMembers, lockPlans, PLAN_FOR_BATCHES } from './members';
 
 /** The key of the floor without a symbol. No symbol has a space. */
@@ -79,7 +80,7 @@ export async function setPlan(
       notes.push(...(await applyPlanEdit(connection, edit, { by, reason })));
       const [plan] = await listPlans(connection, change.plan);
       assert(plan !== undefined, 'it was just stored');
-      return { ...plan, notes };
+      return { ...plan, notes: [...notes, ...(await noteDecimals(connection, plan, change))] };
     },
   });
   await copyPlans(pool);
@@ -175,7 +176,9 @@ export async function applyPlanEdit(
     values: [plan, terms, author.reason, author.by],
   });
   await storeFloors(connection, plan, floors);
-  const [before, after] = [conversionOf({ ...current }), conversionOf({ ...current, ...edit })];
+  const usual =
+    terms.margin === null ? undefined : (await findDecimals(connection, terms.margin))[terms.margin];
+  const [before, after] = [conversionOf({ ...current }, usual), conversionOf({ ...current, ...edit }, usual)];
   const convertsFrom = isDeepStrictEqual(before, after)
     ? undefined
     : await storeConversion(connection, plan, { ...terms, ...after });
@@ -198,8 +201,8 @@ interface Conversion {
   readonly decimals?: number | undefined;
 }
 
-function conversionOf({ convert = null, decimals = DEFAULT_DECIMALS }: Conversion): Conversion {
-  return { convert, decimals };
+function conversionOf({ convert = null, decimals }: Conversion, usual = DEFAULT_DECIMALS): Conversion {
+  return { convert, decimals: decimals ?? usual };
 }
 
 /** Returns the time from which it applies, unless it was stored already. */

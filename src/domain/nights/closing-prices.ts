@@ -17,6 +17,8 @@ export interface Night {
   readonly endMs: number;
   readonly symbols: ReadonlyMap<string, NightSymbol>;
   readonly pairs: readonly NightSymbol[];
+  /** The decimals that a plan needs to convert into each currency. */
+  readonly decimals?: Readonly<Record<string, number>> | undefined;
 }
 
 export interface Split {

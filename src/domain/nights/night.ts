@@ -1,6 +1,7 @@
 import { decimal, decimalText, roundedQuotient, ZERO, type Decimal } from '../decimal';
 import type { Amounts } from '../settlement';
 import { closingPrice, convertedBy, pairOf, type Night, type Split } from './closing-prices';
+import { roundsTooMuch, spentOf, type Flow } from './conversion';
 import { swapAmount, swapOf, type RateFinder, type Swap } from './swap';
 
 /**
@@ -26,6 +27,8 @@ export interface DayEnd {
   readonly positions: readonly { symbol: string; quantity: string; coin: string | undefined }[];
   /** They include what is booked of this night. */
   readonly balances: Amounts;
+  /** From this end to the next, without swaps. Only currencies that were paid out need them. */
+  readonly flows: readonly Flow[];
   readonly splits: readonly Split[];
   readonly booked: readonly BookedAmount[];
 }
@@ -51,11 +54,15 @@ export interface Revision extends NightAmount {
 /** A closing price that an amount needs. */
 export type Wait = Pick<NightAmount, 'day' | 'symbol'>;
 
+interface RevisedNights {
+  readonly revisions: Revision[];
+  readonly waits: Wait[];
+  /** The first night whose balance was partly paid out after its end. */
+  readonly spentFrom: string | undefined;
+}
+
 /** Returns what has to be booked for an account's nights, which come in their order. Each changes the balances of the later ones. */
-export function reviseNights(
-  ends: readonly DayEnd[],
-  rateOf: RateFinder,
-): { readonly revisions: Revision[]; readonly waits: Wait[] } {
+export function reviseNights(ends: readonly DayEnd[], rateOf: RateFinder): RevisedNights {
   const revisions: Revision[] = [];
   const waits: Wait[] = [];
   const added = new Map<string, Decimal>();
@@ -63,17 +70,27 @@ export function reviseNights(
     for (const { currency, amount } of amounts)
       added.set(currency, (added.get(currency) ?? ZERO)[sign](amount));
   };
-  for (const end of ends) {
+  const nights = ends.map((end) => {
     const missing = new Set<string>();
     const swaps = swapsOf(end, rateOf, missing);
+    return { end, missing, swaps, credits: swaps.filter(({ amount }) => !amount.startsWith('-')) };
+  });
+  const lastFlows = ends.findLastIndex(({ flows }) => flows.length > 0);
+  let spentFrom: string | undefined;
+  for (const [index, { end, missing, swaps }] of nights.entries()) {
     add('minus', end.booked);
     add('plus', swaps);
-    const conversions = conversionsOf(end, added, missing);
+    const later = nights
+      .slice(index + 1, lastFlows + 1)
+      .flatMap((each) => [...each.credits, ...each.end.flows]);
+    const balances = balancesOf(end, added, [...end.flows, ...later]);
+    if (balances.some(({ isSpent }) => isSpent)) spentFrom ??= end.night.day;
+    const conversions = conversionsOf(end, balances, missing);
     add('plus', conversions);
     revisions.push(...differences(end, [...swaps, ...conversions]));
     waits.push(...[...missing].map((symbol) => ({ day: end.night.day, symbol })));
   }
-  return { revisions, waits };
+  return { revisions, waits, spentFrom };
 }
 
 /** Undefined if the position is flat, has no rate, or is paid for in full. */
@@ -104,16 +121,37 @@ function swapsOf(end: DayEnd, rateOf: RateFinder, missing: Set<string>): NightAm
   });
 }
 
-function conversionsOf(
-  { night, conversion: into, positions, balances }: DayEnd,
+/** A balance at the day's end, less what was paid out of it since. */
+interface Unspent {
+  readonly held: string;
+  readonly balance: string;
+  readonly isSpent: boolean;
+}
+
+function balancesOf(
+  { balances }: DayEnd,
   added: ReadonlyMap<string, Decimal>,
+  flows: readonly Flow[],
+): Unspent[] {
+  return [...new Set([...Object.keys(balances), ...added.keys()])].map((held) => {
+    const closing = (added.get(held) ?? ZERO).plus(balances[held] ?? ZERO);
+    const spent = spentOf(
+      closing,
+      flows.filter(({ currency }) => currency === held),
+    );
+    return { held, balance: decimalText(closing.minus(spent)), isSpent: spent.gt(ZERO) };
+  });
+}
+
+function conversionsOf(
+  { night, conversion: into, positions }: DayEnd,
+  balances: readonly Unspent[],
   missing: Set<string>,
 ): NightAmount[] {
-  if (into === undefined) return [];
-  return [...new Set([...Object.keys(balances), ...added.keys()])].flatMap((held) => {
+  if (into === undefined || roundsTooMuch(into, night.decimals)) return [];
+  return balances.flatMap(({ held, balance }) => {
     const pair = pairOf(night, held, into.currency);
     if (pair === undefined || positions.some(({ coin }) => coin === held)) return [];
-    const balance = decimalText((added.get(held) ?? ZERO).plus(balances[held] ?? ZERO));
     if (balance === '0') return [];
     const proceeds = convertedBy(pair, balance, into);
     if (proceeds === undefined) {
