@@ -27,6 +27,7 @@ grant delete on processed_events, idempotency_keys, duplicates, parked_execution
   overdue_orders, waiting_executions, margin_levels, margin_corridors, margin_marks, close_out_claims, commission_schedules,
   plan_margin_rates, plan_commissions,
   protection_gaps, open_brackets, fill_blocks, console_sessions, instrument_names, instruments, currency_pairs, holidays, account_limits, venues to tekil_service;
+grant delete on task_failures to tekil_service;
 grant delete on person_sessions to tekil_service;
 revoke insert, update on pgmigrations from tekil_service;
 revoke update on audit_log, money_entries, transfers, charges from tekil_service;

@@ -13,6 +13,9 @@ const RETRYABLE: Readonly<Record<string, string>> = {
   '25P03': 'idle_in_transaction_session_timeout',
 };
 
+/** Those that mean the server lacks disk space, connections or another resource. */
+const EXHAUSTED: ReadonlySet<unknown> = new Set(['53000', '53100', '53300']);
+
 /** SQLSTATE codes and socket error codes that mean the database cannot be reached. */
 const UNREACHABLE: Readonly<Record<string, string>> = {
   '08000': 'connection_exception',
@@ -58,6 +61,13 @@ export function databaseFault(error: unknown): DatabaseFault {
   if ('errors' in error && Array.isArray(error.errors)) return databaseFault(error.errors[0]);
   if (UNREACHABLE_MESSAGES.some((message) => error.message.includes(message))) return 'unreachable';
   return 'permanent';
+}
+
+/** True if the server can do nobody's work now. A statement that runs out of memory may only be too large. */
+export function isDatabaseOutage(error: unknown): boolean {
+  const fault = databaseFault(error);
+  if (fault !== 'retryable') return fault === 'unreachable';
+  return EXHAUSTED.has((error as { readonly code?: unknown }).code);
 }
 
 /** A database is closed while it is copied. Statements fail with this code for other reasons, and the message may be translated. */

@@ -3,6 +3,7 @@ import type { ValuedAccount } from '../../domain/margin/level';
 import { ARE_BOOKS_COMPLETE } from '../books';
 import { IS_OPEN } from '../orders/open-orders';
 import { firstRow, type Queryable } from '../pool';
+import { accountsToRetry, failedAccounts } from '../task-failures';
 
 /** Finds and values the margin accounts whose level can have changed. Neither statement takes a lock. */
 
@@ -10,12 +11,16 @@ import { firstRow, type Queryable } from '../pool';
 const MAX_MOVED = 2_000;
 const MAX_OTHERS = 250;
 const MAX_MARKS_OF_ACCOUNT = 1_000;
+const MAX_RETRIED = 25;
+
+/** An account that has failed stays due, and would take the place of another one in each turn. */
+const IS_SOUND = `account_id not in (${failedAccounts('margin_levels')})`;
 
 /** SQL for the first corridors of each row `w` that meet a condition, with their places. */
 const corridors = (condition: string, order: string, limit: number): string => `
   select c.* from watched w, lateral (
     select account_id, row_number() over () as place from (
-      select account_id from margin_corridors c where (c.symbol, c.basis) = (w.symbol, w.basis) and ${condition}
+      select account_id from margin_corridors c where (c.symbol, c.basis) = (w.symbol, w.basis) and ${condition} and ${IS_SOUND}
       order by ${order} limit ${limit}) nearest) c`;
 
 const LIST_DUE = `
@@ -37,25 +42,33 @@ const LIST_DUE = `
                group by account_id order by min(place) limit ${MAX_MOVED}) as "moved",
          array(select account_id from (${corridors('w.is_outdated', 'c.high', MAX_OTHERS)}) c
                group by account_id order by min(place) limit ${MAX_OTHERS}) as "outdated",
-         array((select account_id from margin_marks where id > 0 order by id desc limit ${MAX_OTHERS / 2})
-               union all (select account_id from margin_marks where id > 0 order by id limit ${MAX_OTHERS / 2})) as "marked",
-         array(select account_id from margin_levels where slack = 0 and due_at is not null order by due_at limit ${MAX_OTHERS}) as "tight",
-         array(select account_id from margin_levels where slack > 0 and due_at <= now() order by due_at limit ${MAX_OTHERS}) as "old"`;
+         array((select account_id from margin_marks where id > 0 and ${IS_SOUND} order by id desc limit ${MAX_OTHERS / 2})
+               union all (select account_id from margin_marks where id > 0 and ${IS_SOUND} order by id limit ${MAX_OTHERS / 2})) as "marked",
+         array(select account_id from margin_levels where slack = 0 and due_at is not null and ${IS_SOUND}
+               order by due_at limit ${MAX_OTHERS}) as "tight",
+         array(select account_id from margin_levels where slack > 0 and due_at <= now() and ${IS_SOUND}
+               order by due_at limit ${MAX_OTHERS}) as "old",
+         array(${accountsToRetry('margin_levels', MAX_RETRIED)}) as "retried"`;
+
+type Cause = 'moved' | 'outdated' | 'marked' | 'tight' | 'old' | 'retried';
 
 /** Lists the accounts for one turn, the most urgent first. Those without slack are always due, so `hasMore` doesn't count them. */
 export async function listDueAccounts(
   queryable: Queryable,
-): Promise<{ readonly accountIds: string[]; readonly hasMore: boolean }> {
-  const row = await firstRow<Record<'moved' | 'outdated' | 'marked' | 'tight' | 'old', string[]>>(queryable, {
+): Promise<{ readonly accountIds: string[]; readonly retried: string[]; readonly hasMore: boolean }> {
+  const row = await firstRow<Record<Cause, string[]>>(queryable, {
     name: 'list-due-margin-accounts',
     text: LIST_DUE,
   });
   assert(row !== undefined, 'it selects one row');
-  const { moved, outdated, marked, tight, old } = row;
+  const { moved, outdated, marked, tight, old, retried } = row;
   return {
     accountIds: [...new Set([...moved, ...tight, ...marked, ...outdated, ...old])],
+    retried,
     hasMore:
-      moved.length === MAX_MOVED || [outdated, marked, old].some(({ length }) => length === MAX_OTHERS),
+      retried.length === MAX_RETRIED ||
+      moved.length === MAX_MOVED ||
+      [outdated, marked, old].some(({ length }) => length === MAX_OTHERS),
   };
 }
 

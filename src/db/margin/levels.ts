@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { assert } from '../../domain/assert';
 import { decimal, decimalText } from '../../domain/decimal';
 import { corridorOf, judgeAccount, levelChanges, slackOf } from '../../domain/margin/level';
+import { isolateBatch, isolateInTurn } from '../isolation';
 import { firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { listDueAccounts, valuePage, type DueAccount, type ValuedPage } from './due-accounts';
@@ -11,6 +12,7 @@ import { listDueAccounts, valuePage, type DueAccount, type ValuedPage } from './
 export const PAGE_ACCOUNTS = 250;
 const MAX_TURNS = 10_000;
 const BY_KEY = { readsByKey: true };
+const OUTDATED = 'the figures were outdated before their levels could be stored';
 
 /**
  * Judges the accounts that are due, unless another process is doing it. Each turn chooses the most urgent ones anew.
@@ -31,23 +33,36 @@ export async function judgeLevels(
       await endTurn(pool, turn);
     }
   }
-  if (outcome === 'late') throw new Error('the figures were outdated before their levels could be stored');
+  if (outcome === 'late') throw new Error(OUTDATED);
   return outcome === 'more';
 }
 
 type Outcome = 'done' | 'more' | 'late';
 
+/** Accounts that have failed before come last, each by itself. */
 async function judgeTurn(pool: Pool, turn: string, pageSize: number): Promise<Outcome> {
-  const { accountIds, hasMore } = await inTransaction(pool, listDueAccounts, BY_KEY);
+  const { accountIds, retried, hasMore } = await inTransaction(pool, listDueAccounts, BY_KEY);
   let stored = 0;
-  for (let start = 0; start < accountIds.length; start += pageSize) {
-    const ids = accountIds.slice(start, start + pageSize);
+  let cutShort: Outcome | undefined;
+  const judge = async (ids: readonly string[], isAlone: boolean): Promise<'stop' | undefined> => {
+    if (cutShort !== undefined) return 'stop';
     const page = await inTransaction(pool, (connection) => valuePage(connection, ids), BY_KEY);
     const count = await storePage(pool, turn, page);
-    if (count === null) return 'late';
-    stored += count;
+    if (count !== null) {
+      stored += count;
+      return undefined;
+    }
+    // The caller makes late pages smaller. An account that is too slow even alone has failed.
+    cutShort = isAlone ? 'more' : 'late';
+    if (isAlone) throw new Error(OUTDATED);
+    return 'stop';
+  };
+  for (let start = 0; start < accountIds.length; start += pageSize) {
+    const page = accountIds.slice(start, start + pageSize);
+    await isolateBatch(pool, 'margin_levels', page, (ids) => judge(ids, pageSize === 1));
   }
-  return hasMore && stored > 0 ? 'more' : 'done';
+  await isolateInTurn(pool, 'margin_levels', retried, (accountId) => judge([accountId], true));
+  return cutShort ?? (hasMore && stored > 0 ? 'more' : 'done');
 }
 
 /** It writes nothing in an installation without margin. */
@@ -120,10 +135,12 @@ function judgementOf(account: DueAccount, bases: ValuedPage['bases']): object {
 
 export interface LevelCounts {
   readonly byLevel: Readonly<Record<'MARGIN_CALL' | 'CLOSE_OUT' | 'UNKNOWN', number>>;
-  /** The longest time for which an account has been unknown or at `CLOSE_OUT`; 0 if none is. */
+  /** The longest time for which an account has been unknown, unjudged or at `CLOSE_OUT`; 0 if none is. */
   readonly troubledSeconds: number;
   readonly negative: number;
 }
+
+const FAILING_SINCE = `(select min(since) from task_failures where task = 'margin_levels')`;
 
 export async function countLevels(queryable: Queryable): Promise<LevelCounts> {
   const row = await firstRow<LevelCounts>(queryable, {
@@ -132,7 +149,7 @@ export async function countLevels(queryable: Queryable): Promise<LevelCounts> {
                'MARGIN_CALL', count(*) filter (where level = 'MARGIN_CALL' and not is_unknown),
                'CLOSE_OUT', count(*) filter (where level = 'CLOSE_OUT' and not is_unknown),
                'UNKNOWN', count(*) filter (where is_unknown)) as "byLevel",
-             coalesce(extract(epoch from now() - min(troubled_since)), 0)::float8 as "troubledSeconds",
+             coalesce(extract(epoch from now() - least(min(troubled_since), ${FAILING_SINCE})), 0)::float8 as "troubledSeconds",
              count(*) filter (where is_negative)::integer as "negative"
       from margin_levels where level <> 'OK' or is_unknown or is_negative`,
   });

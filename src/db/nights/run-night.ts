@@ -5,7 +5,7 @@ import type { TradingDayEnd } from '../../domain/deadlines';
 import { nextDay } from '../../domain/trading-day';
 import { pollUntil } from '../../platform/repeat';
 import { INCOMPLETE_BOOKS } from '../books';
-import { databaseFault } from '../errors';
+import { isolateBatch } from '../isolation';
 import { requireAccount } from '../known-names';
 import { allRows, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction, type Database } from '../transaction';
@@ -32,8 +32,6 @@ const PAUSE_FACTOR = 2;
 const MAX_PAUSE_MS = 1_000;
 /** The audit log is published every second. */
 const OBSTACLE_WAIT = { timeoutMs: 4_000, intervalMs: 200 };
-/** With more, the cause is not in the accounts. */
-const MAX_PAGE_FAILURES = 3;
 /** The sampler has stored the closing prices this long after a day's end. */
 const SAMPLED_AFTER_MS = 3_000;
 /** Each round opens a month of nights. */
@@ -48,9 +46,7 @@ export async function bookPages(pool: Pool, goesOn: (soFar: BookedPages) => bool
     const startMs = performance.now();
     const limit = Math.max(MIN_PAGE_ACCOUNTS, Math.ceil(PAGE_ACCOUNTS / Math.max(1, progress.dueNights)));
     const accountIds = await listAccounts(pool, progress.bookedTo, limit);
-    const { entries, obstacle } = await bookAccounts(pool, accountIds).catch(() =>
-      bookSingly(pool, accountIds, () => goesOn(result)),
-    );
+    const { entries, obstacle } = await bookPage(pool, accountIds, () => goesOn(result));
     result.entries += entries;
     if (obstacle === null) {
       result.accounts += accountIds.length;
@@ -65,27 +61,26 @@ export async function bookPages(pool: Pool, goesOn: (soFar: BookedPages) => bool
   return { ...result, hasMore: true };
 }
 
-/** Books a page that has failed, so that one account keeps no other waiting. */
-async function bookSingly(
+/** Books a page. If an account fails, a further pass becomes due, which tries it again. */
+async function bookPage(
   pool: Pool,
   accountIds: readonly string[],
   onProgress: () => unknown,
 ): Promise<Booked> {
-  let [entries, failures] = [0, 0];
-  for (const accountId of accountIds) {
-    onProgress();
-    try {
-      const booked = await bookAccounts(pool, [accountId]);
-      entries += booked.entries;
-      if (booked.obstacle !== null) return { ...booked, entries };
-    } catch (error) {
-      failures += 1;
-      if (failures > MAX_PAGE_FAILURES || databaseFault(error) === 'unreachable') throw error;
-      const failure = `${accountId} could not be booked: ${String(error)}`;
-      await inTransaction(pool, (connection) => checkAllAccounts(connection, failure));
-    }
+  let entries = 0;
+  let obstacle: string | null = null;
+  const [failure] = await isolateBatch(pool, 'night', accountIds, async (ids) => {
+    if (ids.length < accountIds.length) onProgress();
+    const booked = await bookAccounts(pool, ids);
+    entries += booked.entries;
+    ({ obstacle } = booked);
+    return obstacle === null ? undefined : 'stop';
+  });
+  if (failure !== undefined) {
+    const reason = `${failure.accountId} could not be booked: ${failure.cause}`;
+    await inTransaction(pool, (connection) => checkAllAccounts(connection, reason));
   }
-  return { entries, obstacle: null };
+  return { entries, obstacle };
 }
 
 async function listAccounts(queryable: Queryable, after: string, limit: number): Promise<string[]> {

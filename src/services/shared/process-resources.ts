@@ -1,6 +1,7 @@
 /** Parts that several processes have in common. */
 import type { Config } from '../../config/config';
 import { databaseFault } from '../../db/errors';
+import { logFailures } from '../../db/isolation';
 import { checkMigrations, NewerDatabaseError } from '../../db/migrations';
 import { DuplicateLog } from '../../db/orders/duplicates';
 import { createPool, requireWritable, type Pool } from '../../db/pool';
@@ -41,6 +42,7 @@ export function openPool(
     },
     logger,
   );
+  logFailures(pool, logger);
   connections.set(lifecycle, (connections.get(lifecycle) ?? 0) + pool.options.max);
   lifecycle.started('database pool', () => pool.end());
   return pool;

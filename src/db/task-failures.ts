@@ -1,0 +1,98 @@
+import { assert } from '../domain/assert';
+import { firstRow, growingPause, type Queryable } from './pool';
+
+/** The rows of `task_failures`. Tasks write them through `isolation.ts`. */
+
+/** The night, and names from the list of background tasks. */
+export type IsolatedTask =
+  | 'mass_cancels'
+  | 'expiries'
+  | 'cancel_follow_ups'
+  | 'group_wakes'
+  | 'group_workflows'
+  | 'group_markets'
+  | 'protection'
+  | 'margin_levels'
+  | 'plan_changes'
+  | 'close_outs'
+  | 'submission_wakes'
+  | 'repairs'
+  | 'long_stops'
+  | 'overdue_replacements'
+  | 'late_fills'
+  | 'night';
+
+export interface FailureKey {
+  readonly accountId: string;
+  /** The order, group or step. Empty for the whole account. */
+  readonly item: string;
+}
+
+export interface Failure extends FailureKey {
+  readonly cause: string;
+  /** The number of failures in a row. */
+  readonly tries: number;
+}
+
+const FIRST_PAUSE_MS = 1_000;
+const MAX_PAUSE_MS = 30_000;
+const MAX_CAUSE_LENGTH = 300;
+/** These come back to an account until they succeed. The work of the others can end in another way, as when an order fills. */
+const PERSISTENT: ReadonlySet<IsolatedTask> = new Set(['margin_levels', 'plan_changes', 'night']);
+const LAPSES_AFTER = `interval '5 minutes'`;
+
+export async function recordFailure(
+  queryable: Queryable,
+  task: IsolatedTask,
+  { accountId, item }: FailureKey,
+  error: unknown,
+): Promise<Failure> {
+  await queryable.query({ text: 'delete from task_failures where lapses_at <= now()' });
+  const cause = String(error).replaceAll('\0', '').slice(0, MAX_CAUSE_LENGTH);
+  const row = await firstRow<{ tries: number }>(queryable, {
+    text: `
+      insert into task_failures as f (task, account_id, item, cause, retry_at, lapses_at)
+      values ($1::text, $2::text, $3::text, $4::text, now() + interval '${FIRST_PAUSE_MS} ms',
+              case when $5::boolean then 'infinity' else now() + ${LAPSES_AFTER} end)
+      on conflict on constraint task_failures_pkey do update
+      set cause = excluded.cause, tries = f.tries + 1, failed_at = now(), lapses_at = excluded.lapses_at,
+          retry_at = now() + ${growingPause('f.tries', FIRST_PAUSE_MS, MAX_PAUSE_MS)}
+      returning tries as "tries"`,
+    values: [task, accountId, item, cause, PERSISTENT.has(task)],
+  });
+  assert(row !== undefined, 'a row is inserted or updated');
+  return { accountId, item, cause, tries: row.tries };
+}
+
+/** While the task has no failure, this reads one entry of an index and writes nothing. */
+export async function clearFailures(
+  queryable: Queryable,
+  task: IsolatedTask,
+  keys: readonly FailureKey[],
+): Promise<void> {
+  if (keys.length === 0) return;
+  await queryable.query({
+    text: `
+      delete from task_failures
+      where task = $1::text and ((account_id, item) in (select * from unnest($2::text[], $3::text[]))) is true`,
+    values: [task, keys.map(({ accountId }) => accountId), keys.map(({ item }) => item)],
+  });
+}
+
+/** A time that is further ahead than the longest pause is from before a change of the clock. */
+const IS_PAUSED = `retry_at > now() and retry_at <= clock_timestamp() + interval '${MAX_PAUSE_MS} ms'`;
+
+/** SQL that is true unless an item pauses after a failure. A task with a limited batch needs it, or failing items could fill the batch. */
+export function isUnpaused(task: IsolatedTask, accountId: string, item: string): string {
+  return `(${accountId}, ${item}) not in (select account_id, item from task_failures where task = '${task}' and ${IS_PAUSED})`;
+}
+
+/** SQL that selects the accounts for which a task has failed. */
+export function failedAccounts(task: IsolatedTask): string {
+  return `select account_id from task_failures where task = '${task}'`;
+}
+
+/** SQL that selects those whose pause is over, the longest waiting first. */
+export function accountsToRetry(task: IsolatedTask, limit: number): string {
+  return `${failedAccounts(task)} and not (${IS_PAUSED}) order by retry_at limit ${limit}`;
+}
