@@ -5,6 +5,7 @@ import { decimal, ZERO } from '../../domain/decimal';
 import type { Night, NightSymbol } from '../../domain/nights/closing-prices';
 import { isFarPrice } from '../../domain/nights/doubts';
 import { REVISED_NIGHTS } from '../../domain/nights/night';
+import { isCurrencyPair } from '../../domain/nights/swap-units';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
 import { recordAction, type Action } from '../audit-log';
 import { findBooksState, requireCheckedBooks } from '../books';
@@ -13,6 +14,7 @@ import { findDecimals } from '../plans/decimals';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { noteReplacedChanges } from '../replaced-changes';
 import { atomically, type Database } from '../transaction';
+import { SYMBOLS_IN_USE } from '../valuation/prices';
 import { refuseRows, refuseUnknownSymbols } from './refusals';
 import { lockNights, reviseNightsFrom } from './revisions';
 
@@ -168,10 +170,16 @@ async function checkPrices(
   { day, prices, allowFar }: ClosingPrices & { readonly day: string },
   isOld: boolean,
 ): Promise<{ stored: NightSymbol; price: string; pricedAt: string }[]> {
-  const rows = await allRows<{ stored: NightSymbol; known: string | null; pricedAt: string }>(queryable, {
+  const rows = await allRows<{
+    stored: NightSymbol;
+    known: string | null;
+    pricedAt: string;
+    isInUse: boolean;
+  }>(queryable, {
     text: `
+      with ${SYMBOLS_IN_USE}
       select to_json(s) as "stored", ${knownPrice('s.symbol', '$1::date')} as "known",
-             coalesce(s."pricedAt", ${rfc3339(LAST_OPEN)}) as "pricedAt"
+             coalesce(s."pricedAt", ${rfc3339(LAST_OPEN)}) as "pricedAt", s.symbol in (select symbol from converting) as "isInUse"
       from (${symbolsWithPrices('night_symbols')} where symbol = any ($2::text[])) s`,
     values: [day, prices.map(({ symbol }) => symbol)],
   });
@@ -181,8 +189,9 @@ async function checkPrices(
     const row = found.get(symbol);
     return row === undefined || row.stored.price === price ? [] : { ...row, symbol, price };
   });
-  refuseRows('prices', 'cannot be used', changes, ({ stored, price }) => {
-    if (stored.converts && decimal(price).lte(ZERO))
+  refuseRows('prices', 'cannot be used', changes, ({ stored, price, isInUse }) => {
+    // Oil is the pair of a base currency that nobody holds, and its price can be negative.
+    if (stored.converts && decimal(price).lte(ZERO) && (isInUse || isCurrencyPair(stored.terms)))
       return 'converts currencies, so its price must be above 0';
     return isOld && stored.price !== null
       ? `has a price, and only the last ${REVISED_NIGHTS} nights are revised`
