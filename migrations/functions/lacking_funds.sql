@@ -16,11 +16,19 @@ declare
   old_commission numeric := 0;
   pending numeric;
   factor numeric;
+  reducible numeric;
   short record;
 begin
   select * into t from instrument_terms where symbol = traded and settlement in ('full', 'spot');
   if not found then
-    return '{"code": "INVALID_FOR_SYMBOL", "rule": "settlement", "expected": "full or spot", "allowedQuantity": null}';
+    -- The account may hold the symbol from before it had the cash check.
+    select least(greatest(case traded_side when 'sell' then e.held - e.selling else -e.held - e.buying end + filled, 0), closable)
+    into reducible from exposure(account, traded, replaced_order) e;
+    if new_quantity <= reducible or replaced_order is not null and keeps_closing(account, replaced_order, new_quantity - filled) then
+      return null;
+    end if;
+    return jsonb_build_object('code', 'INVALID_FOR_SYMBOL', 'rule', 'settlement', 'expected', 'full or spot',
+                              'allowedQuantity', trim_scale(nullif(reducible, 0))::text);
   end if;
   if replaced_order is not null then
     select c.quantity, greatest(c.cost, 0), coalesce(c.commission, 0) into old_quantity, old_cost, old_commission
