@@ -221,12 +221,13 @@ function cellsOfRule({ accountId, symbol, state, ...rule }: TradingRule) {
     const currency = limit === 'maxOrderValue' && rule.valueCurrency !== null ? ` ${rule.valueCurrency}` : '';
     return [`${limit} ${rule[limit] ?? 'none'}${currency}${mark(limit)}`];
   });
+  const own = rule.ownTerms === undefined ? [] : [`own terms: ${rule.ownTerms.join(', ')}`];
   const why = state === 'ACTIVE' || rule.stateReason === rule.reason ? '' : `: ${rule.stateReason}`;
   return {
     account: accountId ?? 'all accounts',
     symbol: symbol ?? 'all symbols',
     state: `${state}${why}${mark('state')}`,
-    terms: [...limits, ...describeTerms(rule, OTHER_TERMS)],
+    terms: [...limits, ...describeTerms(rule, OTHER_TERMS), ...own],
     reason: rule.reason,
     changedBy: rule.changedBy,
     changedAt: rule.changedAt,

@@ -66,6 +66,9 @@ export const tradingRuleBody = z
         'The venues for new orders, the preferred one first. The most specific rule with a list counts; without any, `main`.',
     }),
     plan: planNameField.optional().meta({ description: 'The plan of the account.' }),
+    ownTerms: z.array(z.string()).optional().meta({
+      description: 'The members that no change of the plan reaches. Left out if there are none.',
+    }),
     funds: z.enum(['cash']).optional().meta({
       description: '`cash`: the account must be able to pay for each order, and have what it sells.',
     }),
@@ -136,9 +139,29 @@ export const changedRuleBody = tradingRuleBody
 
 export type ChangedTradingRule = z.output<typeof changedRuleBody>;
 
+const appliedStateBody = z
+  .strictObject({
+    accountId: tradingRuleBody.shape.accountId,
+    symbol: tradingRuleBody.shape.symbol,
+    state: z.enum(TRADING_STATES),
+    lacksTerms: z
+      .boolean()
+      .meta({ description: 'True: it is `REDUCE_ONLY` because the account has no terms yet.' }),
+  })
+  .meta({
+    id: 'AppliedState',
+    description: 'The state that orders get, unless a more specific rule decides.',
+  });
+
+export type AppliedState = z.output<typeof appliedStateBody>;
+
 export const tradingRulesBody = z
   .strictObject({
     rules: z.array(tradingRuleBody),
+    applied: z.array(appliedStateBody).optional().meta({
+      description:
+        'Only with `applied=true`: for each of `rules` and each account of the query, the more general ones first. A single account also has one for each symbol of `rules`.',
+    }),
     restricted: z.strictObject({ by: z.string(), at: utcField }).optional().meta({
       description:
         'Who has set the state of all accounts and symbols, and when. Left out while it is `ACTIVE`, or if `rules` lacks that rule.',
@@ -170,6 +193,9 @@ export const tradingRuleQuery = z.strictObject({
     description:
       '`own`: the rules that have exactly this account and symbol, and no account or symbol where that is left out. `states`: the rule for everything, and those whose state is not `ACTIVE` or is an exception. `exceptions`: only the latter.',
   }),
+  applied: choiceField(['true', 'false'])
+    .optional()
+    .meta({ description: 'True: adds the states that orders get.' }),
   cursor: cursorField,
   limit: pageSizeField.unwrap().optional().meta({
     type: 'integer',
@@ -191,7 +217,7 @@ const ACCOUNT_MEMBERS = ['plan', ...TERM_NAMES] as const;
 /** The members of a rule besides its state and limits. An answer has them only if they are set. */
 export const OTHER_TERMS = ['venues', ...ACCOUNT_MEMBERS, 'marginRate', 'minMarginRate'] as const;
 
-export const MARGIN_MEMBERS = [
+const MARGIN_MEMBERS = [
   'margin',
   'closeOut',
   'marginPrice',

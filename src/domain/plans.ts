@@ -43,18 +43,93 @@ export function joinedTerms({ stopWithdrawals: own }: AccountTerms, plan: Accoun
   return { ...plan, stopWithdrawals: own === 'always' ? own : (plan.stopWithdrawals ?? own) };
 }
 
+/** The terms that a plan can change, and that an account can have of its own. */
+export const FOLLOWED_TERMS = TERM_NAMES.filter((name) => !FIXED_TERMS.some((fixed) => fixed === name));
+
+/** The source of a term that no change of the plan reaches. */
+export const OWN = 'own';
+
+/** The source of a stop that joining has raised to the plan's `always`. The account's own one returns when that ends. */
+const OWN_BENEATH = 'own while_negative';
+
+/**
+ * Where each term of an account comes from: `OWN`, or else the plan's value when it was last copied. Version 0.7.0 reads the same
+ * record, and leaves a term alone that differs from it.
+ */
+export type Sources = Readonly<Record<keyof AccountTerms, string | boolean | null>>;
+
 export interface Membership {
-  readonly own: AccountTerms;
-  /** The plan's terms when they were last copied. */
-  readonly copied: AccountTerms;
+  readonly terms: AccountTerms;
+  readonly sources: Sources;
 }
 
-/** Gives an account the plan's present value of each term in which it still has the old one. Repeating it changes nothing. */
-export function followPlan({ own, copied }: Membership, plan: AccountTerms): Membership {
-  // An account's own stop of withdrawals outlasts one for the whole plan.
-  const keepsStop = own.stopWithdrawals !== null && own.stopWithdrawals !== copied.stopWithdrawals;
+interface StoredMember {
+  readonly plan?: unknown;
+  readonly sources?: object | null;
+}
+
+/** True if the account is on a plan that has terms. */
+export function followsPlan({ plan }: StoredMember): boolean {
+  return plan != null && plan !== UNCHECKED;
+}
+
+/** Reads an account's rule. Version 0.7.0 stores no `OWN`, so a term that differs from its source is the account's own, too. */
+export function membershipOf(rule: StoredMember = {}): Membership {
+  const terms = termsIn(rule);
+  const stored: Sources = followsPlan(rule) ? termsIn(rule.sources ?? {}) : NO_TERMS;
+  const sourceOf = (name: keyof AccountTerms): unknown => {
+    const [value, source] = [terms[name], stored[name]];
+    if (!FOLLOWED_TERMS.includes(name)) return source;
+    if (name === 'stopWithdrawals' && value === null) return isOwn(source) ? null : source;
+    return value === source || (source === OWN_BENEATH && value === 'always') ? source : OWN;
+  };
+  return { terms, sources: eachTerm(sourceOf) };
+}
+
+function isOwn(source: unknown): boolean {
+  return source === OWN || source === OWN_BENEATH;
+}
+
+export function ownTermsOf({ sources }: Membership): string[] {
+  return FOLLOWED_TERMS.filter((name) => isOwn(sources[name]));
+}
+
+/** Joining replaces all terms of an account, but lifts no stop of withdrawals. */
+export function joinPlan(member: Membership, plan: AccountTerms): Membership {
+  const terms = joinedTerms(member.terms, plan);
+  const stop = terms.stopWithdrawals;
+  const source = member.sources.stopWithdrawals;
+  const withStop = (stopWithdrawals: Sources['stopWithdrawals']): Membership => ({
+    terms,
+    sources: { ...plan, stopWithdrawals },
+  });
+  if (stop !== plan.stopWithdrawals) return withStop(OWN);
+  if (!isOwn(source)) return withStop(stop);
+  return withStop(stop === member.terms.stopWithdrawals ? source : OWN_BENEATH);
+}
+
+/**
+ * Returns the sources after an operator has set some terms. One that is changed to the plan's value follows the plan again, but one that is
+ * only sent again stays the account's own. A stop of withdrawals is always its own, and a lifted one never is.
+ */
+export function sourcesAfter({ terms, sources }: Membership, change: object, plan: AccountTerms): Sources {
+  const given = termsIn(change);
+  return eachTerm((name) => {
+    if (!FOLLOWED_TERMS.includes(name)) return plan[name];
+    if (!(name in change)) return sources[name];
+    if (name === 'stopWithdrawals') return given[name] === null ? plan[name] : OWN;
+    const staysOwn = sources[name] === OWN && given[name] === terms[name];
+    return staysOwn || given[name] !== plan[name] ? OWN : plan[name];
+  });
+}
+
+/** Gives an account each term that its plan has changed, unless it has its own. Repeating it changes nothing. */
+export function followPlan({ terms, sources }: Membership, plan: AccountTerms): Membership {
+  const due = FOLLOWED_TERMS.filter((name) => !isOwn(sources[name]) && sources[name] !== plan[name]);
+  const copies = Object.fromEntries(due.map((name) => [name, plan[name]]));
+  const regainsStop = sources.stopWithdrawals === OWN_BENEATH && plan.stopWithdrawals !== 'always';
   return {
-    own: eachTerm((name) => (own[name] === copied[name] ? plan : own)[name]),
-    copied: keepsStop ? { ...plan, stopWithdrawals: copied.stopWithdrawals } : plan,
+    terms: { ...terms, ...copies, ...(regainsStop && { stopWithdrawals: 'while_negative' }) },
+    sources: { ...sources, ...copies, ...(regainsStop && { stopWithdrawals: OWN }) },
   };
 }

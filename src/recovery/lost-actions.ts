@@ -29,7 +29,8 @@ interface Lost {
  */
 export async function restoreActions(recovery: Recovery): Promise<string[]> {
   const { pool, say, isDryRun } = recovery;
-  const entries = withCopiedTerms(
+  const entries = await withCopiedTerms(
+    pool,
     await readActions(recovery, (messages) => findUnknownActions(pool, messages)),
   );
   const lost = entries.map((entry) => ({ entry, setting: settingOf(entry) }));
@@ -123,7 +124,7 @@ function lastSettings(lost: readonly Lost[]): Iterable<{ setting: Setting; reaso
     last.set(setting.name, { setting: { ...setting, values }, reason: reason === '' ? NO_REASON : reason });
   }
   return [...last.values()].sort(
-    (one, other) => Number('spread' in other.setting) - Number('spread' in one.setting),
+    (one, other) => Number('spread' in one.setting) - Number('spread' in other.setting),
   );
 }
 

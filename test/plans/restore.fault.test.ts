@@ -10,6 +10,7 @@ import { changeTradingRule, listTradingRules } from '../../src/db/trading/tradin
 import { termsIn } from '../../src/domain/plans';
 import { confirmAll, decideOn, findState, lose, makeBackup, pool, waiting } from '../recovery/stores';
 import { TESTER } from '../support/author';
+import { RandomTerms } from './random-terms';
 
 const { by, reason } = TESTER;
 const changePlan = (change: Partial<PlanChange>) => setPlan(pool, { plan: 'retail', reason, ...change }, by);
@@ -29,7 +30,10 @@ async function readAll() {
       commissions: commissions.map(({ perUnit }) => perUnit),
     })),
     rules: Object.fromEntries(
-      rules.map((rule) => [String(rule.accountId), { plan: rule.plan, ...termsIn(rule) }]),
+      rules.map((rule) => [
+        String(rule.accountId),
+        { plan: rule.plan, ownTerms: rule.ownTerms, ...termsIn(rule) },
+      ]),
     ),
   };
 }
@@ -54,7 +58,7 @@ test('a lost plan comes back with its times, its accounts and the default, and w
     expect(await readAll()).toEqual({
       history: last.history,
       plans: last.plans.map((plan) => ({ ...plan, minMarginRates: [] })),
-      rules: { ...last.rules, young: { ...last.rules['young'], closeOut: false } },
+      rules: { ...last.rules, young: { ...last.rules['young'], closeOut: false, ownTerms: ['closeOut'] } },
     });
     expect(await listSchedules(pool)).toEqual([]);
     expect(await allRows(pool, { text: 'select from_day::text as day from night_revisions' })).toEqual([
@@ -65,9 +69,13 @@ test('a lost plan comes back with its times, its accounts and the default, and w
   }
 });
 
-test.each(['oldest', 'newest'])(
-  'lost changes of a plan and of its accounts end as they did, with the %s applied first',
-  async (first) => {
+test.each([
+  ['oldest', 'today'],
+  ['newest', 'today'],
+  ['oldest', '0.7.0'],
+])(
+  'lost changes of a plan and of its accounts end as they did, with the %s applied first and the entries of %s',
+  async (first, version) => {
     await changePlan({ margin: 'USD', marginPrice: 'higher', minMarginRate: '0.2' });
     await setDefaultPlan(pool, { plan: 'retail', reason }, by);
     for (const id of ['follows', 'exempt', 'early', 'late']) await changeRule(id, { plan: 'retail' });
@@ -79,6 +87,10 @@ test.each(['oldest', 'newest'])(
       await changeRule('exempt', { closeOut: false, marginPrice: 'higher' });
       await changeRule('late', { plan: null });
       await setDefaultPlan(pool, { plan: null, reason }, by);
+      if (version === '0.7.0')
+        await pool.query(
+          `update audit_log set input = input - 'sources', new_value = new_value - 'ownTerms' where input ? 'sources'`,
+        );
       last = await readAll();
     });
     expect(await readAll()).toMatchObject({
@@ -92,6 +104,33 @@ test.each(['oldest', 'newest'])(
     expect(await readAll()).toEqual(last);
   },
 );
+
+test.each([3, 4])(
+  'random changes of plans and accounts come back with their own terms, seed %i',
+  async (seed) => {
+    const terms = new RandomTerms(pool, seed);
+    await terms.open();
+    await terms.run(20);
+    let last = await readAll();
+    await lose(async () => {
+      await terms.run(20);
+      last = await readAll();
+    });
+    const actions = await listWaitingActions(pool);
+    for (const { number } of seed % 2 === 0 ? actions : actions.toReversed()) await decideOn(number);
+    expect(await readAll()).toEqual(last);
+    await terms.check();
+  },
+);
+
+test('a stop of the plan that was lifted and set again reaches an account that the backup exempts', async () => {
+  await changePlan({ margin: 'USD', stopWithdrawals: 'always' });
+  await changeRule('acme', { plan: 'retail', stopWithdrawals: null });
+  await lose(async () => {
+    for (const stopWithdrawals of [null, 'always'] as const) await changePlan({ stopWithdrawals });
+  });
+  expect(await readAll()).toMatchObject({ rules: { acme: { stopWithdrawals: 'always' } } });
+});
 
 test('no plan or default is chosen in a restored database, because the recovery would replace it', async () => {
   await findState();

@@ -2,11 +2,14 @@ import type { TradingRule, TradingRuleChange } from '../../contracts/trading';
 import {
   FIXED_TERMS,
   joinedTerms,
+  joinPlan,
   NO_TERMS,
-  TERM_NAMES,
+  sourcesAfter,
   termsIn,
   UNCHECKED,
   type AccountTerms,
+  type Membership,
+  type Sources,
 } from '../../domain/plans';
 import { SAMPLES_AUTHOR } from '../audit-log';
 import { FieldRefusedError, UnknownNameError } from '../known-names';
@@ -55,40 +58,48 @@ export async function withPlanTerms(
   );
 }
 
-/**
- * Records what a stored change means for the account's plan.
- * @returns the time from which it has another plan, for the audit entry
- */
+/** Decides the sources of an account's terms after a change, from those before it and the terms of its plan after it. */
+export type DecideSources = (before: Membership, plan: AccountTerms) => Sources;
+
+/** @param request what the operator has sent, without the terms of a plan that it joins */
+export function asRequested(request: TradingRuleChange): DecideSources {
+  return (before, plan) =>
+    sourcesAfter(request.plan == null ? before : joinPlan(before, plan), request, plan);
+}
+
+/** Stores which terms of a changed rule are the account's own. The trigger `keep_own_terms` needs this to be a statement of its own. */
+export async function storeSources(
+  connection: PoolClient,
+  accountId: string,
+  before: Membership,
+  decide: DecideSources,
+): Promise<Sources> {
+  const plan = await firstRow<{ terms: object }>(connection, {
+    text: `
+      select terms as "terms" from plans
+      where name = (select plan from trading_rules where account_id = $1::text and symbol = '')`,
+    values: [accountId],
+  });
+  const sources = decide(before, termsIn(plan?.terms));
+  await connection.query({
+    text: `update trading_rules set plan_terms = $2::jsonb where account_id = $1::text and symbol = ''`,
+    values: [accountId, sources],
+  });
+  return sources;
+}
+
+/** Records a change of an account's plan, and returns its time for the audit entry. */
 export async function storeMembership(
   connection: PoolClient,
   change: TradingRuleChange,
-  { accountId, plan }: TradingRule,
+  { accountId, symbol, plan }: TradingRule,
 ): Promise<{ readonly joinedAt: string } | undefined> {
-  const names = TERM_NAMES.filter((name) => change.plan !== undefined || name in change);
-  if (accountId === null || names.length === 0) return undefined;
-  if (plan !== undefined) await markAsCopied(connection, plan, [accountId], names);
-  if (change.plan === undefined) return undefined;
+  if (accountId === null || symbol !== null || change.plan === undefined) return undefined;
   return firstRow(connection, {
     text: `
       insert into plan_members (account_id, plan, joined_at) select $1::text, $2::text, clock_timestamp()
       where $2::text <> coalesce((select plan from plan_members where account_id = $1::text order by joined_at desc limit 1), '')
       returning ${rfc3339('joined_at')} as "joinedAt"`,
     values: [accountId, plan ?? ''],
-  });
-}
-
-/** Keeps a change of the plan that is still being copied from overwriting what was set after it. */
-export async function markAsCopied(
-  connection: PoolClient,
-  plan: string,
-  accountIds: readonly string[],
-  names: readonly string[],
-): Promise<void> {
-  await connection.query({
-    text: `
-      update trading_rules r
-      set plan_terms = coalesce(plan_terms, '{}') || (select jsonb_object_agg(term, p.terms -> term) from unnest($2::text[]) term)
-      from plans p where r.account_id = any ($1::text[]) and r.symbol = '' and r.plan = $3::text and p.name = r.plan`,
-    values: [accountIds, names, plan],
   });
 }

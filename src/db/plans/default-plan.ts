@@ -1,16 +1,17 @@
 import type { DefaultPlanRequest } from '../../contracts/plans';
-import type { TradingRule } from '../../contracts/trading';
-import { joinedTerms, termsIn } from '../../domain/plans';
+import { followsPlan, joinPlan, membershipOf, termsIn } from '../../domain/plans';
 import { recordAction, subjectOfScope, type Author } from '../audit-log';
 import { requireCheckedBooks } from '../books';
 import { FieldRefusedError, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
 import { Once } from '../once';
-import { judgeAccounts, namesOf } from '../valuation/change-checks';
+import { namesOf } from '../valuation/change-checks';
 import { firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
-import { applyWithPlan, findRule, listTradingRules, termsOfRule } from '../trading/trading-rules';
+import { judgeJoining } from '../trading/joining';
+import { ruleOf, type RuleRow } from '../trading/rule-members';
+import { applyWithPlan, findRule, listRuleRows, termsOfRule } from '../trading/trading-rules';
 import { BATCH_ACCOUNTS, inBatch, storeMembers } from './members';
-import { requirePlan } from '../money/plan-terms';
+import { requirePlan, withPlanTerms } from '../money/plan-terms';
 import { hasTerms, listWithoutTerms } from './without-terms';
 
 const MAX_NAMED = 10;
@@ -72,9 +73,8 @@ async function joinAll(
   plan: string,
   { allowCloseOut, ...author }: Author & { readonly allowCloseOut: boolean },
 ): Promise<Noted<{ readonly joined: number }>> {
-  const change = { ...(await requirePlan(pool, plan, 'existing')).terms, plan };
-  const judged = change.closeOut && !allowCloseOut ? accounts : [];
-  const notes = await judgeAccounts(pool, new Map(judged.map((id) => [id, change])));
+  const { terms } = await requirePlan(pool, plan, 'existing');
+  const notes = await judgeJoining(pool, accounts, { ...terms, plan, allowCloseOut, reason: author.reason });
   let joined = 0;
   for (let start = 0; start < accounts.length; start += BATCH_ACCOUNTS) {
     const batch = accounts.slice(start, start + BATCH_ACCOUNTS);
@@ -112,23 +112,24 @@ async function joinBatch(
   plan: string,
   author: Author,
 ): Promise<number> {
-  const read = (accountIds: readonly string[]): Promise<TradingRule[]> =>
-    listTradingRules(connection, { accountIds, only: 'own' });
+  const read = (accountIds: readonly string[]): Promise<RuleRow[]> =>
+    listRuleRows(connection, { accountIds, only: 'own' });
   const { terms } = await requirePlan(connection, plan);
   const earlier = new Map((await read(accounts)).map((rule) => [rule.accountId, rule]));
   const joining = accounts.filter((id) => !hasTerms(earlier.get(id)));
   const members = joining.map((accountId) => ({
     accountId,
-    own: joinedTerms(termsIn(earlier.get(accountId)), terms),
-    copied: terms,
+    ...joinPlan(membershipOf(earlier.get(accountId)), terms),
   }));
   await storeMembers(connection, plan, members, author);
-  const entries = (await read(joining)).map((rule) => {
+  const entries = (await read(joining)).map((row) => {
+    const rule = ruleOf(row);
     const { accountId, state, changedAt: at } = rule;
     const before = earlier.get(accountId);
     const subject = `${subjectOfScope({ accountId: accountId ?? undefined })} ${state}`;
-    const input = { accountId, plan, ...termsIn(rule), joinedAt: at };
-    return { at, subject, before: before && termsOfRule(before), after: termsOfRule(rule), input };
+    const owned = followsPlan(row) ? { sources: row.sources } : {};
+    const input = { accountId, plan, ...termsIn(rule), joinedAt: at, ...owned };
+    return { at, subject, before: before && termsOfRule(ruleOf(before)), after: termsOfRule(rule), input };
   });
   await connection.query({
     text: `
@@ -160,9 +161,10 @@ export async function joinWithKey(
   };
   if (plan === null || !(await isDue())) return [];
   if (chosen !== undefined) await requireCheckedBooks(connection);
-  const { terms } = await requirePlan(connection, plan);
-  const changes = new Map(terms.closeOut ? [[accountId, { ...terms, plan }]] : []);
-  const notes = await judgeAccounts(connection, changes).catch((error: unknown) => {
+  const request = { accountId, plan, reason };
+  const current = await findRule(connection, request);
+  const change = await withPlanTerms(connection, request, () => Promise.resolve(current));
+  const notes = await judgeJoining(connection, [accountId], change, current).catch((error: unknown) => {
     if (!(error instanceof FieldRefusedError)) throw error;
     throw new FieldRefusedError(
       'plan',
@@ -171,6 +173,8 @@ export async function joinWithKey(
   });
   await connection.query(`select ${exclusive(LOCKS.rules)}`);
   if (!(await isDue())) return [];
-  await applyWithPlan(connection, { accountId, plan, reason }, by);
+  await applyWithPlan(connection, request, by);
+  if (current?.plan !== undefined)
+    notes.unshift(`${accountId} has left the plan ${current.plan} for ${plan}`);
   return chosen === undefined ? [`${accountId} has joined the default plan ${plan}`, ...notes] : notes;
 }

@@ -1,9 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
-import { followPlan, termsIn, type AccountTerms, type Membership } from '../../domain/plans';
+import {
+  followPlan,
+  membershipOf,
+  TERM_NAMES,
+  termsIn,
+  type AccountTerms,
+  type Membership,
+} from '../../domain/plans';
 import { lockSubject, type Author } from '../audit-log';
 import { exclusive, LOCKS, shared } from '../locks';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
-import { RULE_COLUMNS } from '../trading/trading-rules';
+import { columnOf, RULE_COLUMNS, storedValue, upsertRules } from '../trading/rule-members';
 import { inTransaction } from '../transaction';
 
 /** Changes the rules of many accounts. Orders don't wait for a batch, and a halt waits for at most one. */
@@ -36,18 +43,28 @@ export function inBatch<T>(pool: Pool, work: (connection: PoolClient) => Promise
 
 /** Lists the next batch of a plan's accounts. */
 export async function listMembers(queryable: Queryable, plan: string, after: string): Promise<Member[]> {
-  const rows = await allRows<{ accountId: string; copied: object | null }>(queryable, {
+  const rows = await allRows<{ accountId: string; sources: object | null }>(queryable, {
     text: `
-      select ${RULE_COLUMNS}, plan_terms as "copied" from trading_rules r
+      select ${RULE_COLUMNS} from trading_rules r
       where plan = $1::text and account_id > $2::text order by account_id limit ${BATCH_ACCOUNTS}`,
     values: [plan, after],
   });
-  return rows.map((row) => ({
-    accountId: row.accountId,
-    own: termsIn(row),
-    copied: termsIn(row.copied ?? {}),
-  }));
+  return rows.map((row) => ({ accountId: row.accountId, ...membershipOf(row) }));
 }
+
+const STORE_MEMBERS = upsertRules(
+  {
+    account_id: '"accountId"',
+    plan: '$1::text',
+    plan_terms: 'sources',
+    ...Object.fromEntries(
+      TERM_NAMES.map((name) => [columnOf(name), storedValue(name, `terms ->> '${name}'`)]),
+    ),
+    reason: '$3::text',
+    changed_by: '$4::text',
+  },
+  'from jsonb_to_recordset($2::jsonb) m ("accountId" text, terms jsonb, sources jsonb)',
+);
 
 export async function storeMembers(
   connection: PoolClient,
@@ -55,20 +72,7 @@ export async function storeMembers(
   members: readonly Member[],
   { by, reason }: Author,
 ): Promise<void> {
-  const columns = [
-    ...['plan', 'plan_terms', 'funds', 'reserve_percent', 'stop_withdrawals', 'margin_currency', 'close_out'],
-    ...['margin_price', 'margin_check', 'reason', 'changed_by', 'changed_at'],
-  ];
-  await connection.query({
-    text: `
-      insert into trading_rules (account_id, ${columns.join()})
-      select "accountId", $1::text, copied, own ->> 'funds', (own ->> 'reservePercent')::numeric, own ->> 'stopWithdrawals',
-             own ->> 'margin', nullif((own -> 'closeOut')::boolean, false), own ->> 'marginPrice', own ->> 'marginCheck',
-             $3::text, $4::text, clock_timestamp()
-      from jsonb_to_recordset($2::jsonb) m ("accountId" text, own jsonb, copied jsonb)
-      on conflict on constraint trading_rules_pkey do update set ${columns.map((name) => `${name} = excluded.${name}`).join()}`,
-    values: [plan, JSON.stringify(members), reason, by],
-  });
+  await connection.query({ text: STORE_MEMBERS, values: [plan, JSON.stringify(members), reason, by] });
 }
 
 /** Copies a changed plan into its next accounts. The plan's row has the place, so any process can go on. False: nothing was left. */

@@ -70,6 +70,8 @@ export async function setPlan(
     async prepare() {
       const [current] = await listPlans(pool, change.plan);
       const terms = checkedTerms(current, edit);
+      // An account whose stop was lifted must not miss that the plan's one has gone and come back.
+      if (current?.isCopying === true && change.stopWithdrawals !== undefined) await copyPlans(pool);
       const notes = await noteTerms(pool, change);
       if (symbols !== undefined && minMarginRate !== null) notes.push(...(await checkSymbols(pool, symbols)));
       if (current !== undefined && change.allowCloseOut !== true)
@@ -148,8 +150,8 @@ async function judgePlan(pool: Pool, current: Plan, terms: AccountTerms, floors:
     for (let after: string | undefined = ''; after !== undefined;) {
       const members = await listMembers(connection, plan, after);
       for (const member of members) {
-        const { own } = followPlan(member, terms);
-        if (own.closeOut) changes.set(member.accountId, { ...own, plan });
+        const next = followPlan(member, terms).terms;
+        if (next.closeOut) changes.set(member.accountId, { ...next, plan });
       }
       after = members[BATCH_ACCOUNTS - 1]?.accountId;
     }

@@ -2,12 +2,13 @@ import type { TradingRule } from '../../contracts/trading';
 import { UNCHECKED } from '../../domain/plans';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, type Pool, type Queryable } from '../pool';
+import type { RuleRow } from '../trading/rule-members';
 import { CHECKED_ACCOUNTS, countUnchecked, ON_UNCHECKED_PLAN, type Counted } from '../money/unchecked';
 
 /** Accounts for which nobody has chosen margin, the cash check or the plan `unchecked`. combined_rule.sql decides in the same way. */
 
-export function hasTerms(rule: TradingRule | undefined): boolean {
-  return (rule?.margin ?? rule?.funds) !== undefined || rule?.plan === UNCHECKED;
+export function hasTerms(rule: TradingRule | RuleRow | undefined): boolean {
+  return (rule?.margin ?? rule?.funds) != null || rule?.plan === UNCHECKED;
 }
 
 /** Lists those that have traded or can trade. The key of an operator or an observer alone doesn't count. */

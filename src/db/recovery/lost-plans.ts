@@ -1,13 +1,20 @@
 import { z } from 'zod';
 import { termChanges } from '../../contracts/plans';
 import type { PublishedAction } from '../../contracts/published';
-import { FIXED_TERMS, followPlan, TERM_NAMES, termsIn, type AccountTerms } from '../../domain/plans';
+import {
+  FIXED_TERMS,
+  followPlan,
+  followsPlan,
+  membershipOf,
+  OWN,
+  TERM_NAMES,
+  termsIn,
+} from '../../domain/plans';
 import { reviseNightsSince } from '../nights/revisions';
 import { findDefaultPlan, storeDefaultPlan } from '../plans/default-plan';
 import { copyPlans, lockPlans } from '../plans/members';
-import { markAsCopied } from '../money/plan-terms';
 import { applyPlanEdit, floorsOf, listPlans, storeConversion } from '../plans/plans';
-import type { Pool, PoolClient } from '../pool';
+import { allRows, type Pool, type PoolClient } from '../pool';
 import { inTransaction } from '../transaction';
 import type { Setting, Values } from './setting';
 import { stricterTerm, type RuleTerm } from './stricter';
@@ -16,8 +23,6 @@ const publishedChange = z.looseObject({
   plan: z.string(),
   floors: z.record(z.string(), z.string().nullable()),
   convertsFrom: z.string().optional(),
-  /** By term, the accounts that were given another value of their own. `withCopiedTerms` adds it. */
-  spared: z.record(z.string(), z.array(z.string())).default({}),
 });
 const publishedConversion = z.object({
   margin: z.string(),
@@ -59,48 +64,69 @@ async function restoreRows(connection: PoolClient, entry: PublishedAction): Prom
       on conflict (name) do update set created_at = least(plans.created_at, excluded.created_at)`,
     values: [change.plan, termsIn({ ...(before ?? after) }), at, reason, by],
   });
+  await endLiftedStops(connection, change.plan, entry);
   if (change.convertsFrom === undefined) return [];
   await storeConversion(connection, change.plan, publishedConversion.parse(after), change.convertsFrom);
   return [change.convertsFrom];
 }
 
-/**
- * Copies have no audit entries. So this gives each lost change of an account what later changes of its plan have made of it, and
- * tells each lost change of a plan which accounts ended with another value. They can then be applied in any order.
- */
-export function withCopiedTerms(entries: readonly PublishedAction[]): PublishedAction[] {
-  const isOfPlan = ({ action, input }: PublishedAction): boolean =>
-    action === 'change plan' && input !== undefined;
-  const changes = [...entries.entries()].filter(([, entry]) => isOfPlan(entry) && entry.repeats == null);
-  const lastValues = new Map(TERM_NAMES.map((name) => [name, new Map<unknown, unknown>()]));
-  const followed = entries.map((entry, index) => {
-    const { action, after, input = {} } = entry;
-    if (action !== 'change trading rule' || after?.['symbol'] !== null) return entry;
-    const later = changes.flatMap(([place, change]) =>
-      place > index && change.subject === after['plan'] ? change : [],
-    );
-    const own = termsAfter(after, later);
-    if (entry.repeats == null && after['accountId'] !== null)
-      for (const [name, values] of lastValues) if (name in input) values.set(after['accountId'], own[name]);
-    const terms = TERM_NAMES.map(
-      (name) => [name, own[name] === false ? undefined : (own[name] ?? undefined)] as const,
-    );
-    return later.length === 0 ? entry : { ...entry, after: { ...after, ...Object.fromEntries(terms) } };
-  });
-  return followed.map((entry) => {
-    if (!isOfPlan(entry)) return entry;
-    const spared = [...lastValues].map(
-      ([name, values]) =>
-        [name, [...values.keys()].filter((id) => values.get(id) !== entry.after?.[name])] as const,
-    );
-    return { ...entry, input: { ...entry.input, spared: Object.fromEntries(spared) } };
+/** A plan's new stop has reached the accounts whose stop was lifted, even if the plan has ended with the stop of the backup. */
+async function endLiftedStops(
+  connection: PoolClient,
+  plan: string,
+  { before, after }: PublishedAction,
+): Promise<void> {
+  const stop = termsIn({ ...after }).stopWithdrawals;
+  if (stop === null || stop === termsIn({ ...before }).stopWithdrawals) return;
+  await connection.query({
+    text: `
+      update trading_rules set stop_withdrawals = $2::text
+      where plan = $1::text and stop_withdrawals is null and plan_terms ->> 'stopWithdrawals' = $2::text`,
+    values: [plan, stop],
   });
 }
 
-function termsAfter(rule: object, later: readonly PublishedAction[]): AccountTerms {
-  let member = { own: termsIn(rule), copied: termsIn({ ...later[0]?.before }) };
-  for (const change of later) member = followPlan(member, termsIn({ ...change.after }));
-  return member.own;
+/**
+ * Copies have no audit entries. So this gives each lost change of an account the terms and sources that later changes of its plan have
+ * made of it. Changes of plans and accounts can then be applied in any order.
+ */
+export async function withCopiedTerms(
+  pool: Pool,
+  entries: readonly PublishedAction[],
+): Promise<PublishedAction[]> {
+  const stored = await allRows<{ name: string; terms: object }>(pool, {
+    text: 'select name as "name", terms as "terms" from plans',
+  });
+  const plans = new Map<unknown, object>(stored.map(({ name, terms }) => [name, terms]));
+  const changes = [...entries.entries()].filter(
+    ([, { action, input, repeats }]) => action === 'change plan' && input !== undefined && repeats == null,
+  );
+  for (const [, { subject, after }] of changes) plans.set(subject, { ...after });
+  return entries.map((entry, index) => {
+    const { action, after, input } = entry;
+    if (action !== 'change trading rule' || after == null || input === undefined || !followsPlan(after))
+      return entry;
+    const later = changes.flatMap(([place, change]) =>
+      place > index && change.subject === after['plan'] ? change : [],
+    );
+    const sources = sourcesOf(input, later[0]?.before ?? plans.get(after['plan']));
+    let member = membershipOf({ ...after, sources });
+    for (const change of later) member = followPlan(member, termsIn({ ...change.after }));
+    const terms = TERM_NAMES.map(
+      (name) => [name, member.terms[name] === false ? undefined : (member.terms[name] ?? undefined)] as const,
+    );
+    return {
+      ...entry,
+      after: { ...after, ...Object.fromEntries(terms) },
+      input: { ...input, sources: member.sources },
+    };
+  });
+}
+
+/** An entry of version 0.7.0 has no sources. It gets the terms that its plan had then. */
+function sourcesOf(input: Readonly<Record<string, unknown>>, plan: object | undefined): object {
+  const setsStop = input['stopWithdrawals'] != null && !('plan' in input);
+  return input['sources'] ?? { ...plan, ...(setsStop && { stopWithdrawals: OWN }) };
 }
 
 const FLOOR = 'minMarginRate ';
@@ -120,7 +146,7 @@ function valuesOf(terms: object, floors: Iterable<readonly [string, string | nul
 
 /** The terms and floors of a plan come back like those of a rule. */
 export function planTerms({ input }: PublishedAction): Setting<RuleTerm> {
-  const { plan, floors, spared, ...terms } = publishedChange.parse(input);
+  const { plan, floors, ...terms } = publishedChange.parse(input);
   return {
     name: `plan ${plan}`,
     values: valuesOf(terms, Object.entries(floors)),
@@ -140,7 +166,6 @@ export function planTerms({ input }: PublishedAction): Setting<RuleTerm> {
         ),
       };
       await applyPlanEdit(connection, edit, author);
-      for (const name of names) await markAsCopied(connection, plan, spared[name] ?? [], [name]);
     },
     spread: copyPlans,
     restrict: (current, lost) =>

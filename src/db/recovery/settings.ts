@@ -11,12 +11,10 @@ import {
   type MarginRates,
 } from '../../contracts/instruments';
 import type { PublishedAction } from '../../contracts/published';
-import { OTHER_TERMS, tradingRuleBody } from '../../contracts/trading';
 import { venueBody } from '../../contracts/venues';
 import type { MoneyTerms } from '../../domain/settlement';
-import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
-import { lockSubject, subjectOfScope } from '../audit-log';
-import { exclusive, LOCKS } from '../locks';
+import { TRADING_STATES } from '../../domain/trading-rules';
+import { lockSubject } from '../audit-log';
 import { changeTerms } from '../positions/change-terms';
 import { changeRates, findRates } from '../trading/rates';
 import { changeSchedule, lockSchedule, subjectOfSchedule } from '../money/commission-schedules';
@@ -25,13 +23,13 @@ import { expireApiKey, limitAccount, listApiKeys, revokeApiKey, type ApiKeyRow }
 import { firstRow, type PoolClient } from '../pool';
 import { importHolidays, listHolidays } from '../trading/holidays';
 import { importInstruments, listInstruments, removeInstruments } from '../trading/instruments';
-import { applyRuleChange, findRule } from '../trading/trading-rules';
 import { applyVenueChange, findVenueTerms, lockRouting } from '../venues/venues';
 import { accountName } from './name-setting';
 import { defaultPlan, planTerms } from './lost-plans';
 import { convertingInstrument, operatorPrice } from './price-settings';
-import type { Setting, Values } from './setting';
-import { lowerRates, stricterHoliday, stricterInstrument, stricterTerm, type RuleTerm } from './stricter';
+import { tradingRule } from './rule-setting';
+import { merge, present, type Setting, type Values } from './setting';
+import { lowerRates, stricterHoliday, stricterInstrument } from './stricter';
 
 /** The actions that can restrict trading, read as what they have set. Of several that set the same value, only the last one matters. */
 
@@ -68,63 +66,6 @@ export function settingOf(action: PublishedAction): Setting | undefined {
     if (error instanceof z.ZodError || error instanceof SyntaxError) return undefined;
     throw error;
   }
-}
-
-const RULE_MEMBERS = ['state', ...ORDER_LIMITS, ...OTHER_TERMS] as const;
-const publishedRule = z.object(tradingRuleBody.shape).partial().required({ state: true });
-
-function termsOf(rule: z.output<typeof publishedRule> = { state: 'ACTIVE' }): [string, RuleTerm][] {
-  return RULE_MEMBERS.map((member) => [
-    member,
-    {
-      value: rule[member] ?? null,
-      isException: rule.exceptions?.includes(member) === true,
-      currency: member === 'maxOrderValue' ? (rule.valueCurrency ?? null) : null,
-    },
-  ]);
-}
-
-/** Version 0.3.0 has only published the whole rule, in the subject. Neither an account nor a symbol has a brace. */
-function tradingRule({ subject, after, input }: PublishedAction): Setting<RuleTerm> {
-  const rule = publishedRule.parse(after ?? JSON.parse(subject.slice(subject.indexOf('{'))));
-  const { accountId = null, symbol = null } = rule;
-  const scope = { ...(accountId === null ? {} : { accountId }), ...(symbol === null ? {} : { symbol }) };
-  const isSet = (member: string): boolean =>
-    input === undefined || member in input || (member === 'maxOrderValue' && 'valueCurrency' in input);
-  return {
-    name: `trading rule ${subjectOfScope(scope)}`,
-    values: new Map(termsOf(rule).filter(([member]) => isSet(member))),
-    read: async (connection) => {
-      await connection.query(`select ${exclusive(LOCKS.rules)}`);
-      return new Map(termsOf(await findRule(connection, scope)));
-    },
-    write: async (connection, changes, author) => {
-      // Clients see the reason of a state.
-      const reason = (changes.has('state') ? rule.stateReason : null) ?? author.reason;
-      const note = changes.has('state') && rule.note !== undefined ? { note: rule.note } : {};
-      for (const exception of new Set(present(changes).map(({ isException }) => isException))) {
-        const terms = new Map([...changes].filter(([, term]) => term?.isException === exception));
-        await applyRuleChange(
-          connection,
-          { ...scope, ...membersOf(terms), ...note, exception, reason },
-          author.by,
-        );
-      }
-    },
-    restrict: (current, lost) =>
-      merge(current, lost, (before, after, member) => {
-        // A difference that stayed would switch off the percentage that has replaced it.
-        const isReplaced =
-          member === 'maxPriceDifference' && after.value === null && rule.maxPriceDistance != null;
-        return isReplaced ? after : stricterTerm(member, before, after);
-      }),
-  };
-}
-
-function membersOf(terms: Values<RuleTerm>): object {
-  const valueCurrency = terms.get('maxOrderValue')?.currency;
-  const members = Object.fromEntries([...terms].map(([member, term]) => [member, term?.value]));
-  return valueCurrency === undefined ? members : { ...members, valueCurrency };
 }
 
 function venueTerms({ subject: venue, input, after }: PublishedAction): Setting<{ readonly value: unknown }> {
@@ -328,24 +269,6 @@ function parseRow<T>(line: z.ZodType<T>, row: object): T {
   return line.parse(
     Object.fromEntries(Object.entries(row).map(([name, value]) => [name, value ?? undefined])),
   );
-}
-
-/** Returns the lost values, each combined with the present one if both exist. */
-function merge<V>(
-  current: Values<V>,
-  lost: Values<V>,
-  combine: (current: V, lost: V, name: string) => V,
-): Values<V> {
-  return new Map(
-    [...lost].map(([name, after]) => {
-      const before = current.get(name);
-      return [name, before === undefined || after === undefined ? after : combine(before, after, name)];
-    }),
-  );
-}
-
-function present<V>(values: Values<V>): V[] {
-  return [...values.values()].filter((value) => value !== undefined);
 }
 
 /** Returns the values that differ from the present ones, and that no later action has set. */

@@ -15,6 +15,8 @@ export interface RuleTerm {
   readonly isException: boolean;
   /** Only for `maxOrderValue`. */
   readonly currency: string | null;
+  /** Only for a term of an account on a plan. See `Sources`. */
+  readonly source?: string | boolean | null | undefined;
 }
 
 type Value = RuleTerm['value'];

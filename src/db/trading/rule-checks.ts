@@ -27,7 +27,6 @@ export async function checkRuleChange(
   return [
     ...(await checkNames(queryable, change, findQuoted)),
     ...(valueCurrency == null ? [] : await checkCurrency(queryable, valueCurrency)),
-    ...(await noteTerms(queryable, change)),
   ];
 }
 
@@ -117,5 +116,7 @@ async function noteUnsettled(queryable: Queryable): Promise<string[]> {
   const others = instruments.filter(({ isPaid }) => !isPaid).map(({ symbol }) => symbol);
   if (instruments.length > 0 && others.length === 0) return [];
   const refused = others.length === instruments.length ? 'all symbols' : subjectOfAll(others, 'symbols');
-  return [`the cash check needs the settlement "full" or "spot", so it refuses orders in ${refused}`];
+  return [
+    `the cash check needs the settlement "full" or "spot", so it refuses orders in ${refused}, unless they reduce a position`,
+  ];
 }

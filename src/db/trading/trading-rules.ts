@@ -1,13 +1,11 @@
 import {
   concernsMargin,
-  MARGIN_MEMBERS,
-  OTHER_TERMS,
   type ChangedTradingRule,
   type TradingRule,
   type TradingRuleChange,
 } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
-import { termsIn } from '../../domain/plans';
+import { followsPlan, membershipOf, TERM_NAMES, termsIn } from '../../domain/plans';
 import { findRivals, type RuleMember } from '../../domain/rule-precedence';
 import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
 import { recordAction, subjectOfScope } from '../audit-log';
@@ -18,42 +16,23 @@ import { Once } from '../once';
 import { draftOf, judgeRule } from '../valuation/change-checks';
 import { noteHalt, noteRule } from '../valuation/change-notes';
 import { noteMassCancels } from '../orders/mass-cancels';
-import { storeMembership, withPlanTerms } from '../money/plan-terms';
+import { asRequested, storeMembership, storeSources, withPlanTerms } from '../money/plan-terms';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
-import { checkRuleChange, restricts } from './rule-checks';
+import { judgeJoining } from './joining';
+import { checkRuleChange, noteTerms, restricts } from './rule-checks';
+import {
+  columnOf,
+  RULE_COLUMNS,
+  ruleOf,
+  STORED_MEMBERS,
+  storedValue,
+  upsertRules,
+  type RuleRow,
+} from './rule-members';
 
 /** How many other rules the answer to a change lists. */
 const MAX_OTHER_RULES = 100;
-
-export const RULE_COLUMNS = `
-  nullif(account_id, '') as "accountId", nullif(symbol, '') as "symbol", state as "state", state_reason as "stateReason",
-  trim_scale(max_order_quantity)::text as "maxOrderQuantity", trim_scale(max_order_value)::text as "maxOrderValue",
-  value_currency as "valueCurrency", trim_scale(max_price_distance)::text as "maxPriceDistance",
-  trim_scale(max_price_difference)::text as "maxPriceDifference",
-  trim_scale(max_open_quantity)::text as "maxOpenQuantity", trim_scale(max_position)::text as "maxPosition",
-  max_open_orders as "maxOpenOrders", venues as "venues", exceptions as "exceptions",
-  funds as "funds", trim_scale(reserve_percent)::text as "reservePercent", stop_withdrawals as "stopWithdrawals",
-  margin_currency as "margin", close_out as "closeOut", margin_price as "marginPrice", trim_scale(margin_rate)::text as "marginRate",
-  margin_check as "marginCheck", trim_scale(min_margin_rate)::text as "minMarginRate", plan as "plan",
-  reason as "reason", note as "note", changed_by as "changedBy", ${rfc3339('changed_at')} as "changedAt"`;
-
-const OPTIONAL_MEMBERS = [...OTHER_TERMS, 'note'] as const;
-
-type OptionalMember = (typeof OPTIONAL_MEMBERS)[number];
-
-type RuleRow = Omit<TradingRule, OptionalMember> & {
-  readonly [Name in OptionalMember]: TradingRule[Name] | null;
-};
-
-function ruleOf(row: RuleRow): TradingRule {
-  const isOptional = (name: string): boolean => OPTIONAL_MEMBERS.some((each) => each === name);
-  const members = Object.entries(row);
-  return Object.fromEntries([
-    ...members.filter(([name]) => !isOptional(name)),
-    ...members.filter(([name, value]) => isOptional(name) && value !== null),
-  ]) as TradingRule;
-}
 
 /** The condition of the index `trading_rules_states`. */
 const DECIDES_STATE = `(state <> 'ACTIVE' or 'state' = any (exceptions) or account_id = '' and symbol = '')`;
@@ -71,10 +50,17 @@ interface RuleFilter {
 /** Lists rules, by default all. The more general ones come first. */
 export async function listTradingRules(
   queryable: Queryable,
-  { accountIds, symbol, only, after = [], limit }: RuleFilter = {},
+  filter: RuleFilter = {},
 ): Promise<TradingRule[]> {
+  return (await listRuleRows(queryable, filter)).map(ruleOf);
+}
+
+export function listRuleRows(
+  queryable: Queryable,
+  { accountIds, symbol, only, after = [], limit }: RuleFilter,
+): Promise<RuleRow[]> {
   const matching = (names?: readonly string[]) => (only === 'own' ? (names ?? ['']) : names?.concat(''));
-  const rows = await allRows<RuleRow>(queryable, {
+  return allRows<RuleRow>(queryable, {
     text: `
       select ${RULE_COLUMNS} from trading_rules r
       where ($1::text[] is null or account_id = any ($1::text[])) and ($2::text[] is null or symbol = any ($2::text[]))
@@ -91,15 +77,19 @@ export async function listTradingRules(
       only === 'exceptions',
     ],
   });
-  return rows.map(ruleOf);
 }
 
 /** Finds the rule with exactly this scope. */
-export async function findRule(
+export async function findRule(queryable: Queryable, scope: Names): Promise<TradingRule | undefined> {
+  const row = await findRuleRow(queryable, scope);
+  return row && ruleOf(row);
+}
+
+export async function findRuleRow(
   queryable: Queryable,
   { accountId = '', symbol }: Names,
-): Promise<TradingRule | undefined> {
-  return (await listTradingRules(queryable, { accountIds: [accountId], symbol, only: 'own' }))[0];
+): Promise<RuleRow | undefined> {
+  return (await listRuleRows(queryable, { accountIds: [accountId], symbol, only: 'own' }))[0];
 }
 
 export async function findLastRuleChange(queryable: Queryable): Promise<string | undefined> {
@@ -161,6 +151,13 @@ async function judgeRequest(
   if (request.plan !== undefined) await requireCheckedBooks(pool);
   const change = await withPlanTerms(pool, request, () => findRule(pool, request));
   const notes = await checkRuleChange(pool, change, findQuoted);
+  if (change.plan != null && change.accountId !== undefined) {
+    notes.push(
+      ...(await judgeJoining(pool, [change.accountId], wholeOf(change), await findRule(pool, change))),
+    );
+    return { change, notes };
+  }
+  notes.push(...(await noteTerms(pool, change)));
   if (concernsMargin(change)) {
     const draft = draftOf(await findRule(pool, change), wholeOf(change));
     notes.push(...(await judgeRule(pool, change, draft)), ...(await noteRule(pool, change, draft)));
@@ -183,7 +180,7 @@ export function applyWithPlan(
   return atomically(database, async (connection) => {
     await connection.query(`select ${exclusive(LOCKS.rules)}`);
     const change = await withPlanTerms(connection, request, () => findRule(connection, request));
-    return applyRuleChange(connection, wholeOf(change), changedBy);
+    return applyRuleChange(connection, wholeOf(change), changedBy, asRequested(wholeOf(request)));
   });
 }
 
@@ -196,14 +193,23 @@ export function applyRuleChange(
   database: Database,
   change: TradingRuleChange,
   changedBy: string,
+  decideSources = asRequested(change),
 ): Promise<TradingRule> {
   return atomically(database, async (connection) => {
     await connection.query(`select ${exclusive(LOCKS.rules)}`);
-    const { current, changed } = await storeRule(connection, change, membersOf(change), changedBy);
+    const earlier = await findRuleRow(connection, change);
+    const current = earlier && ruleOf(earlier);
+    const row = await storeRule(connection, current, change, changedBy);
+    const setsTerms = followsPlan(row) && ['plan', ...TERM_NAMES].some((name) => name in change);
+    const owned =
+      setsTerms && row.accountId !== null
+        ? { sources: await storeSources(connection, row.accountId, membershipOf(earlier), decideSources) }
+        : {};
+    const changed = ruleOf({ ...row, ...owned });
     const joined = await storeMembership(connection, change, changed);
     // The copies become its own terms, which a recovery has to know.
     const kept = change.plan === null && current?.plan !== undefined ? termsIn(changed) : {};
-    const { reason, ...input } = { ...kept, ...change, ...joined };
+    const { reason, ...input } = { ...kept, ...change, ...joined, ...owned };
     await recordAction(connection, {
       action: 'change trading rule',
       subject: `${subjectOfScope(change)} ${changed.state}`,
@@ -226,66 +232,33 @@ export function termsOfRule({ reason, changedBy, changedAt, ...terms }: TradingR
   return terms;
 }
 
+/** Its parameters are the account, the symbol and the `STORED_MEMBERS`. */
+const STORE_RULE = upsertRules({
+  account_id: '$1::text',
+  symbol: '$2::text',
+  ...Object.fromEntries(
+    STORED_MEMBERS.map((name, index) => [columnOf(name), storedValue(name, `$${index + 3}`)]),
+  ),
+});
+
 async function storeRule(
   connection: PoolClient,
-  { accountId = '', symbol = '', exception = false, reason, ...changes }: TradingRuleChange,
-  members: readonly RuleMember[],
+  current: TradingRule | undefined,
+  change: TradingRuleChange,
   changedBy: string,
-): Promise<{ readonly current: TradingRule | undefined; readonly changed: TradingRule }> {
-  const current = await findRule(connection, { accountId, symbol });
-  const ofNewState = changes.state === undefined ? {} : { stateReason: reason, note: null };
-  const rule = { state: 'ACTIVE', ...current, ...ofNewState, ...changes };
-  const otherExceptions = (current?.exceptions ?? []).filter(
-    (name) => !members.some((each) => each === name),
-  );
-  const changed = await firstRow<RuleRow>(connection, {
-    text: `
-      insert into trading_rules
-        (account_id, symbol, state, state_reason, max_order_quantity, max_order_value, value_currency, max_price_distance,
-         max_price_difference, max_open_quantity, max_position, max_open_orders, exceptions, reason, changed_by, venues,
-         funds, reserve_percent, note, stop_withdrawals, margin_currency, close_out, margin_price, margin_rate, margin_check,
-         min_margin_rate, plan, changed_at)
-      values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21, nullif($22, false),
-              $23, $24, $25, $26, $27, clock_timestamp())
-      on conflict on constraint trading_rules_pkey do update
-      set state = excluded.state, state_reason = excluded.state_reason,
-          max_order_quantity = excluded.max_order_quantity, max_order_value = excluded.max_order_value,
-          value_currency = excluded.value_currency, max_price_distance = excluded.max_price_distance,
-          max_price_difference = excluded.max_price_difference, max_open_quantity = excluded.max_open_quantity,
-          max_position = excluded.max_position, max_open_orders = excluded.max_open_orders,
-          exceptions = excluded.exceptions, reason = excluded.reason, changed_by = excluded.changed_by,
-          venues = excluded.venues, funds = excluded.funds, reserve_percent = excluded.reserve_percent,
-          note = excluded.note, stop_withdrawals = excluded.stop_withdrawals, margin_currency = excluded.margin_currency,
-          close_out = excluded.close_out, margin_price = excluded.margin_price, margin_rate = excluded.margin_rate,
-          margin_check = excluded.margin_check, min_margin_rate = excluded.min_margin_rate, plan = excluded.plan,
-          changed_at = excluded.changed_at
-      returning ${RULE_COLUMNS}`,
-    values: [
-      accountId,
-      symbol,
-      rule.state,
-      rule.stateReason,
-      rule.maxOrderQuantity,
-      rule.maxOrderValue,
-      rule.valueCurrency,
-      rule.maxPriceDistance,
-      rule.maxPriceDifference,
-      rule.maxOpenQuantity,
-      rule.maxPosition,
-      rule.maxOpenOrders,
-      exception ? [...otherExceptions, ...members] : otherExceptions,
-      reason,
-      changedBy,
-      rule.venues,
-      rule.funds,
-      rule.reservePercent,
-      rule.note,
-      rule.stopWithdrawals,
-      ...MARGIN_MEMBERS.map((name) => rule[name]),
-    ],
+): Promise<RuleRow> {
+  const { accountId = '', symbol = '', exception, state, reason } = change;
+  const members = membersOf(change);
+  const others = (current?.exceptions ?? []).filter((name) => !members.some((each) => each === name));
+  const exceptions = exception === true ? [...others, ...members] : others;
+  const ofNewState = state === undefined ? {} : { stateReason: reason, note: null };
+  const rule = { state: 'ACTIVE', ...current, ...ofNewState, ...change, exceptions, changedBy };
+  const row = await firstRow<RuleRow>(connection, {
+    text: `${STORE_RULE} returning ${RULE_COLUMNS}`,
+    values: [accountId, symbol, ...STORED_MEMBERS.map((name) => rule[name])],
   });
-  assert(changed !== undefined, 'the statement always returns one row');
-  return { current, changed: ruleOf(changed) };
+  assert(row !== undefined, 'the statement always returns one row');
+  return row;
 }
 
 /**
@@ -298,7 +271,7 @@ async function listRivals(
   name: RuleMember,
 ): Promise<ChangedTradingRule['otherRules']> {
   const { accountId, symbol, state, valueCurrency } = changed;
-  const column = name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+  const column = columnOf(name);
   const [mayCount, ...own] =
     name === 'state'
       ? [

@@ -58,6 +58,7 @@ export async function judgeAccounts(
   database: Database,
   changes: ReadonlyMap<string, object>,
   assume?: (connection: PoolClient) => Promise<void>,
+  consent: Consent = {},
 ): Promise<string[]> {
   if (changes.size === 0) return [];
   return atomically(database, async (connection) => {
@@ -70,7 +71,7 @@ export async function judgeAccounts(
     };
     await redo();
     const comparison = { before: { prices }, after: { prices, changes }, undo, redo };
-    const notes = await judge(connection, [...changes.keys()], {}, comparison);
+    const notes = await judge(connection, [...changes.keys()], consent, comparison);
     await undo();
     return notes;
   });
@@ -198,10 +199,10 @@ function failing(accounts: readonly Troubled[]): string[] {
   return accounts.filter(({ fails }) => fails).map(({ accountId }) => accountId);
 }
 
-/** The accounts $1 that have a position, each with the draft for its change in $3. A draft keeps the rates of its rule. */
+/** The accounts $1 that have a position, each with the draft for its change in $3. A draft keeps the rates that its change leaves out. */
 const OWN_DRAFTS = `(
-  select id, ($3::jsonb -> (place::integer - 1)) || jsonb_build_object(
-           'accountId', id, 'symbol', '', 'marginRate', margin_rate, 'minMarginRate', min_margin_rate) as own_draft
+  select id, jsonb_build_object('accountId', id, 'symbol', '', 'marginRate', margin_rate, 'minMarginRate', min_margin_rate)
+             || ($3::jsonb -> (place::integer - 1)) as own_draft
   from unnest($1::text[]) with ordinality given (id, place)
   left join lateral (select margin_rate, min_margin_rate from trading_rules where account_id = id and symbol = '' offset 0) r on true
   where exists (select from positions where account_id = id and quantity <> 0 offset 0) offset 0) drafted`;

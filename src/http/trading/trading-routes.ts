@@ -5,6 +5,7 @@ import {
   tradingRuleQuery,
   tradingRulesBody,
 } from '../../contracts/trading';
+import { listAppliedStates } from '../../db/trading/applied-states';
 import {
   changeTradingRule,
   findLastRuleChange,
@@ -60,12 +61,13 @@ export const TRADING_OPERATIONS = {
       schema: tradingRulesBody,
       example: { rules: [EXAMPLE_RULE] },
     },
-    async handle({ pool }, { query: { accountId, cursor, limit, ...filter } }) {
+    async handle({ pool }, { query: { accountId, applied, cursor, limit, ...filter } }) {
+      const accountIds = accountId?.split(',');
       // Read first, so that the list has every change up to this time.
       const lastChangedAt = filter.only === 'states' ? await findLastRuleChange(pool) : undefined;
       const found = await listTradingRules(pool, {
         ...filter,
-        accountIds: accountId?.split(','),
+        accountIds,
         after: cursor === undefined ? undefined : decodeCursor(cursor, /^[\w-]* [!-~]*$/).split(' '),
         limit: limit === undefined ? undefined : limit + 1,
       });
@@ -73,7 +75,14 @@ export const TRADING_OPERATIONS = {
         [rule.accountId, rule.symbol].join(' '),
       );
       const restricted = await findRestriction(pool, rules);
-      return { rules, restricted, lastChangedAt, nextCursor: limit === undefined ? undefined : nextCursor };
+      return {
+        rules,
+        applied:
+          applied === 'true' ? await listAppliedStates(pool, rules, accountIds, filter.symbol) : undefined,
+        restricted,
+        lastChangedAt,
+        nextCursor: limit === undefined ? undefined : nextCursor,
+      };
     },
   }),
   changeTradingRule: operation({

@@ -1,0 +1,97 @@
+import { aClient, desk, succeed } from './plan-desk';
+
+const SELL = { side: 'sell', quantity: '200000' } as const;
+
+beforeEach(() => succeed('setPlan', { plan: 'shares', funds: 'cash' }));
+
+async function aHolder(plan?: string, quantity = '200000'): ReturnType<typeof aClient> {
+  const account = await aClient(plan, '10000');
+  await account.trade('EURUSD', quantity, '1.1');
+  return account;
+}
+
+test.each(['trading set', 'api-key create', 'plan default'])(
+  '%s names the orders and positions that the plan would have refused',
+  async (way) => {
+    const account = await aHolder();
+    const { accountId } = account;
+    await account.accepted({ quantity: '9000000', type: 'limit', limitPrice: '1' });
+    const whom = way === 'plan default' ? { existing: 'shares' } : { accountId };
+    const notes = await succeed(way, { plan: 'shares', ...whom });
+    expect(notes).toMatch(new RegExp(`the open orders of .*${accountId}.* were not checked`));
+    expect(notes).toContain(`doesn't cover some positions of ${accountId}`);
+    expect(notes).toContain('the cash check needs the settlement');
+  },
+);
+
+test.each(['trading set', 'api-key create'])('%s says what an account loses with its plan', async (way) => {
+  const account = await aHolder('retail');
+  const { accountId } = account;
+  await account.setRule({ closeOut: false });
+  const notes = await succeed(way, { accountId, plan: 'pro' });
+  expect(notes).toContain('EURUSD from 0.0333 to 0.005');
+  expect(notes).toContain(`replaces the own closeOut of ${accountId}`);
+  expect(await succeed(way, { accountId, plan: 'shares' })).toContain('still holds 200000 EURUSD');
+});
+
+test.each([
+  ['sell', '200000', '1.2'],
+  ['buy', '-200000', '1'],
+] as const)(
+  'on a cash plan, a %s can reduce a position of %s, and no more',
+  async (side, held, limitPrice) => {
+    const account = await aHolder('pro', held);
+    await account.setRule({ plan: 'shares' });
+    const order = await account.accepted({ side, quantity: '50000', type: 'limit', limitPrice });
+    expect(JSON.stringify(await account.replace(order, { quantity: '201000' }))).toContain(
+      '200000 would close the position',
+    );
+    await account.replace(order, { quantity: '150000' });
+    expect(await account.refused({ side, quantity: '51000' })).toMatchObject({
+      rule: 'settlement',
+      allowedQuantity: '50000',
+    });
+    const opening = { side: side === 'buy' ? 'sell' : 'buy', quantity: '1000' } as const;
+    expect(await account.refused(opening)).toMatchObject({ rule: 'settlement' });
+    await account.accepted({ side, quantity: '50000', reduceOnly: true });
+  },
+);
+
+test('on a cash plan, one of two exits for the same position can be moved', async () => {
+  const account = await aHolder('unchecked');
+  await account.accepted({ ...SELL, type: 'limit', limitPrice: '1.3' });
+  const exit = await account.accepted({ ...SELL, type: 'limit', limitPrice: '1.2' });
+  await account.setRule({ plan: 'shares' });
+  await account.replace(exit, { limitPrice: '1.15' });
+  expect(await account.list('select status from order_replacements where account_id = $1')).toEqual([
+    'PENDING',
+  ]);
+});
+
+test('a halt still refuses an order that reduces', async () => {
+  const account = await aHolder('pro');
+  await account.setRule({ plan: 'shares', state: 'HALTED' });
+  expect(await account.refused(SELL)).toMatchObject({ code: 'TRADING_HALTED' });
+  await account.setRule({ state: 'ACTIVE' });
+  await account.accepted(SELL);
+});
+
+test('the API answers the state that orders get, also for an account without terms', async () => {
+  await succeed('setDefaultPlan', { plan: 'retail', existing: 'unchecked' });
+  await succeed('trading set', { symbol: 'ES', state: 'HALTED' });
+  const observer = await desk.api.client('risk', 'observer');
+  const read = async (query: string) =>
+    (await observer.get(`/v1/operator/trading-rules?applied=true&${query}`)).json;
+  expect(await read('only=states&accountId=newcomer')).toMatchObject({
+    applied: [
+      { accountId: null, symbol: null, state: 'ACTIVE' },
+      { accountId: null, symbol: 'ES', state: 'HALTED' },
+      { accountId: 'newcomer', symbol: null, state: 'REDUCE_ONLY', lacksTerms: true },
+      { accountId: 'newcomer', symbol: 'ES', state: 'HALTED' },
+    ],
+  });
+  await succeed('trading set', { accountId: 'member', plan: 'pro' });
+  expect(await read('only=own&accountId=member,newcomer')).toMatchObject({
+    applied: [{ state: 'ACTIVE' }, { state: 'REDUCE_ONLY' }],
+  });
+});

@@ -1,0 +1,77 @@
+import { applyPlanEdit } from '../../src/db/plans/plans';
+import { inTransaction } from '../../src/db/transaction';
+import { termsIn } from '../../src/domain/plans';
+import { registerAll } from '../operators/desk';
+import { TESTER } from '../support/author';
+import { runTekil } from '../support/run-tekil';
+import { aClient, market, pool, ruleOf, succeed } from './plan-desk';
+import { RandomTerms } from './random-terms';
+
+const changePlan = (change: object) => succeed('setPlan', { plan: 'pro', ...change });
+
+test.each([1, 2])('random changes of plans and accounts agree with a model, seed %i', async (seed) => {
+  const terms = new RandomTerms(pool, seed);
+  await terms.open();
+  await terms.run(120);
+});
+
+test('an account keeps its close-out off while that of its plan goes off and on', async () => {
+  const account = await aClient('pro', '5000');
+  await account.trade('EURUSD', '300000', '1.1');
+  await account.setRule({ closeOut: false });
+  await changePlan({ closeOut: false });
+  // A script may send a member that it doesn't change.
+  await account.setRule({ closeOut: false, maxOpenOrders: 9 });
+  await changePlan({ closeOut: true });
+  await market.hold({ EURUSD: '1.084' });
+  await market.closeOut();
+  expect(await account.closingOrders()).toEqual([]);
+  expect((await runTekil(registerAll, ['trading', 'show'])).out).toContain('own terms: closeOut');
+  expect(await account.setRule({ closeOut: true, allowCloseOut: true })).not.toHaveProperty('ownTerms');
+});
+
+test("an operator's stop of withdrawals outlasts that of the plan, also if it was set before joining", async () => {
+  await changePlan({ stopWithdrawals: 'always' });
+  const [member, joiner, debtor] = [await aClient('pro', '10'), await aClient(), await aClient()];
+  for (const account of [member, joiner]) await account.setRule({ stopWithdrawals: 'always' });
+  await debtor.setRule({ stopWithdrawals: 'while_negative' });
+  await succeed('setDefaultPlan', { plan: 'pro', existing: 'pro' });
+  expect(await ruleOf(debtor)).toMatchObject({ stopWithdrawals: 'always' });
+  await changePlan({ stopWithdrawals: null });
+  expect(await member.transfer('WITHDRAWAL', '1')).toBe('refused');
+  expect(await ruleOf(joiner)).toMatchObject({ stopWithdrawals: 'always' });
+  expect(await ruleOf(debtor)).toMatchObject({ stopWithdrawals: 'while_negative' });
+});
+
+test("a lifted stop lasts until the plan's stop changes, also if that change is interrupted", async () => {
+  await changePlan({ stopWithdrawals: 'always' });
+  const account = await aClient('pro');
+  await account.setRule({ stopWithdrawals: null });
+  await changePlan({ stopWithdrawals: 'always', marginCheck: 'strict' });
+  expect(await ruleOf(account)).not.toHaveProperty('stopWithdrawals');
+  await inTransaction(pool, (connection) =>
+    applyPlanEdit(connection, { plan: 'pro', stopWithdrawals: null }, TESTER),
+  );
+  await changePlan({ stopWithdrawals: 'always' });
+  expect(await ruleOf(account)).toMatchObject({ stopWithdrawals: 'always' });
+});
+
+test('a term that version 0.7.0 has set stays while that version copies the plan, until it is changed back', async () => {
+  const account = await aClient('pro');
+  const update = (columns: string) =>
+    account.list(`update trading_rules set ${columns} where account_id = $1`);
+  const setCloseOut = async (isOn: boolean): Promise<void> => {
+    await update(`close_out = nullif(${isOn}, false), changed_at = now()`);
+    await update(`plan_terms = plan_terms || '{"closeOut": true}'`);
+  };
+  await setCloseOut(false);
+  await inTransaction(pool, (connection) =>
+    applyPlanEdit(connection, { plan: 'pro', closeOut: false }, TESTER),
+  );
+  await update(`plan_terms = (select terms from plans where name = plan), changed_at = now()`);
+  await changePlan({ closeOut: true });
+  expect(termsIn(await ruleOf(account))).toMatchObject({ closeOut: false });
+  await setCloseOut(true);
+  await changePlan({ closeOut: false });
+  expect(termsIn(await ruleOf(account))).toMatchObject({ closeOut: false });
+});
