@@ -61,17 +61,17 @@ export function useStates(typed = ''): Reading<Schemas['TradingRules']> {
   return useRead({
     queryKey: ['rules', 'states', scope],
     queryFn: async () => {
-      const first = await read({ only: 'states', ...scope });
+      const first = await read({ only: 'states', ...scope, applied: 'true' });
       if (first.nextCursor == null) return first;
-      const { rules } = await read({ only: 'exceptions', cursor: first.nextCursor });
-      return { ...first, rules: [...first.rules, ...rules] };
+      const { rules, applied = [] } = await read({
+        only: 'exceptions',
+        cursor: first.nextCursor,
+        applied: 'true',
+      });
+      return { ...first, rules: [...first.rules, ...rules], applied: [...(first.applied ?? []), ...applied] };
     },
     refetchInterval: LIST_REFRESH_MS,
   });
-}
-
-export function useStateList(accountId?: string): readonly Schemas['TradingRule'][] {
-  return useAwaited(useStates(accountId))?.rules ?? [];
 }
 
 export function useSchedules(query: { readonly accountId: string }): Reading<Schemas['CommissionSchedules']> {

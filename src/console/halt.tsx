@@ -14,7 +14,7 @@ import { AccountField } from './fields';
 import { quantityText } from './figures';
 import type { Schemas } from './schemas';
 import { Age } from './parts';
-import { isExempt, ruleText, scopeName, stateFor } from './rules';
+import { isExempt, ruleText, scopeName } from './rules';
 import { countText, namesText } from './words';
 
 type Rule = Schemas['TradingRule'];
@@ -229,15 +229,18 @@ function Holdings({
   readonly resumed: RuleScope;
 }): ReactElement | null {
   const rules = useStates(accountId).data?.rules ?? [];
-  const others = rules.filter((rule) => rule !== ruleOf(rules, resumed));
+  const others = rules.filter(
+    (rule) => rule !== ruleOf(rules, resumed) && (rule.state === 'HALTED' || isExempt(rule)),
+  );
+  // The API only knows the present state.
+  const staysHalted = (symbol: string): boolean =>
+    others.findLast((rule) => [null, symbol].includes(rule.symbol))?.state === 'HALTED';
   const held = usePositions(accountId).data?.filter(({ quantity }) => quantity !== '0') ?? [];
   if (held.length === 0) return null;
   return (
     <p>
       {accountId} holds {namesText(held.map(({ quantity, symbol }) => `${quantityText(quantity)} ${symbol}`))}
-      {held.some(({ symbol }) => stateFor(others, accountId, symbol) === 'HALTED')
-        ? ', but another halt still applies.'
-        : '.'}
+      {held.some(({ symbol }) => staysHalted(symbol)) ? ', but another halt still applies.' : '.'}
     </p>
   );
 }

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { useOverview, useQuotes, useStates, useVenues } from './books';
 import { quantityText } from './figures';
-import { scopeName, stateFor } from './rules';
+import { appliedTo, scopeName } from './rules';
 import type { Schemas } from './schemas';
 
 type Check = Schemas['Overview']['checks'][number];
@@ -52,7 +52,7 @@ function TradingStatus(): ReactElement {
   const restricted = data.rules.filter(({ state }) => state !== 'ACTIVE');
   if (restricted.length === 0 && data.nextCursor == null) return <VenueStates venues={venues} />;
   return (
-    <Status href="/controls" isGood={false} isHalted={stateFor(data.rules, null) === 'HALTED'}>
+    <Status href="/controls" isGood={false} isHalted={appliedTo(data).state === 'HALTED'}>
       {tradingText(restricted, data.nextCursor != null)}
     </Status>
   );

@@ -1,7 +1,7 @@
 import { Big } from 'big.js';
 import { amountOf, isAmount, quantityText } from './figures';
 import type { Schemas } from './schemas';
-import { fieldName, TRADING_STATES, tradingStateText } from './words';
+import { fieldName, tradingStateText } from './words';
 
 type Rule = Schemas['TradingRule'];
 
@@ -42,6 +42,7 @@ export function limitsText(rule: Partial<Rule>): string {
       : [`withdrawals stopped ${WITHDRAWAL_STOPS[rule.stopWithdrawals]}`]),
     ...marginTexts(rule),
     ...venues,
+    ...(rule.ownTerms ?? []).map((name) => `own ${fieldName(name).toLowerCase()}`),
   ].join(', ');
 }
 
@@ -104,19 +105,14 @@ export function isExempt({ state, exceptions }: Rule): boolean {
   return state !== 'HALTED' && exceptions.includes('state');
 }
 
-/** The state that applies to an account, or to one of its symbols. The API lists the more general rules first. */
-export function stateFor(
-  rules: readonly Rule[],
-  accountId: string | null,
+/** Looks up the most specific of the API's states for an account, or for one of its symbols. */
+export function appliedTo(
+  { applied = [] }: Pick<Schemas['TradingRules'], 'applied'> = {},
+  accountId: string | null = null,
   symbol: string | null = null,
-): Rule['state'] {
-  return rules
-    .filter((rule) => [null, accountId].includes(rule.accountId) && [null, symbol].includes(rule.symbol))
-    .reduce<Rule['state']>(
-      (before, { state, exceptions }) =>
-        exceptions.includes('state') || TRADING_STATES.indexOf(state) > TRADING_STATES.indexOf(before)
-          ? state
-          : before,
-      'ACTIVE',
-    );
+): Pick<Schemas['AppliedState'], 'state' | 'lacksTerms'> {
+  const found = applied.findLast(
+    (each) => [null, accountId].includes(each.accountId) && [null, symbol].includes(each.symbol),
+  );
+  return found ?? { state: 'ACTIVE', lacksTerms: false };
 }

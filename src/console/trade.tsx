@@ -3,12 +3,13 @@ import { useLocation } from 'wouter';
 import { Action, amountIn, filledIn, ORDER_REASONS } from './action';
 import { groupPath, orderPath } from './address';
 import { api, dataOf, useRead, type Answer } from './api';
-import { useInstruments, useKnownQuotes, usePositions, useStateList, useStates } from './books';
+import { useInstruments, useKnownQuotes, usePositions, useStates } from './books';
 import { useNow } from './clock';
 import { Amount } from './fields';
 import type { Parts } from './groups';
+import { useAwaited } from './known';
 import { useOwnId } from './own-id';
-import { stateFor } from './rules';
+import { appliedTo } from './rules';
 import type { Order, Schemas } from './schemas';
 import { effectText, priceQuestion, type Market, type Terms } from './trades';
 
@@ -19,13 +20,13 @@ const PATIENT = { timeoutMs: 20_000 };
 export function useMarket({ accountId, symbol }: Pick<Terms, 'accountId' | 'symbol'>): Market {
   const positions = usePositions(accountId).data;
   // The form must not vanish while the account is typed, so its own rules are not awaited.
-  const [general, own] = [useStateList(), useStates(accountId).data?.rules];
+  const [general, own] = [useAwaited(useStates()), useStates(accountId).data];
   return {
     instrument: useInstruments()(symbol),
     quote: useKnownQuotes(symbol).find((quote) => quote.symbol === symbol),
     nowMs: useNow(),
     held: positions && (positions.find((each) => each.symbol === symbol)?.quantity ?? '0'),
-    state: stateFor(own ?? general, accountId, symbol),
+    state: appliedTo(own ?? general, accountId, symbol).state,
   };
 }
 

@@ -2,14 +2,12 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { useFilter } from '../address';
 import { api, dataOf, usePages, VALUED_PAGE_SIZE } from '../api';
-import { readOwnRules, useStateList } from '../books';
 import { amountText, isNegative } from '../figures';
 import { TextFilter } from '../filters';
 import { ruleOf } from '../halt';
 import { useAwaited } from '../known';
 import { Badge, Card, FundsHint, Title } from '../parts';
-import { limitsText, stateFor } from '../rules';
-import type { Schemas } from '../schemas';
+import { appliedTo, limitsText } from '../rules';
 import { DataTable } from '../table';
 import { tradingStateLabel, tradingStateText } from '../words';
 import { Level } from './margin';
@@ -24,8 +22,12 @@ function useClients(text: string) {
     );
     const accountId = accounts.map((account) => account.accountId).join();
     if (accountId === '') return { data: { rows: [], nextCursor } };
-    const [{ rules }, margins] = await Promise.all([
-      dataOf(readOwnRules({ accountId })),
+    const [own, margins] = await Promise.all([
+      dataOf(
+        api.GET('/v1/operator/trading-rules', {
+          params: { query: { accountId, only: 'own', applied: 'true' } },
+        }),
+      ),
       dataOf(
         api.GET('/v1/operator/margin', {
           params: { query: { accountIds: accountId, limit: VALUED_PAGE_SIZE } },
@@ -34,7 +36,8 @@ function useClients(text: string) {
     ]);
     const rows = accounts.map((account) => ({
       ...account,
-      rule: ruleOf(rules, account),
+      rule: ruleOf(own.rules, account),
+      state: appliedTo(own, account.accountId).state,
       margin: margins.accounts.find((each) => each.accountId === account.accountId),
     }));
     return { data: { rows, nextCursor } };
@@ -58,9 +61,6 @@ export function AccountsPage(): ReactElement {
 }
 
 function Clients(): ReactElement {
-  const states = useStateList();
-  const stateOf = ({ accountId, rule }: { accountId: string; rule: Schemas['TradingRule'] | undefined }) =>
-    stateFor(states.concat(rule ?? []), accountId);
   const clients = useClients(useFilter()[0]['text']?.trim() ?? '');
   return (
     <DataTable
@@ -80,17 +80,15 @@ function Clients(): ReactElement {
         { name: 'Plan', isMinor: true, isLastInFiles: true, text: ({ rule }) => rule?.plan ?? '' },
         {
           name: 'State',
-          text: (row) => tradingStateText(stateOf(row)),
-          cell: ({ margin, ...row }) => {
-            const state = stateOf(row);
-            return state === 'ACTIVE' &&
-              margin !== undefined &&
-              (margin.level !== null || isNegative(margin.equity ?? '')) ? (
+          text: ({ state }) => tradingStateText(state),
+          cell: ({ margin, state }) =>
+            state === 'ACTIVE' &&
+            margin !== undefined &&
+            (margin.level !== null || isNegative(margin.equity ?? '')) ? (
               <Level of={margin} />
             ) : (
               <Badge {...tradingStateLabel(state)} />
-            );
-          },
+            ),
         },
         {
           name: 'Equity',

@@ -3,7 +3,7 @@ import { Link } from 'wouter';
 import { Action, textIn } from '../action';
 import { orderPath, positionPath } from '../address';
 import { api, readAll, useRead } from '../api';
-import { useInstruments, useKnownQuotes, usePositions, useStateList, type Position } from '../books';
+import { useInstruments, useKnownQuotes, usePositions, useStates, type Position } from '../books';
 import { nameAccount, useCloseOutPrice, useDisplayName, useMargin, type Client } from '../client';
 import { positionColumns, useOrderColumns } from '../columns';
 import { Text } from '../fields';
@@ -11,7 +11,7 @@ import { difference, isNegative, isZero, priceText, quantityText, roundedPrice }
 import { Known, useAwaited } from '../known';
 import { Badge, Card, FundsHint, Title } from '../parts';
 import type { Column } from '../rows';
-import { stateFor } from '../rules';
+import { appliedTo } from '../rules';
 import type { Order } from '../schemas';
 import { DataTable } from '../table';
 import { NewOrder } from '../ticket';
@@ -60,7 +60,7 @@ export function ClientPage({ accountId }: Client): ReactElement {
 function Heading({ accountId }: Client): ReactElement {
   const name = useDisplayName(accountId);
   const margin = useMargin(accountId);
-  const state = stateFor(useStateList(accountId), accountId);
+  const { state } = appliedTo(useAwaited(useStates(accountId)), accountId);
   return (
     <div className="order">
       <div>

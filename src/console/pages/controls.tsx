@@ -7,21 +7,22 @@ import {
   useHasRates,
   useOwnRules,
   usePeople,
-  useStateList,
+  useStates,
   useSymbols,
   useVenueChoice,
 } from '../books';
 import { AccountField, AllowCloseOut, Amount, Options, Text } from '../fields';
 import { changeRule, CloseOuts, Seen } from '../halt';
+import { useAwaited } from '../known';
 import { Age, Badge, Card, Data, Title } from '../parts';
 import {
+  appliedTo,
   limitOf,
   LIMITS,
   limitsText,
   reasonText,
   restricts,
   ruleText,
-  stateFor,
   venuesOf,
   WITHDRAWAL_STOPS,
 } from '../rules';
@@ -32,6 +33,7 @@ import { ApiKeys } from './api-keys';
 import { Venues } from './venues';
 
 type Rule = Schemas['TradingRule'];
+type Row = Rule & { readonly applied: ReturnType<typeof appliedTo> };
 type Change = Schemas['TradingRuleChange'];
 
 export function ControlsPage(): ReactElement {
@@ -49,12 +51,13 @@ export function scopeOf({ accountId, symbol }: Pick<Rule, 'accountId' | 'symbol'
   return `${accountId ?? 'all accounts'}, ${symbol ?? 'all symbols'}`;
 }
 
-function withoutRepeats(rules: readonly Rule[]): Rule[] {
+function withoutRepeats(rules: readonly Row[]): Row[] {
   return [...new Map(rules.map((rule) => [scopeOf(rule), rule])).values()];
 }
 
-const generalityOf = ({ accountId, symbol }: Rule): number =>
-  (accountId === null ? 2 : 0) + (symbol === null ? 1 : 0);
+function rowsOf(answer: Schemas['TradingRules'] = { rules: [] }): Row[] {
+  return answer.rules.map((rule) => ({ ...rule, applied: appliedTo(answer, rule.accountId, rule.symbol) }));
+}
 
 interface Scope {
   /** Only this account. */
@@ -65,22 +68,19 @@ function useRulePages({ accountId }: Scope) {
   return usePages(
     ['rules', 'pages', accountId],
     (page) => {
-      const query = { ...page, ...(accountId === undefined ? {} : { accountId }) };
+      const query = { ...page, ...(accountId === undefined ? {} : { accountId }), applied: 'true' } as const;
       return api.GET('/v1/operator/trading-rules', { params: { query } });
     },
     // If full pages were thinned out, the end of the table would stay in view, and all would be read.
-    ({ rules, nextCursor }) => (nextCursor === null ? rules.filter(restricts) : rules),
+    (page) => rowsOf(page).filter((rule) => page.nextCursor !== null || restricts(rule)),
   );
 }
 
 export function Rules({ accountId }: Scope): ReactElement {
   const rules = useRulePages({ accountId });
-  const deciding = useStateList(accountId);
+  const deciding = rowsOf(useAwaited(useStates(accountId)));
   // A halt must not hide on a page that nobody scrolls to. The rule for everything also keeps such a list from looking empty.
   const first = rules.paging.hasMore ? deciding : [];
-  const states = withoutRepeats([...(rules.data ?? []), ...deciding]).toSorted(
-    (a, b) => generalityOf(b) - generalityOf(a),
-  );
   const nameOf = usePeople();
   const hasRuleRates =
     rules.data?.some((rule) => (rule.marginRate ?? rule.minMarginRate) !== undefined) === true;
@@ -109,8 +109,8 @@ export function Rules({ accountId }: Scope): ReactElement {
               {
                 name: 'State',
                 under: 'For',
-                text: (rule) => tradingStateText(stateFor(states, rule.accountId, rule.symbol)),
-                cell: (rule) => <State rule={rule} rules={states} />,
+                text: ({ applied }) => tradingStateText(applied.state),
+                cell: (rule) => <State rule={rule} />,
               },
               { name: 'Limits', text: limitsText },
               { name: 'Reason', under: 'Limits', text: reasonText },
@@ -131,12 +131,13 @@ export function Rules({ accountId }: Scope): ReactElement {
 }
 
 /** The state that applies, which a more general rule may have made stricter than the rule's own. */
-function State({ rule, rules }: { readonly rule: Rule; readonly rules: readonly Rule[] }): ReactElement {
-  const state = stateFor(rules, rule.accountId, rule.symbol);
+function State({ rule }: { readonly rule: Row }): ReactElement {
+  const { state, lacksTerms } = rule.applied;
+  const cause = lacksTerms ? 'until it has a plan' : 'by a more general rule';
   return (
     <>
       <Badge {...tradingStateLabel(state)} />
-      {state === rule.state ? null : <span className="quiet"> by a more general rule</span>}
+      {state === rule.state ? null : <span className="quiet"> {cause}</span>}
     </>
   );
 }
