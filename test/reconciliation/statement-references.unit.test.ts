@@ -1,5 +1,6 @@
 import { openStatement } from '../../src/files/statements/statement-file';
-import { fileOf, readExport, type Reading } from './read-exports';
+import { permutations } from '../support/permutations';
+import { fileOf, readExport, readStatement, type Reading } from './read-exports';
 
 const OWN = 'executionId,accountId,symbol,executedAt,side,quantity,price';
 const FOREIGN = 'ExecID,Account,Symbol,Time (UTC),Side,Qty,Price';
@@ -17,13 +18,6 @@ const trade = (n: number, quantity: number, marks = '') =>
   `T${n} west buy ${quantity} ZINC 2.5 08-03T10:0${n} ${marks}`.trim();
 const FIRST = 'buy,30,2.5,,Trade';
 const BUSTED = trade(1, 30, 'busted');
-
-function permutations(rows: readonly string[]): string[][] {
-  if (rows.length === 0) return [[]];
-  return rows.flatMap((first, index) =>
-    permutations(rows.toSpliced(index, 1)).map((rest) => [first, ...rest]),
-  );
-}
 
 test.each<[string, string[], string[]]>([
   ['the same terms cancel', ['buy,30,2.5,T1,'], [BUSTED]],
@@ -173,6 +167,19 @@ test('an unknown type that the named trade has as well says nothing', async () =
 test('a row without terms cancels despite an unknown type', async () => {
   expect(await readExport(table(`${FOREIGN},ExecRefID,Type`, FIRST, ',,,T1,CXL'))).toEqual([BUSTED]);
 });
+
+test('only rows that cancel count towards the limit of 20,000', async () => {
+  const open = (column: string, cell: (index: number) => string) => {
+    const rows = Array.from(
+      { length: 20_001 },
+      (_, index) => `${index}${row(1, `buy,1,2.5,${cell(index)}`)}`,
+    );
+    return openStatement(fileOf([`${OWN},${column}`, ...rows].join('\n')));
+  };
+  const { trades } = await readStatement(await open('Original Trade ID', (index) => `X${index}`));
+  expect(trades.filter(({ busted }) => busted !== true)).toHaveLength(20_001);
+  await expect(open('cancels,kind', (index) => `X${index},Cancel`)).rejects.toThrow('20000 cancelling rows');
+}, 120_000);
 
 test('a trade can name one of another account', async () => {
   const file = table(`${OWN},cancels,kind`, FIRST, 'buy,30,2.5,T1,Trade').replace('T2,west', 'T2,east');

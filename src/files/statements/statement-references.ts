@@ -102,8 +102,7 @@ export class References {
     const origins = [first];
     // Iterating over an array includes elements added meanwhile. Each row gets a role once, so this ends.
     for (const origin of origins) {
-      const bookings = this.#followChain(origin);
-      origins.push(...bookings.map((link) => ({ id: keyOf(link), link })));
+      for (const link of this.#followChain(origin)) origins.push({ id: keyOf(link), link });
     }
   }
 

@@ -94,6 +94,7 @@ export class StatementSurvey {
   readonly columnsWithTrades = new Set<string | undefined>();
   /** The rows that cancel or name a trade. */
   readonly referringRows: CancellingRow[] = [];
+  private cancellations = 0;
   private readonly freeColumns = new Map<StatementTable, readonly Column[]>();
 
   /** @throws {TableError} */
@@ -177,8 +178,10 @@ export class StatementSurvey {
   }
 
   private seeReference(row: StatementRow, kind: TradeKind): void {
-    if (kind.is !== 'cancellation' && referenceOf(row) === '') return;
-    if (this.referringRows.push({ row, kind }) <= MAX_CANCELLATIONS) return;
+    if (kind.is === 'cancellation') this.cancellations += 1;
+    else if (referenceOf(row) === '') return;
+    this.referringRows.push({ row, kind });
+    if (this.cancellations <= MAX_CANCELLATIONS) return;
     throw new TableError(`has more than ${MAX_CANCELLATIONS} cancelling rows. Split the file`);
   }
 
