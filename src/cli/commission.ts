@@ -1,6 +1,5 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import type { z } from 'zod';
-import { loadStandaloneConfig } from '../config/config';
 import {
   commissionReportQuery,
   dayCommissionsBody,
@@ -14,6 +13,7 @@ import { refuseMisspeltNames } from '../db/known-names';
 import { listCommissions } from '../db/money/commission-report';
 import { listSchedules, removeSchedule, setSchedule } from '../db/money/commission-schedules';
 import type { Once } from '../db/once';
+import { readDayEnd } from './day-end';
 import { allPages, jsonOption, printCsv, printList, printOne, tableOption, type ReadOptions } from './output';
 import { keyed, keyOption } from './retries';
 import {
@@ -96,9 +96,9 @@ function remove({ databaseUrl, json, by, ...options }: ActionOptions, once: Once
 
 function report({ databaseUrl, json, table, ...options }: ReadOptions): Promise<void> {
   const period = parseOptions(commissionReportQuery, options);
-  const end = loadStandaloneConfig().TRADING_DAY_END;
   return withPool('commission', databaseUrl, async (pool) => {
     printNotes(await refuseMisspeltNames(pool, period));
+    const end = await readDayEnd(pool);
     const rows = allPages<DayCommissions>((after) =>
       listCommissions(pool, period, end, { after, limit: PAGE_ROWS }),
     );

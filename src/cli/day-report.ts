@@ -10,6 +10,7 @@ import { listOpenAccounts } from '../db/reconciliation/open-days';
 import { listUnresolved } from '../db/reconciliation/unresolved';
 import { unresolvedAccount, unresolvedOf, unresolvedText } from '../domain/unresolved';
 import { formatReport, type ReportFormat } from '../http/reconciliation/day-report-formats';
+import { readDayEnd } from './day-end';
 import { jsonOption, printFile, printOne, printProgress, type ReadOptions } from './output';
 import {
   accountOption,
@@ -55,7 +56,7 @@ export function addDayCommands(statement: Command): void {
     .action(({ databaseUrl, account: accountId, day, format }: DayOptions) =>
       withPool('statement', databaseUrl, async (pool) => {
         printNotes(await refuseMisspeltNames(pool, { accountId }));
-        const report = await findDayReport(pool, { accountId, day }, loadConfig().TRADING_DAY_END);
+        const report = await findDayReport(pool, { accountId, day }, await readDayEnd(pool));
         await printReport(pool, report, format);
       }),
     );
@@ -64,7 +65,7 @@ export function addDayCommands(statement: Command): void {
     .action(({ databaseUrl, account: accountId, month, format }: MonthOptions) =>
       withPool('statement', databaseUrl, async (pool) => {
         printNotes(await refuseMisspeltNames(pool, { accountId }));
-        const report = await findMonthReport(pool, { accountId, month }, loadConfig().TRADING_DAY_END);
+        const report = await findMonthReport(pool, { accountId, month }, await readDayEnd(pool));
         await printReport(pool, report, format);
       }),
     );
@@ -100,7 +101,6 @@ function close(
   if ((account ?? allAccounts) === undefined) command.error('error: --account or --all-accounts is required');
   if (allAccounts === true && command.getOptionValueSource('format') === 'cli')
     command.error('error: --all-accounts cannot be used with --format');
-  const end = loadConfig().TRADING_DAY_END;
   return withPool('statement', databaseUrl, async (pool) => {
     printNotes(
       unresolvedOf(await listUnresolved(pool), account).map(
@@ -108,6 +108,7 @@ function close(
           `unresolved for ${unresolvedAccount(each)}: ${unresolvedText(each)}; what it changes will be in a later report`,
       ),
     );
+    const end = await readDayEnd(pool);
     const closeFor = async (accountId: string): Promise<DayReport> => {
       const { notes, ...report } = await closeDay(pool, { accountId, day }, end, { by, reason });
       printNotes(notes);

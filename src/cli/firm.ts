@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
-import { loadStandaloneConfig } from '../config/config';
 import { dayIncomeBody, incomeQuery } from '../contracts/firm';
 import { findExposure, listIncome } from '../db/money/firm-reports';
+import { readDayEnd } from './day-end';
 import { jsonOption, printCsv, printOne, tableOption, type ReadOptions } from './output';
 import { databaseUrlOption, parseFlags, printNotes, withPool } from './shared';
 import { tableLines } from './table';
@@ -24,9 +24,10 @@ export function registerFirm(program: Command): void {
 function income({ databaseUrl, json, table, ...options }: ReadOptions): Promise<void> {
   const period = parseFlags(incomeQuery, options);
   return withPool('firm', databaseUrl, async (pool) => {
-    const rows = await listIncome(pool, period, loadStandaloneConfig().TRADING_DAY_END);
+    const rows = await listIncome(pool, period, await readDayEnd(pool));
+    const hasWriteOffs = rows.some(({ writeOffs }) => writeOffs !== undefined);
     await printCsv({ json, table }, rows, {
-      columns: Object.keys(dayIncomeBody.shape),
+      columns: Object.keys(dayIncomeBody.shape).filter((name) => hasWriteOffs || name !== 'writeOffs'),
       alwaysHasHeader: true,
     });
   });

@@ -1,6 +1,5 @@
 import { Option, type Command } from 'commander';
 import type { z } from 'zod';
-import { loadStandaloneConfig } from '../config/config';
 import { dayField, fieldFaults, planNameField } from '../contracts/fields';
 import { closingPricesBody, swapImportBody, type NightBody, type NightState } from '../contracts/nights';
 import { FieldRefusedError } from '../db/known-names';
@@ -9,8 +8,10 @@ import { setClosingPrices, todayOf, type Calendar } from '../db/nights/nights';
 import { runNight } from '../db/nights/run-night';
 import { importSwaps, listSwapRates, textOf } from '../db/nights/swap-rates';
 import type { Once } from '../db/once';
+import type { Queryable } from '../db/pool';
 import type { SwapRate } from '../domain/nights/swap';
 import { CLOSING_PRICE_LIST, SWAP_LIST } from '../files/night-lists';
+import { readDayEnd } from './day-end';
 import { printImported, readListFile, type ListFileOptions } from './list-file';
 import { cellsIn, jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import { keyed, keyOption } from './retries';
@@ -25,7 +26,9 @@ import {
   withPool,
 } from './shared';
 
-const calendar = (): Calendar => ({ tradingDayEnd: loadStandaloneConfig().TRADING_DAY_END });
+const calendar = async (queryable: Queryable): Promise<Calendar> => ({
+  tradingDayEnd: await readDayEnd(queryable),
+});
 
 const dayOption = (flags: string, description: string): Option =>
   new Option(flags, description).argParser(parseField(dayField));
@@ -56,7 +59,9 @@ export function registerSwaps(program: Command): void {
         withPool('swaps', databaseUrl, async (pool) => {
           const read = await readListFile(file, SWAP_LIST, answer);
           const { notes } = await fromFile(swapImportBody, { ...options, rates: read.items }, (request) =>
-            once.run(pool, (connection) => importSwaps(connection, request, by, calendar())),
+            once.run(pool, async (connection) =>
+              importSwaps(connection, request, by, await calendar(connection)),
+            ),
           );
           printImported({ json }, read, 'rates');
           printNotes(notes);
@@ -67,7 +72,7 @@ export function registerSwaps(program: Command): void {
     .addOption(tableOption())
     .action(({ databaseUrl, ...output }: ReadOptions) =>
       withPool('swaps', databaseUrl, async (pool) => {
-        const rates = await listSwapRates(pool, { from: todayOf(calendar()) });
+        const rates = await listSwapRates(pool, { from: todayOf(await calendar(pool)) });
         await printList(output, rates, describeRate, cellsIn(['plan', ...SWAP_LIST.fields, 'from']));
       }),
     );
@@ -80,7 +85,7 @@ export function registerNight(program: Command): void {
     .addOption(dayOption('--day <date>', 'trading day (default: the last one with a night)'))
     .action(({ databaseUrl, json, day }: ReadOptions & { readonly day?: string }) =>
       withPool('night', databaseUrl, async (pool) => {
-        const state = await findNightState(pool, calendar());
+        const state = await findNightState(pool, await calendar(pool));
         const shown = day ?? state.lastDay;
         const night = shown === null ? undefined : await findNight(pool, shown);
         printOne({ json }, { ...night, ...state }, () => [
@@ -103,8 +108,8 @@ export function registerNight(program: Command): void {
           withPool('night', databaseUrl, async (pool) => {
             const read = await readListFile(file, CLOSING_PRICE_LIST, answer);
             const notes = await fromFile(closingPricesBody, { ...options, prices: read.items }, (request) =>
-              once.run(pool, (connection) =>
-                setClosingPrices(connection, { ...request, day }, by, calendar()),
+              once.run(pool, async (connection) =>
+                setClosingPrices(connection, { ...request, day }, by, await calendar(connection)),
               ),
             );
             printImported({ json }, read, 'prices');
@@ -119,7 +124,7 @@ export function registerNight(program: Command): void {
     .addOption(accountOption('only this account'))
     .action(({ databaseUrl, json, account }: ReadOptions & { readonly account?: string }) =>
       withPool('night', databaseUrl, async (pool) => {
-        const run = await runNight(pool, { accountId: account }, calendar());
+        const run = await runNight(pool, { accountId: account }, await calendar(pool));
         printOne({ json }, run, () => [`entries posted: ${run.entries}`, ...describeState(run)]);
         if ((run.waitingSince ?? run.obstacle) !== null) process.exitCode = 1;
       }),

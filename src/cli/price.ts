@@ -1,12 +1,12 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import type { z } from 'zod';
-import { loadStandaloneConfig } from '../config/config';
 import { pairRequestBody, priceRequestBody, type PriceBody } from '../contracts/prices';
 import { FieldRefusedError, noteUnknownNames, type Names, type Noted } from '../db/known-names';
 import type { Once } from '../db/once';
 import { setPair } from '../db/valuation/currency-pairs';
 import { listPrices, setPrice } from '../db/valuation/operator-prices';
 import type { Pool } from '../db/pool';
+import { readDayEnd } from './day-end';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import { keyed, keyOption } from './retries';
 import {
@@ -45,14 +45,8 @@ export function registerPrice(program: Command): void {
     .action(
       keyed((symbol: string, price: string, options: ActionOptions, once: Once) =>
         change(priceRequestBody, { symbol, price }, options, (pool, request, by) =>
-          once.run(pool, (connection) =>
-            setPrice(
-              connection,
-              request,
-              by,
-              { tradingDayEnd: loadStandaloneConfig().TRADING_DAY_END },
-              once,
-            ),
+          once.run(pool, async (connection) =>
+            setPrice(connection, request, by, { tradingDayEnd: await readDayEnd(connection) }, once),
           ),
         ),
       ),

@@ -121,6 +121,15 @@ export const dayReportBody = z
     from: utcField,
     to: utcField,
     closed: closedBody,
+    coveredBy: dayField
+      .optional()
+      .meta({ description: 'The later day that was closed instead. Its report has the final figures.' }),
+    replaces: z
+      .array(z.strictObject({ day: dayField, closedAt: utcField }))
+      .optional()
+      .meta({
+        description: 'Closed reports that were lost in a restore, and from which this one may differ.',
+      }),
     valuation: valuationBody.optional(),
     exchangeRates: z
       .array(z.strictObject({ symbol: z.string(), price: amountField }))
@@ -154,7 +163,14 @@ export const dayReportBody = z
 
 export type DayReport = z.output<typeof dayReportBody>;
 
-export const monthReportBody = dayReportBody.extend({ month: monthField }).meta({
+const monthMembers = {
+  month: monthField,
+  lastEnded: z.strictObject({ day: dayField, valuation: valuationBody }).optional().meta({
+    description: 'The last day that has a night, until the month has its own `valuation`.',
+  }),
+};
+
+export const monthReportBody = dayReportBody.extend(monthMembers).meta({
   id: 'MonthReport',
   description:
     'The reports of the trading days of a month, added up. `day`, `closed`, `valuation`, `openOrders` and `open` are those of the last one.',
@@ -162,7 +178,7 @@ export const monthReportBody = dayReportBody.extend({ month: monthField }).meta(
 
 export type MonthReport = z.output<typeof monthReportBody>;
 
-export type Report = DayReport & { readonly month?: string };
+export type Report = DayReport & Partial<Pick<MonthReport, keyof typeof monthMembers>>;
 
 export const clientDayBody = dayReportBody
   .omit({ open: true })
@@ -176,7 +192,7 @@ export const clientDayBody = dayReportBody
   })
   .meta({ id: 'ClientDayReport', description: 'Your statement of a trading day.' });
 
-export const clientMonthBody = clientDayBody.extend({ month: monthField }).meta({
+export const clientMonthBody = clientDayBody.extend(monthMembers).meta({
   id: 'ClientMonthReport',
   description:
     'Your statements of a month, added up. `day`, `closed`, `valuation` and `openOrders` are those of the last one.',

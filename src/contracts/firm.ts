@@ -16,6 +16,10 @@ export const dayIncomeBody = z.strictObject({
   conversionFees: amountField,
   charges: amountField.meta({ description: 'Debits less credits.' }),
   total: amountField,
+  writeOffs: amountField.optional().meta({
+    description:
+      'The corrections whose id begins with `write-off`: negative, and not a part of `total`. Absent if that is nothing.',
+  }),
 });
 
 export type DayIncome = z.output<typeof dayIncomeBody>;

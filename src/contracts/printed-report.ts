@@ -1,6 +1,6 @@
-import { decimal, decimalText, type Decimal } from '../domain/decimal';
+import { decimal, decimalText, ZERO, type Decimal } from '../domain/decimal';
 import { bookedMoney, netMoney, roundedMoney, withThousands } from '../domain/money-text';
-import { CHARGE_PREFIX } from '../domain/money';
+import { CHARGE_PREFIX, FIRM_SOURCE, TRADE_KINDS, WRITE_OFF_PREFIX } from '../domain/money';
 import { nounFor } from '../domain/noun-for';
 import type { DayBalance } from './balances';
 import { itemisedBalance } from './itemised-balance';
@@ -34,13 +34,13 @@ export interface PrintContext {
 /** Tables without rows are left out. */
 export function printedReport(report: ShownReport, { nameOf, tickSizeOf }: PrintContext): PrintedReport {
   const prices = pricesOf(report, tickSizeOf);
-  const { accountId, day, month, valuation, open } = report;
+  const { accountId, day, month, lastEnded, valuation = lastEnded?.valuation, open } = report;
   const balances = (report.balances ?? []).map(itemisedBalance);
   return {
     title: `Statement of ${accountId}, ${month ?? day}`,
-    lines: linesOf(report, nameOf),
+    lines: linesOf({ ...report, valuation }, nameOf),
     tables: [
-      ...(valuation === undefined ? [] : summaryTables(valuation)),
+      ...(valuation === undefined ? [] : summaryTables(valuation, lastEnded?.day)),
       ...positionTables(report, prices),
       table('Closing exchange rates', report.exchangeRates ?? [], {
         Symbol: ({ symbol }) => symbol,
@@ -55,16 +55,23 @@ export function printedReport(report: ShownReport, { nameOf, tickSizeOf }: Print
   };
 }
 
-function linesOf(
-  { from, to, closed, valuation, open }: ShownReport,
-  nameOf: PrintContext['nameOf'],
-): string[] {
-  const by = closed?.by === undefined ? '' : ` by ${nameOf(closed.by)}`;
-  const state =
-    closed === null ? 'Not closed yet: this can still change.' : `Closed${by} at ${clock(closed.at)}.`;
+function stateOf({ closed, coveredBy }: ShownReport, nameOf: PrintContext['nameOf']): string {
+  if (coveredBy !== undefined)
+    return `Not closed separately: the statement of ${coveredBy} has the final figures.`;
+  if (closed === null) return 'Not closed yet: this can still change.';
+  const by = closed.by === undefined ? '' : ` by ${nameOf(closed.by)}`;
+  return `Closed${by} at ${clock(closed.at)}.`;
+}
+
+function linesOf(report: ShownReport, nameOf: PrintContext['nameOf']): string[] {
+  const { from, to, replaces = [], valuation, open } = report;
   const waiting = open?.adjustments ?? 0;
   return [
-    `${clock(from)} to ${clock(to)} UTC. ${state}`,
+    `${clock(from)} to ${clock(to)} UTC. ${stateOf(report, nameOf)}`,
+    ...replaces.map(
+      ({ day, closedAt }) =>
+        `The statement of ${day} was made again after a restore. It replaces the one closed at ${clock(closedAt)}, and may differ from it.`,
+    ),
     ...(waiting === 0 ? [] : [`${waiting} proposed ${nounFor(waiting, 'adjustment')}: not booked yet.`]),
     ...(valuation?.missing === undefined
       ? []
@@ -73,13 +80,10 @@ function linesOf(
 }
 
 /** Equity and free margin follow from the rounded figures beside them, so that the row adds up. */
-function summaryTables({
-  currency,
-  balance,
-  positionCost,
-  unrealisedProfit,
-  initialMargin,
-}: DayValuation): PrintedTable[] {
+function summaryTables(
+  { currency, balance, positionCost, unrealisedProfit, initialMargin }: DayValuation,
+  earlierDay: string | undefined,
+): PrintedTable[] {
   if (balance === null || unrealisedProfit === null) return [];
   const rounded = (amount: string): Decimal => decimal(roundedMoney(amount, currency));
   const equity = rounded(balance)
@@ -95,6 +99,7 @@ function summaryTables({
       '#Margin': () => calculated(initialMargin, currency),
       '#Free margin': () => calculated(free, currency),
       Currency: () => currency,
+      'At the end of': () => earlierDay,
     }),
   ];
 }
@@ -173,6 +178,7 @@ function tradeTables({ day, month, trades, changes }: ShownReport, prices: Price
       '#Commission': ({ commission }) => (commission === undefined ? '' : charge(commission)),
       Order: ({ clientOrderId }) => clientOrderId,
       'Of an earlier day': earlierDay,
+      Execution: ({ executionId }) => executionId,
     }),
     table('Adjustments, and late busts and corrections', changes, {
       Time: ({ at }) => clock(at),
@@ -180,7 +186,7 @@ function tradeTables({ day, month, trades, changes }: ShownReport, prices: Price
       Kind: ({ type }) => kindText(type),
       '#Quantity': ({ quantity }) => figure(quantity),
       '#Price': ({ symbol, price }) => prices.exact(symbol, price),
-      Id: ({ id, refExecutionId }) => (refExecutionId === null ? id : ''),
+      Id: ({ id }) => id,
       'Of the trade': amendedTrade,
       Reason: ({ reason }) => reason,
       'Of an earlier day': earlierDay,
@@ -188,10 +194,31 @@ function tradeTables({ day, month, trades, changes }: ShownReport, prices: Price
   ];
 }
 
-/** Fees are shown without the commissions, as they are beside the trades. */
+type Entry = DayBalance['entries'][number];
+
+/** Only the page has the kind `WRITE-OFF`, because JSON and CSV keep the kinds that their readers know. */
+function shownKind({ kind, reference }: Entry): Entry['kind'] | 'WRITE-OFF' {
+  return kind === 'CORRECTION' && reference.startsWith(WRITE_OFF_PREFIX) ? 'WRITE-OFF' : kind;
+}
+
+function totalOf({ entries }: DayBalance, ...kinds: ReturnType<typeof shownKind>[]): Decimal {
+  return entries.reduce(
+    (sum, entry) => (kinds.includes(shownKind(entry)) ? sum.plus(entry.amount) : sum),
+    ZERO,
+  );
+}
+
+/**
+ * Fees are shown without the commissions, as they are beside the trades. The opening balance, the net P&L and the columns after it
+ * add up to the closing balance.
+ */
 function balanceTable(balances: readonly DayBalance[]): PrintedTable {
   const hasCommissions = balances.some(({ commissions }) => commissions !== undefined);
   const hasSwaps = balances.some(({ swaps }) => swaps !== undefined);
+  const unlessZero = (amountOf: (balance: DayBalance) => Decimal): ((balance: DayBalance) => string) => {
+    const isShown = balances.some((balance) => !amountOf(balance).eq(ZERO));
+    return (balance) => (isShown ? booked(decimalText(amountOf(balance)), balance.currency) : '');
+  };
   return table('Balances', balances, {
     Currency: ({ currency }) => currency,
     '#Opening': ({ opening, currency }) => booked(opening, currency),
@@ -205,22 +232,37 @@ function balanceTable(balances: readonly DayBalance[]): PrintedTable {
     '#Other income': ({ income, swaps = '0', currency }) =>
       booked(decimalText(decimal(income).minus(swaps)), currency),
     '#Net P&L': (balance) => withThousands(netMoney(balance)),
+    '#Deposits': unlessZero((balance) => totalOf(balance, 'DEPOSIT')),
+    '#Withdrawals': unlessZero((balance) => totalOf(balance, 'WITHDRAWAL')),
+    '#Transfers': unlessZero((balance) => totalOf(balance, 'TRANSFER')),
+    '#Conversions': unlessZero((balance) => totalOf(balance, 'CONVERSION')),
+    '#Write-offs': unlessZero((balance) => totalOf(balance, 'WRITE-OFF')),
+    '#Corrections': unlessZero((balance) => totalOf(balance, 'CORRECTION')),
+    '#Positions and rounding': unlessZero((balance) =>
+      totalOf(balance, ...TRADE_KINDS).minus(roundedMoney(balance.realisedProfit, balance.currency)),
+    ),
   });
 }
 
-/** Only transfers, adjustments and charges have ids that mean something to a client. */
+/** The id of a swap or conversion would only repeat its row. */
 function entryTable(balances: readonly DayBalance[]): PrintedTable {
   const all = balances.flatMap(({ currency, entries }) => entries.map((entry) => ({ ...entry, currency })));
   return table('Entries', all, {
     Time: ({ occurredAt }) => clock(occurredAt),
-    Kind: ({ kind, description }) =>
-      description === undefined || description === 'Charge' ? kindText(kind) : description,
+    Kind: (entry) =>
+      entry.description === undefined || entry.description === 'Charge'
+        ? kindText(shownKind(entry))
+        : entry.description,
     Symbol: ({ symbol }) => symbol,
     '#Amount': ({ amount, currency }) => booked(amount, currency),
     '#Balance': ({ runningBalance = '0', currency }) => booked(runningBalance, currency),
     Currency: ({ currency }) => currency,
     Id: ({ source, description, reference }) =>
-      description === 'Charge' ? reference.slice(CHARGE_PREFIX.length) : source === null ? reference : '',
+      description === 'Charge'
+        ? reference.slice(CHARGE_PREFIX.length)
+        : source === FIRM_SOURCE
+          ? ''
+          : reference,
   });
 }
 

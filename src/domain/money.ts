@@ -27,6 +27,9 @@ export const FIRM_SOURCE = 'tekil-firm';
 /** The reference of a charge is its id after this. */
 export const CHARGE_PREFIX = 'charge:';
 
+/** A `CORRECTION` whose id begins with this writes off a debt. */
+export const WRITE_OFF_PREFIX = 'write-off';
+
 /** Names an entry between the firm and its client. Undefined for any other. */
 export function firmEntryName(
   entry: Pick<MoneyEntry, 'kind' | 'reference'> & { readonly source: string | null },

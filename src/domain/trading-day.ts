@@ -45,6 +45,34 @@ export function startOfTradingDay(day: string, end: TradingDayEnd): number {
   return skippedMs;
 }
 
+/** The bounds of an installation's trading days, as Unix time in milliseconds. */
+export interface TradingDays {
+  /** The setting for days whose end isn't fixed yet. */
+  readonly end: TradingDayEnd;
+  readonly startOf: (day: string) => number;
+  readonly endOf: (day: string) => number;
+  readonly dayOf: (atMs: number) => string;
+}
+
+/** The days to which a moment can belong under any setting, counted from its UTC date. The last possible one is 2. */
+const NEAR_DAYS = [-1, 0, 1];
+
+/** @param fixedEndsMs by day: the ends that no later setting moves */
+export function tradingDays(end: TradingDayEnd, fixedEndsMs: Readonly<Record<string, number>>): TradingDays {
+  const calculatedMs: Record<string, number> = {};
+  const endOf = (day: string): number =>
+    fixedEndsMs[day] ?? (calculatedMs[day] ??= startOfTradingDay(nextDay(day), end));
+  return {
+    end,
+    endOf,
+    startOf: (day) => fixedEndsMs[nextDay(day, -1)] ?? startOfTradingDay(day, end),
+    dayOf(atMs) {
+      const dayAt = (offset: number): string => dateOf(atMs + offset * DAY_MS);
+      return dayAt(NEAR_DAYS.find((offset) => atMs < endOf(dayAt(offset))) ?? 2);
+    },
+  };
+}
+
 /** A trade or adjustment with its own time, whenever it was booked. */
 export interface TimedStep {
   readonly step: Step;

@@ -6,6 +6,7 @@ import { createMetrics } from '../platform/metrics';
 import { connectWorker } from '../temporal/worker-connection';
 import { discardNoticesOfLateFills } from '../db/executions/late-fills';
 import { copyNextBatch } from '../db/plans/members';
+import { storeDayEnd } from '../db/trading-days';
 import { AnswerBoard } from '../http/orders/answer-board';
 import { createTaskSlots, installRuntime } from '../temporal/worker';
 import { startBacklogSampling } from './tasks/backlog-sampling';
@@ -55,6 +56,7 @@ export async function runOrderWorker(
       logger,
       fail,
     );
+    startTask(lifecycle, { metrics, logger }, 'day_end', () => storeDayEnd(pool, config.TRADING_DAY_END));
     const commands = startVenueCommands(lifecycle, { config, logger, metrics });
     const temporal = await connectWorker(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());

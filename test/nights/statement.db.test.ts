@@ -100,9 +100,9 @@ describe('after a night with two swaps and a conversion', () => {
       'UK100|0|10|8,100|8,000|-1,000.00|0.00|GBP|-7 % a year, 1 day',
     ]);
     expect(table(report, 'Balances')).toEqual([
-      'Currency|Opening|Closing|Gross P&L|Fees|Swaps|Other income|Net P&L',
-      'GBP|0.00|0.00|0.00|0.00|-15.34|0.00|-15.34',
-      'USD|10,000.00|9,973.52|0.00|-0.10|-7.20|0.00|-7.30',
+      'Currency|Opening|Closing|Gross P&L|Fees|Swaps|Other income|Net P&L|Conversions',
+      'GBP|0.00|0.00|0.00|0.00|-15.34|0.00|-15.34|15.34',
+      'USD|10,000.00|9,973.52|0.00|-0.10|-7.20|0.00|-7.30|-19.18',
     ]);
     expect(table(report, 'Entries').slice(3)).toEqual([
       `${TUE} 21:59:59|Swap|EURUSD|-7.20|9,992.80|USD`,
@@ -113,7 +113,7 @@ describe('after a night with two swaps and a conversion', () => {
     const { body: page } = await own.get(`/v1/days/${TUE}?format=page`);
     expect(page).toContain('<p>&lt;b&gt;Oak&lt;/b&gt; &amp; Co</p>');
     expect(/<h2>(\w+)/.exec(page)?.[1]).toBe('Summary');
-    expect(page).not.toContain(report.trades[0]!.executionId);
+    expect(page).toContain(report.trades[0]!.executionId);
     const { body: csv } = await own.get(`/v1/days/${TUE}?format=csv`);
     expect(csv).toMatch(/^CLOSING,.*,1\.09,-1000,-7\.2,points,1$/m);
     expect(csv).toMatch(/^CASH_FINANCING,.*,-7\.2,+9992\.8,Swap,/m);

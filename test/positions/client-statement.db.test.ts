@@ -174,16 +174,18 @@ test('fees and commissions are beside their trades, and a close-out is marked', 
   expect(await report()).toEqual(closed);
   for (const period of PERIODS) {
     expect(await table('Trades', period)).toEqual([
-      'Time|Symbol|Side|Quantity|Price|Fees|Commission|Order',
-      `${DAY} 15:00:00|CENTS|buy|10|49.50|-0.40 USD|-2.50 USD|bought`,
-      `${DAY} 15:00:00|CENTS|sell (close-out)|10|49.50|-0.0075 BNB, -1.00 USD||closing`,
+      'Time|Symbol|Side|Quantity|Price|Fees|Commission|Order|Execution',
+      `${DAY} 15:00:00|CENTS|buy|10|49.50|-0.40 USD|-2.50 USD|bought|F-1`,
+      `${DAY} 15:00:00|CENTS|sell (close-out)|10|49.50|-0.0075 BNB, -1.00 USD||closing|F-2`,
     ]);
     expect(await table('Balances', period)).toEqual([
       'Currency|Opening|Closing|Gross P&amp;L|Fees|Commissions|Other income|Net P&amp;L',
       'BNB|0.00|-0.0075|0.00|-0.0075|0.00|0.00|-0.0075',
       'USD|0.00|-3.90|0.00|-1.40|-2.50|0.00|-3.90',
     ]);
-    expect(await table('Entries', period)).toContain(`${DAY} 15:00:00|Commission|CENTS|-2.50|-497.50|USD`);
+    expect(await table('Entries', period)).toContain(
+      `${DAY} 15:00:00|Commission|CENTS|-2.50|-497.50|USD|F-1`,
+    );
     const rows: string[][] = parse(await read(period, 'csv'));
     expect([0, 2, 3].map((row) => rows[row]!.slice(13).join('|'))).toEqual([
       'amount|refExecutionId|fee|feeCurrency|commission|commissionCurrency|closeOut',

@@ -47,7 +47,7 @@ export function DayPage(key: DayKey): ReactElement {
 }
 
 function Summary({
-  report: { accountId, day, from, to, closed, realisedProfits, open, valuation },
+  report: { accountId, day, from, to, closed, coveredBy, replaces, realisedProfits, open, valuation },
 }: {
   readonly report: Report;
 }): ReactElement {
@@ -77,12 +77,18 @@ function Summary({
           {openText(open.adjustments, 'adjustment')}
         </p>
         {closed === null ? null : <p>Closed by {deedText(nameOf(closed.by), closed.at, closed.reason)}</p>}
+        {coveredBy === undefined ? null : <p>Closed with {coveredBy}</p>}
+        {replaces === undefined ? null : (
+          <p className="late">It replaces a report that a restore has lost. Send it to the client again.</p>
+        )}
       </div>
       <div className="actions">
         <Link href={`/accounts/${accountId}/statement?day=${day}`} className="button">
           Statement to print
         </Link>
-        <Known isQuiet>{closed === null ? <CloseDay accountId={accountId} day={day} /> : null}</Known>
+        <Known isQuiet>
+          {(closed ?? coveredBy) === undefined ? <CloseDay accountId={accountId} day={day} /> : null}
+        </Known>
       </div>
     </section>
   );

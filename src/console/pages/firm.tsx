@@ -19,7 +19,8 @@ import { countText, plainWords } from '../words';
 type Holding = Schemas['Exposure']['symbols'][number];
 
 const DAYS = 30;
-const PARTS = ['total', 'commissions', 'swaps', 'conversionFees', 'charges'] as const;
+const PARTS = ['total', 'commissions', 'swaps', 'conversionFees', 'charges', 'writeOffs'] as const;
+const NAMES: Readonly<Record<string, string>> = { writeOffs: 'Written off (not in the total)' };
 const SLOWLY = { refetchInterval: 15_000 };
 
 const MONEY: readonly Column<Schemas['Exposure']['currencies'][number]>[] = [
@@ -92,7 +93,7 @@ function Income(): ReactElement {
     () => api.GET('/v1/operator/income', { params: { query } }),
     SLOWLY,
   );
-  const days = income.data?.days ?? [];
+  const days = (income.data?.days ?? []).map((day) => ({ ...day, writeOffs: day.writeOffs ?? '0' }));
   const sumsOf = (part: (typeof PARTS)[number]) =>
     sumByCurrency(days.map((day) => ({ ...day, amount: day[part] })));
   // The firm's own currency has the most kinds of income on the most days.
@@ -124,7 +125,7 @@ function Income(): ReactElement {
               <div className="sums">
                 {PARTS.map((part) => (
                   <div key={part}>
-                    <div className="quiet">{plainWords(part)}</div>
+                    <div className="quiet">{NAMES[part] ?? plainWords(part)}</div>
                     {sumsOf(part)
                       .toSorted((a, b) => Number(b.currency === currency) - Number(a.currency === currency))
                       .map((sum) => (
@@ -136,7 +137,6 @@ function Income(): ReactElement {
                   </div>
                 ))}
               </div>
-              <p className="quiet">Debts that were written off are not deducted.</p>
               <Chart
                 hasBars
                 caption={shown.map(({ day, total }) => `${day}: ${amountText(total, currency)}`).join('; ')}

@@ -1,5 +1,5 @@
 import { useState, type ReactElement, type ReactNode } from 'react';
-import { CHARGE_KINDS } from '../../domain/money';
+import { CHARGE_KINDS, WRITE_OFF_PREFIX } from '../../domain/money';
 import { boundedMoney } from '../../domain/money-text';
 import { Action, amountIn, filledIn, textIn } from '../action';
 import { api, sendTransfer, useLive, useMayMoveMoney, type Answer, type Booking } from '../api';
@@ -140,6 +140,12 @@ function effectOf({ accountId, amount, currency, toAccountId, isCredit }: Terms)
   return isCredit ? `Credits ${money} to ${accountId}.` : `Debits ${money} from ${accountId}.`;
 }
 
+function referenceDoubt({ kind, transferId }: Terms): string | undefined {
+  return kind === 'CORRECTION' && !transferId.startsWith(WRITE_OFF_PREFIX)
+    ? `Reports only show a write-off if its reference begins with ${WRITE_OFF_PREFIX}. Book it as a correction?`
+    : undefined;
+}
+
 function send({ kind, isCredit, ...terms }: Terms, reason: string, form: FormData): Promise<Answer<Booking>> {
   if (kind !== 'CHARGE') return sendTransfer({ ...terms, kind, reason }, PATIENT);
   const { transferId, amount, ...balance } = terms;
@@ -180,7 +186,7 @@ function Move({
   // Two operators who see the same debt get the same reference.
   const { amount, currency, reference } =
     kind === 'CORRECTION' && debt !== undefined
-      ? { ...debt, reference: `write-off-${today}-${debt.currency}` }
+      ? { ...debt, reference: `${WRITE_OFF_PREFIX}-${today}-${debt.currency}` }
       : { amount: '', currency: own, reference: '' };
   return (
     <Action
@@ -190,7 +196,7 @@ function Move({
       preview={(form) => (
         <Known>{known.includes(termsIn(form).currency) ? <Outcome {...termsIn(form)} /> : null}</Known>
       )}
-      question={(form) => moneyDoubt(termsIn(form), known)}
+      question={(form) => moneyDoubt(termsIn(form), known) ?? referenceDoubt(termsIn(form))}
       onDone={onDone}
       run={(reason, form) => send(termsIn(form), reason, form)}
     >

@@ -1,13 +1,14 @@
 import type { DayCommissions, ReportPeriod } from '../../contracts/commissions';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { COMMISSION_SOURCE } from '../../domain/money';
-import { nextDay, startOfTradingDay } from '../../domain/trading-day';
+import { nextDay } from '../../domain/trading-day';
 import { allRows, type Queryable } from '../pool';
+import { findTradingDays } from '../trading-days';
 
 const DAY_MS = 86_400_000;
 
 /** Adds up the commissions of a period by account, currency and the trading day of their fills. */
-export function listCommissions(
+export async function listCommissions(
   queryable: Queryable,
   { from, to, accountId }: ReportPeriod,
   end: TradingDayEnd,
@@ -17,10 +18,8 @@ export function listCommissions(
   }: { readonly after?: Omit<DayCommissions, 'commissions'> | undefined; readonly limit: number },
 ): Promise<DayCommissions[]> {
   const days = (Date.parse(to) - Date.parse(from)) / DAY_MS + 1;
-  const starts = Array.from(
-    { length: days + 1 },
-    (_, index) => new Date(startOfTradingDay(nextDay(from, index), end)),
-  );
+  const { startOf } = await findTradingDays(queryable, end);
+  const starts = Array.from({ length: days + 1 }, (_, index) => new Date(startOf(nextDay(from, index))));
   return allRows(queryable, {
     text: `
       select b.account_id as "accountId", b.currency as "currency", to_char(d.day, 'YYYY-MM-DD') as "day",

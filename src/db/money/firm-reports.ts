@@ -2,9 +2,10 @@ import type { ReportPeriod } from '../../contracts/commissions';
 import type { DayIncome, Debtor, Exposure } from '../../contracts/firm';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { decimal } from '../../domain/decimal';
-import { COMMISSION_SOURCE } from '../../domain/money';
-import { nextDay, startOfTradingDay } from '../../domain/trading-day';
+import { COMMISSION_SOURCE, WRITE_OFF_PREFIX } from '../../domain/money';
+import { nextDay, type TradingDays } from '../../domain/trading-day';
 import { allRows, type Pool, type PoolClient, type Queryable } from '../pool';
+import { findTradingDays } from '../trading-days';
 import { inTransaction } from '../transaction';
 import { findDebtsWithoutMargin } from './debts';
 import { currencyOf, multiplierOf } from './terms';
@@ -19,30 +20,37 @@ export async function listIncome(
   { from, to }: Omit<ReportPeriod, 'accountId'>,
   end: TradingDayEnd,
 ): Promise<DayIncome[]> {
+  const days = await findTradingDays(queryable, end);
   const rows: DayIncome[] = [];
   for (let day = from; Date.parse(day) <= Date.parse(to); day = nextDay(day))
-    rows.push(...(await listDayIncome(queryable, day, end)));
+    rows.push(...(await listDayIncome(queryable, day, days)));
   return rows;
 }
 
-function listDayIncome(queryable: Queryable, day: string, end: TradingDayEnd): Promise<DayIncome[]> {
-  return allRows(queryable, {
+async function listDayIncome(queryable: Queryable, day: string, days: TradingDays): Promise<DayIncome[]> {
+  const rows = await allRows<Required<DayIncome>>(queryable, {
     text: `
       select $1::text as "day", currency as "currency", trim_scale(sum(commissions))::text as "commissions",
              trim_scale(sum(swaps))::text as "swaps", trim_scale(sum(fees))::text as "conversionFees",
-             trim_scale(sum(charges))::text as "charges", trim_scale(sum(commissions + swaps + fees + charges))::text as "total"
+             trim_scale(sum(charges))::text as "charges", trim_scale(sum(commissions + swaps + fees + charges))::text as "total",
+             trim_scale(sum(write_offs))::text as "writeOffs"
       from (
-        select currency, -sum(amount), 0, 0, 0 from money_entries
+        select currency, -sum(amount), 0, 0, 0, 0 from money_entries
         where source = '${COMMISSION_SOURCE}' and occurred_at >= $2::timestamptz and occurred_at < $3::timestamptz group by currency
         union all
-        select currency, 0, swaps, conversion_fees, 0 from night_totals where day = $1::text::date and (swaps, conversion_fees) <> (0, 0)
+        select currency, 0, swaps, conversion_fees, 0, 0 from night_totals where day = $1::text::date and (swaps, conversion_fees) <> (0, 0)
         union all
-        select currency, 0, 0, 0, -sum(amount) from charges
+        select currency, 0, 0, 0, -sum(amount), 0 from charges
         where charged_at >= $2::timestamptz and charged_at < $3::timestamptz group by currency
-      ) part (currency, commissions, swaps, fees, charges)
+        union all
+        select currency, 0, 0, 0, 0, -sum(amount) from transfers join audit_log on id = audit_id
+        where kind = 'CORRECTION' and starts_with(transfer_id, '${WRITE_OFF_PREFIX}')
+          and done_at >= $2::timestamptz and done_at < $3::timestamptz group by currency
+      ) part (currency, commissions, swaps, fees, charges, write_offs)
       group by currency order by currency`,
-    values: [day, new Date(startOfTradingDay(day, end)), new Date(startOfTradingDay(nextDay(day), end))],
+    values: [day, new Date(days.startOf(day)), new Date(days.endOf(day))],
   });
+  return rows.map(({ writeOffs, ...row }) => (writeOffs === '0' ? row : { ...row, writeOffs }));
 }
 
 /** Reads all positions and balances once. Keeping sums instead would make all fills of a symbol wait for one row. */

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BookedPages } from '../../contracts/maintenance';
 import type { NightState } from '../../contracts/nights';
-import type { TradingDayEnd } from '../../domain/deadlines';
 import { nextDay } from '../../domain/trading-day';
 import { pollUntil } from '../../platform/repeat';
 import { INCOMPLETE_BOOKS } from '../books';
@@ -130,13 +129,15 @@ export async function runNight(
 
 type AccountDay = Readonly<Record<'accountId' | 'day', string>>;
 
-/** Books the nights of an account whose day is about to be closed. Returns false if no night is due for that day. */
+/**
+ * Books the nights of an account whose day is about to be closed. Returns false if no night is due for that day.
+ * @param calendar at the end of that day
+ */
 export async function bookBeforeClosing(
   database: Database,
   { accountId, day }: AccountDay,
-  tradingDayEnd: TradingDayEnd,
+  calendar: Required<Calendar>,
 ): Promise<boolean> {
-  const calendar = { tradingDayEnd, nowMs: endOf(day, { tradingDayEnd }).getTime() };
   if (calendar.nowMs > Date.now()) return false;
   if (!(await isNightReady(database, accountId, day))) {
     const nights = [...(await listEnds(database, day, day)), ...(await listUnopenedDays(database, calendar))];

@@ -1,11 +1,12 @@
 import type { PeriodProfit } from '../../contracts/operator-views';
 import type { DailyProfit } from '../../contracts/position-api';
 import type { TradingDayEnd } from '../../domain/deadlines';
-import { nextDay, startMinute, startOfTradingDay } from '../../domain/trading-day';
+import { nextDay, startMinute } from '../../domain/trading-day';
 import { decimal, decimalText, type Decimal } from '../../domain/decimal';
 import { profitText } from '../../domain/settlement';
 import { findTerms, multiplierOf } from '../money/terms';
 import { allRows, type Queryable } from '../pool';
+import { findTradingDays } from '../trading-days';
 import { findPositionsByTrade } from './day-positions';
 import { findPosition, type PositionKey } from './positions';
 
@@ -59,8 +60,8 @@ export async function listProfitsByTrade(
 ): Promise<DailyProfit[]> {
   const days = [from];
   while (days.at(-1) !== to) days.push(nextDay(days.at(-1) ?? from));
-  // The end of the day before, and of each day.
-  const endsMs = [from, ...days.map((day) => nextDay(day))].map((day) => startOfTradingDay(day, dayEnd));
+  const { startOf, endOf } = await findTradingDays(queryable, dayEnd);
+  const endsMs = [startOf(from), ...days.map(endOf)];
   const profits: DailyProfit[] = [];
   const symbols = await listTradedSymbols(queryable, accountId, endsMs);
   const terms = await findTerms(queryable, symbols);

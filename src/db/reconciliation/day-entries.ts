@@ -1,10 +1,9 @@
 import type { DayReport } from '../../contracts/day-report';
 import type { FillBody } from '../../contracts/fill-api';
-import type { TradingDayEnd } from '../../domain/deadlines';
 import { decimal, decimalText, ZERO, type Decimal } from '../../domain/decimal';
 import { EMPTY_POSITION, type Position } from '../../domain/position';
 import { profitText, sumOf, type Amounts, type Settled } from '../../domain/settlement';
-import { tradingDayOf } from '../../domain/trading-day';
+import type { TradingDays } from '../../domain/trading-day';
 import { currencyOf, multiplierOf } from '../money/terms';
 import { allRows, rfc3339, type Queryable } from '../pool';
 import { sumLaterEntries, type LaterEntries } from '../positions/day-money';
@@ -191,7 +190,7 @@ function knownColumns({ previous }: Span): [symbols: string[], sequences: string
 export async function listDayTrades(
   queryable: Queryable,
   span: Span,
-  end: TradingDayEnd,
+  days: TradingDays,
 ): Promise<DayReport['trades']> {
   const [symbols, sequences] = knownColumns(span);
   const rows = await allRows<ChargedRow<FillBody> & { readonly closeOut: boolean }>(queryable, {
@@ -217,7 +216,7 @@ export async function listDayTrades(
   return rows.map(({ closeOut, ...row }) => ({
     ...withCharges<FillBody>(row),
     ...(closeOut ? { closeOut } : {}),
-    day: tradingDayOf(Date.parse(row.executedAt), end),
+    day: days.dayOf(Date.parse(row.executedAt)),
   }));
 }
 
@@ -230,7 +229,7 @@ type Change = DayReport['changes'][number];
 export async function listDayChanges(
   queryable: Queryable,
   span: Span,
-  end: TradingDayEnd,
+  days: TradingDays,
 ): Promise<DayReport['changes']> {
   const rows = await allRows<Omit<Change, 'day'> & { readonly belongsTo: Date }>(queryable, {
     text: `
@@ -261,5 +260,5 @@ export async function listDayChanges(
       span.previous !== undefined,
     ],
   });
-  return rows.map(({ belongsTo, ...row }) => ({ ...row, day: tradingDayOf(belongsTo.getTime(), end) }));
+  return rows.map(({ belongsTo, ...row }) => ({ ...row, day: days.dayOf(belongsTo.getTime()) }));
 }

@@ -2,7 +2,7 @@ import type { DayOfAccount, DayReport } from '../../contracts/day-report';
 import { orderResource } from '../../contracts/order-api';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { LIVE_STATUSES } from '../../domain/order';
-import { nextDay, startOfTradingDay } from '../../domain/trading-day';
+import type { TradingDays } from '../../domain/trading-day';
 import { recordAction, type Author } from '../audit-log';
 import { requireCompleteBooks } from '../books';
 import { refuseMisspeltNames, type Noted } from '../known-names';
@@ -10,6 +10,7 @@ import { listDifferences } from './differences';
 import { bookBeforeClosing, findUnbooked } from '../nights/run-night';
 import { listOrders } from '../orders/orders';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
+import { findTradingDays } from '../trading-days';
 import { atomically, inTransaction, type Database } from '../transaction';
 import { listAdjustments } from '../positions/adjustments';
 import { FOLLOWS_TRADES } from '../positions/day-money';
@@ -24,6 +25,7 @@ import {
 } from './day-entries';
 import { listDayOrders } from './day-orders';
 import { itemised, withValuation } from './day-valuation';
+import { digestOf, subjectOfDay, withReplaced } from './replaced-reports';
 
 const SHOWN_OPEN = 200;
 
@@ -45,10 +47,28 @@ export class NightWaitsError extends DayNotClosableError {
 
 /** Returns the stored report of a closed day, or makes that of an open one. */
 export function findDayReport(pool: Pool, key: DayKey, end: TradingDayEnd): Promise<DayReport> {
-  return inSnapshot(
-    pool,
-    async (connection) => (await findStored(connection, key)) ?? (await makeDay(connection, key, end)).report,
+  return inSnapshot(pool, async (connection) =>
+    readDay(connection, key, await findTradingDays(connection, end)),
   );
+}
+
+/** Like `findDayReport`, in a snapshot that is open. */
+export async function readDay(connection: PoolClient, key: DayKey, days: TradingDays): Promise<DayReport> {
+  const stored = await findStored(connection, key);
+  if (stored !== undefined) return stored;
+  const { report } = await makeDay(connection, key, days);
+  return { ...report, ...(await findCover(connection, key)) };
+}
+
+/** Finds the first closed day after a day. That day can then not be closed any more. */
+export function findCover(
+  queryable: Queryable,
+  { accountId, day }: DayKey,
+): Promise<{ coveredBy: string } | undefined> {
+  return firstRow(queryable, {
+    text: 'select day::text as "coveredBy" from day_reports where account_id = $1::text and day > $2::date order by day limit 1',
+    values: [accountId, day],
+  });
 }
 
 /** Reads the books as they were at one moment. */
@@ -72,7 +92,9 @@ export async function closeDay(
   { by, reason }: Author,
 ): Promise<Noted<DayReport>> {
   const { accountId, day } = key;
-  const hasNight = await bookBeforeClosing(database, key, end);
+  const days = await findTradingDays(database, end);
+  const endMs = days.endOf(day);
+  const hasNight = await bookBeforeClosing(database, key, { tradingDayEnd: days.end, nowMs: endMs });
   return atomically(database, async (connection) => {
     await connection.query('set transaction isolation level repeatable read');
     const notes = await refuseMisspeltNames(connection, { accountId });
@@ -82,12 +104,13 @@ export async function closeDay(
     const previous = await findLastClosed(connection, { accountId, before: '9999-12-31' });
     if (previous !== undefined && previous.day > day)
       throw new DayNotClosableError(`${previous.day} is closed already, and days are closed in their order`);
-    const endMs = startOfTradingDay(nextDay(day), end);
     if (endMs > Date.now())
       throw new DayNotClosableError(`${day} has not ended yet; it ends at ${new Date(endMs).toISOString()}`);
     if (hasNight) await requireBookedNight(connection, key);
-    const { report, places } = await makeDay(connection, key, end);
-    notes.push(...noteMissingEquity(report));
+    const { report: made, places } = await makeDay(connection, key, days);
+    const digest = digestOf(made);
+    const report = await withReplaced(connection, made, digest);
+    notes.push(...noteMissingEquity(report), ...noteReplaced(report));
     // If somebody else closes it at this moment, this fails as retryable, and a retry finds the stored report.
     const row = await firstRow<{ at: string }>(connection, {
       text: `
@@ -99,12 +122,17 @@ export async function closeDay(
     });
     await recordAction(connection, {
       action: 'close day',
-      subject: `${day} of ${accountId}`,
+      subject: subjectOfDay(key),
       by,
       reason,
       before: { lastClosedDay: previous?.day ?? null },
-      after: { lastClosedDay: day, trades: report.trades.length, realisedProfits: report.realisedProfits },
-      input: { accountId, day },
+      after: {
+        lastClosedDay: day,
+        trades: report.trades.length,
+        realisedProfits: report.realisedProfits,
+        replaces: report.replaces,
+      },
+      input: { accountId, day, digest },
     });
     return { ...report, closed: { by, reason, at: row?.at ?? '' }, notes };
   });
@@ -119,6 +147,12 @@ function noteMissingEquity({ accountId, valuation }: DayReport): string[] {
   return valuation?.missing === undefined
     ? []
     : [`the report of ${accountId} has no equity, because it lacks ${valuation.missing}`];
+}
+
+function noteReplaced({ accountId, replaces }: DayReport): string[] {
+  return replaces === undefined
+    ? []
+    : [`the report of ${accountId} replaces one that a restore has lost; send it to the client again`];
 }
 
 /** Lists the accounts that have ever traded or held money, each with who has closed the day. */
@@ -183,27 +217,27 @@ export interface MadeReport {
   readonly places: Readonly<Record<string, Place>>;
 }
 
-async function makeDay(connection: PoolClient, key: DayKey, end: TradingDayEnd): Promise<MadeReport> {
+async function makeDay(connection: PoolClient, key: DayKey, days: TradingDays): Promise<MadeReport> {
   const previous = await findLastClosed(connection, { accountId: key.accountId, before: key.day });
-  return makeReport(connection, { ...key, firstDay: key.day, previous }, end);
+  return makeReport(connection, { ...key, firstDay: key.day, previous }, days);
 }
 
 /** Makes a report that ends with `day`. It begins where the previous one has ended or, without one, with `firstDay`. */
 export async function makeReport(
   connection: PoolClient,
   { accountId, day, firstDay, previous }: DayKey & Pick<Span, 'previous'> & { readonly firstDay: string },
-  end: TradingDayEnd,
+  days: TradingDays,
 ): Promise<MadeReport> {
   const span: Span = {
     accountId,
-    fromMs: previous === undefined ? startOfTradingDay(firstDay, end) : Date.parse(previous.to),
-    toMs: startOfTradingDay(nextDay(day), end),
+    fromMs: previous === undefined ? days.startOf(firstDay) : Date.parse(previous.to),
+    toMs: days.endOf(day),
     previous,
   };
   const held = await findDayPositions(connection, span);
   const { positions, places, realisedProfits } = held;
-  const trades = await listDayTrades(connection, span, end);
-  const changes = await listDayChanges(connection, span, end);
+  const trades = await listDayTrades(connection, span, days);
+  const changes = await listDayChanges(connection, span, days);
   const active = new Set([...trades, ...changes].map(({ symbol }) => symbol));
   const orders = await listOrders(connection, { accountId, statuses: LIVE_STATUSES, limit: SHOWN_OPEN });
   const filter = { accountId, closed: false, limit: SHOWN_OPEN };

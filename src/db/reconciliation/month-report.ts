@@ -2,11 +2,21 @@ import type { DayBalance } from '../../contracts/balances';
 import type { DayReport, MonthReport } from '../../contracts/day-report';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { decimal, decimalText, MAX_FRACTION_DIGITS, type Decimal } from '../../domain/decimal';
-import { lastDayOf, nextDay } from '../../domain/trading-day';
+import { lastDayOf, nextDay, type TradingDays } from '../../domain/trading-day';
+import { listEnds } from '../nights/nights';
 import type { Pool, PoolClient } from '../pool';
+import { findTradingDays } from '../trading-days';
 import { balanceOf, commissionsOf } from './day-balances';
 import { profitsByCurrency, type ClosedDay, type Place } from './day-entries';
-import { findLastClosed, inSnapshot, listStored, makeReport, type MadeReport } from './day-reports';
+import {
+  findCover,
+  findLastClosed,
+  inSnapshot,
+  listStored,
+  makeReport,
+  readDay,
+  type MadeReport,
+} from './day-reports';
 import { itemised } from './day-valuation';
 
 export interface MonthKey {
@@ -17,27 +27,42 @@ export interface MonthKey {
 
 /** Adds up the closed reports of a month and its open days, so that it agrees with the daily statements that a client has. */
 export function findMonthReport(pool: Pool, key: MonthKey, end: TradingDayEnd): Promise<MonthReport> {
-  return inSnapshot(pool, async (connection) => ({
-    ...itemised((await findParts(connection, key, end)).reduce(joined)),
-    month: key.month,
-  }));
+  return inSnapshot(pool, async (connection) => {
+    const days = await findTradingDays(connection, end);
+    const report = { ...itemised((await findParts(connection, key, days)).reduce(joined)), month: key.month };
+    const isRunning =
+      report.closed === null && report.coveredBy === undefined && report.valuation === undefined;
+    return isRunning ? withLastValuation(connection, report, days) : report;
+  });
+}
+
+/** On the first day of a month, the last night is that of the month before. */
+async function withLastValuation(
+  connection: PoolClient,
+  report: MonthReport,
+  days: TradingDays,
+): Promise<MonthReport> {
+  const { accountId, month } = report;
+  const day = (await listEnds(connection, nextDay(`${month}-01`, -1), report.day)).at(-1)?.day;
+  if (day === undefined) return report;
+  const { valuation } = await readDay(connection, { accountId, day }, days);
+  return valuation === undefined ? report : { ...report, lastEnded: { day, valuation } };
 }
 
 /** Returns at least one report. Each begins where the one before has ended. */
 async function findParts(
   connection: PoolClient,
   { accountId, month }: MonthKey,
-  end: TradingDayEnd,
+  days: TradingDays,
 ): Promise<DayReport[]> {
   const [firstDay, lastDay] = [`${month}-01`, lastDayOf(month)];
   const closedBefore = (before: string) => findLastClosed(connection, { accountId, before });
   const make = (day: string, previous?: ClosedDay): Promise<MadeReport> =>
-    makeReport(connection, { accountId, day, firstDay, previous }, end);
+    makeReport(connection, { accountId, day, firstDay, previous }, days);
   const parts = await listStored(connection, { accountId, firstDay, lastDay });
   const earlier = await closedBefore(firstDay);
   const [first] = parts;
-  if (first === undefined)
-    return [(await make(lastDay, earlier?.day === nextDay(firstDay, -1) ? earlier : undefined)).report];
+  if (first === undefined) return [await makeUnclosed(connection, { accountId, month }, earlier, days)];
   if (earlier === undefined && first.day > firstDay) {
     // An account's first closed report has only its own day.
     const places = (await closedBefore(nextDay(first.day)))?.places ?? {};
@@ -47,6 +72,53 @@ async function findParts(
   const latest = await closedBefore('9999-12-31');
   if (latest !== undefined && latest.day < lastDay) parts.push((await make(lastDay, latest)).report);
   return parts;
+}
+
+/** Makes the report of a month without a closed day. Between two closed days it is empty, because the later one has its entries. */
+async function makeUnclosed(
+  connection: PoolClient,
+  { accountId, month }: MonthKey,
+  earlier: ClosedDay | undefined,
+  days: TradingDays,
+): Promise<DayReport> {
+  const [firstDay, day] = [`${month}-01`, lastDayOf(month)];
+  const cover = await findCover(connection, { accountId, day });
+  if (earlier !== undefined && cover !== undefined)
+    return { ...emptyAfter(await readDay(connection, { accountId, day: earlier.day }, days), day), ...cover };
+  const previous = earlier?.day === nextDay(firstDay, -1) ? earlier : undefined;
+  const { report } = await makeReport(connection, { accountId, day, firstDay, previous }, days);
+  return { ...report, ...cover };
+}
+
+/** A report that begins and ends where another one has ended. */
+function emptyAfter(
+  { accountId, to, balances, positions, openOrders = [] }: DayReport,
+  day: string,
+): DayReport {
+  const unchanged = balances?.map((balance) => balanceOf({ ...balance, entries: [] }, []));
+  return {
+    accountId,
+    day,
+    from: to,
+    to,
+    closed: null,
+    realisedProfits: [],
+    ...(unchanged === undefined ? {} : { balances: unchanged }),
+    positions: positions
+      .filter(({ closing }) => closing.quantity !== '0')
+      .map(({ symbol, currency, closing }) => ({
+        symbol,
+        currency,
+        opening: closing,
+        closing,
+        realisedProfit: '0',
+        broker: [],
+      })),
+    trades: [],
+    changes: [],
+    openOrders,
+    open: { orders: [], differences: [], adjustments: 0 },
+  };
 }
 
 const FLAT = { quantity: '0', averagePrice: null };
@@ -89,6 +161,7 @@ function joined(first: DayReport, next: DayReport): DayReport {
   return {
     ...next,
     from: first.from,
+    ...(first.replaces === undefined ? {} : { replaces: first.replaces.concat(next.replaces ?? []) }),
     realisedProfits: merged('currency', first.realisedProfits, next.realisedProfits, (a, b) => ({
       ...b,
       realisedProfit: sum(a.realisedProfit, b.realisedProfit),

@@ -1,7 +1,8 @@
 import type { OpenDay } from '../../contracts/day-report';
 import type { TradingDayEnd } from '../../domain/deadlines';
-import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
+import { nextDay } from '../../domain/trading-day';
 import { allRows, type Queryable } from '../pool';
+import { findTradingDays } from '../trading-days';
 
 const LISTED_DAYS = 30;
 
@@ -14,10 +15,11 @@ const lastTrader = (condition: string): string => `
   order by account_id desc, executed_at desc limit 1`;
 
 /** Lists the recent trading days that have ended, and on which an account has trades and isn't closed; oldest first. */
-export function listOpenDays(queryable: Queryable, end: TradingDayEnd): Promise<OpenDay[]> {
-  const today = tradingDayOf(Date.now(), end);
+export async function listOpenDays(queryable: Queryable, end: TradingDayEnd): Promise<OpenDay[]> {
+  const bounds = await findTradingDays(queryable, end);
+  const today = bounds.dayOf(Date.now());
   const days = Array.from({ length: LISTED_DAYS }, (_, index) => nextDay(today, index - LISTED_DAYS));
-  const startOf = (day: string): Date => new Date(startOfTradingDay(day, end));
+  const startOf = (day: string): Date => new Date(bounds.startOf(day));
   return allRows(queryable, {
     text: `
       with recursive traders (account_id, last) as (

@@ -8,6 +8,7 @@ import {
 } from '../../contracts/prices';
 import { setPair } from '../../db/valuation/currency-pairs';
 import { listPrices, setPrice } from '../../db/valuation/operator-prices';
+import { findDayEnd } from '../../db/trading-days';
 import { operatorOf, requirePermission } from '../authentication';
 import { noting } from '../notes';
 import { operation } from '../operation';
@@ -65,8 +66,14 @@ export const PRICE_OPERATIONS = {
       requirePermission(response, 'funds');
       return noting(
         response,
-        await once.run(pool, (connection) =>
-          setPrice(connection, body, operatorOf(response), { tradingDayEnd }, once),
+        await once.run(pool, async (connection) =>
+          setPrice(
+            connection,
+            body,
+            operatorOf(response),
+            { tradingDayEnd: await findDayEnd(connection, tradingDayEnd) },
+            once,
+          ),
         ),
       );
     },

@@ -8,9 +8,12 @@ import {
   swapRatesBody,
 } from '../../contracts/nights';
 import { findNight, findNightState } from '../../db/nights/night-state';
-import { setClosingPrices, todayOf } from '../../db/nights/nights';
+import { setClosingPrices, todayOf, type Calendar } from '../../db/nights/nights';
 import { runNight } from '../../db/nights/run-night';
 import { importSwaps, listSwapRates } from '../../db/nights/swap-rates';
+import type { Queryable } from '../../db/pool';
+import { findDayEnd } from '../../db/trading-days';
+import type { TradingDayEnd } from '../../domain/deadlines';
 import { operatorOf, requirePermission } from '../authentication';
 import { noting, setNotes } from '../notes';
 import { operation } from '../operation';
@@ -21,6 +24,10 @@ const LIST_LIMIT_BYTES = 4_000_000;
 /** A request books for this long. The schedule does the rest. */
 const RUN_MS = 3_000;
 
+const calendar = async (queryable: Queryable, own: TradingDayEnd): Promise<Calendar> => ({
+  tradingDayEnd: await findDayEnd(queryable, own),
+});
+
 export const NIGHT_OPERATIONS = {
   listSwapRates: operation({
     route: 'GET /v1/operator/swaps',
@@ -28,7 +35,7 @@ export const NIGHT_OPERATIONS = {
     summary: 'List the swap rates of today, and of later days',
     answer: { schema: swapRatesBody },
     handle: async ({ pool, tradingDayEnd }) => ({
-      rates: await listSwapRates(pool, { from: todayOf({ tradingDayEnd }) }),
+      rates: await listSwapRates(pool, { from: todayOf(await calendar(pool, tradingDayEnd)) }),
     }),
   }),
   importSwapRates: operation({
@@ -51,8 +58,8 @@ export const NIGHT_OPERATIONS = {
       requirePermission(response, 'funds');
       return noting(
         response,
-        await once.run(pool, (connection) =>
-          importSwaps(connection, body, operatorOf(response), { tradingDayEnd }),
+        await once.run(pool, async (connection) =>
+          importSwaps(connection, body, operatorOf(response), await calendar(connection, tradingDayEnd)),
         ),
       );
     },
@@ -62,7 +69,7 @@ export const NIGHT_OPERATIONS = {
     permission: 'observe',
     summary: 'Show how far the nights are booked, and what waits',
     answer: { schema: nightStateBody },
-    handle: ({ pool, tradingDayEnd }) => findNightState(pool, { tradingDayEnd }),
+    handle: async ({ pool, tradingDayEnd }) => findNightState(pool, await calendar(pool, tradingDayEnd)),
   }),
   runNight: operation({
     route: 'POST /v1/operator/nights',
@@ -76,7 +83,11 @@ export const NIGHT_OPERATIONS = {
       requirePermission(response, 'funds');
       const untilMs = performance.now() + RUN_MS;
       const goesOn = (): boolean => performance.now() < untilMs;
-      const { entries, ...state } = await runNight(pool, { ...body, goesOn }, { tradingDayEnd });
+      const { entries, ...state } = await runNight(
+        pool,
+        { ...body, goesOn },
+        await calendar(pool, tradingDayEnd),
+      );
       return state;
     },
   }),
@@ -105,8 +116,13 @@ export const NIGHT_OPERATIONS = {
     async handle({ pool, tradingDayEnd }, { params, body, response, once }) {
       requirePermission(response, 'funds');
       const { day } = parseValue(nightPath, params);
-      const notes = await once.run(pool, (connection) =>
-        setClosingPrices(connection, { ...body, day }, operatorOf(response), { tradingDayEnd }),
+      const notes = await once.run(pool, async (connection) =>
+        setClosingPrices(
+          connection,
+          { ...body, day },
+          operatorOf(response),
+          await calendar(connection, tradingDayEnd),
+        ),
       );
       setNotes(response, notes);
       return findNight(pool, day);

@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { timestampField } from '../../contracts/fields';
 import { fillListQuery, fillPageBody } from '../../contracts/fill-api';
 import { listFills, type FillPlace } from '../../db/positions/fill-list';
-import type { TradingDayEnd } from '../../domain/deadlines';
-import { nextDay, startOfTradingDay } from '../../domain/trading-day';
+import { findTradingDays } from '../../db/trading-days';
+import type { TradingDays } from '../../domain/trading-day';
 import { accountOf } from '../authentication';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
@@ -34,8 +34,8 @@ export const FILL_OPERATIONS = {
       schema: fillPageBody,
       example: { fills: [EXAMPLE_FILL], nextCursor: null },
     },
-    handle({ pool, tradingDayEnd }, { query: { day, by, ...query }, response }) {
-      const span = day === undefined ? undefined : spanOfDay(day, tradingDayEnd);
+    async handle({ pool, tradingDayEnd }, { query: { day, by, ...query }, response }) {
+      const span = day === undefined ? undefined : spanOfDay(day, await findTradingDays(pool, tradingDayEnd));
       const days = by === 'booking' ? { bookedFrom: span?.from, bookedTo: span?.to } : span;
       const accountId = accountOf(response);
       return pageOfFills(query, (page) => listFills(pool, { ...query, ...days, accountId, ...page }));
@@ -43,10 +43,10 @@ export const FILL_OPERATIONS = {
   }),
 };
 
-function spanOfDay(day: string, end: TradingDayEnd): { readonly from: Date; readonly to: Date } {
+function spanOfDay(day: string, days: TradingDays): { readonly from: Date; readonly to: Date } {
   return {
-    from: new Date(startOfTradingDay(day, end)),
-    to: new Date(startOfTradingDay(nextDay(day), end)),
+    from: new Date(days.startOf(day)),
+    to: new Date(days.endOf(day)),
   };
 }
 

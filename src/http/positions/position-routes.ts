@@ -22,9 +22,10 @@ import {
 } from '../../db/positions/positions';
 import { listDailyProfits, listProfitsByTrade, UTC_DAYS } from '../../db/positions/profits';
 import { listVenueQuantities } from '../../db/positions/venue-positions';
+import { findDayEnd, findTradingDays } from '../../db/trading-days';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { SYMBOL } from '../../domain/order';
-import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
+import { nextDay, tradingDayOf } from '../../domain/trading-day';
 import { accountOf } from '../authentication';
 import type { OrderDeps } from '../dependencies';
 import { operation } from '../operation';
@@ -149,7 +150,7 @@ export const POSITION_OPERATIONS = {
         cursor === undefined ? [] : decodeCursor(cursor, /^\d{4}-\d\d-\d\d \S{1,32}$/).split(' ');
       const after = day === undefined || symbol === undefined ? undefined : { day, symbol };
       const accountId = accountOf(response);
-      const dayEnd = by === undefined ? UTC_DAYS : deps.tradingDayEnd;
+      const dayEnd = by === undefined ? UTC_DAYS : await findDayEnd(deps.pool, deps.tradingDayEnd);
       const rows =
         by === 'trade'
           ? rowsAfter(
@@ -164,12 +165,12 @@ export const POSITION_OPERATIONS = {
 };
 
 /** Lists the positions at the end of a trading day. */
-function listPositionsOfDay(
+async function listPositionsOfDay(
   { pool, tradingDayEnd }: OrderDeps,
   { day, by }: { readonly day: string; readonly by: 'trade' | 'booking' | undefined },
   page: PositionPage,
 ): Promise<PositionRow[]> {
-  const endMs = startOfTradingDay(nextDay(day), tradingDayEnd);
+  const endMs = (await findTradingDays(pool, tradingDayEnd)).endOf(day);
   return by === 'booking'
     ? listPositionsAt(pool, new Date(endMs - 1).toISOString(), page)
     : listDayPositions(pool, endMs, page);

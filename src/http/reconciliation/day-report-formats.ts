@@ -60,6 +60,7 @@ export function dayReportCsv(given: ShownReport): string {
     ...positions.flatMap((position) => entriesOf(report, position)),
     ...balances.flatMap((balance) => cashEntriesOf(report, balance)),
     ...valuationEntriesOf(report),
+    ...(report.replaces ?? []).map(({ day, closedAt }): Entry => ({ entry: 'REPLACES', day, at: closedAt })),
   ];
   const last = FURTHER_COLUMNS.findLastIndex(([name]) => entries.some((entry) => entry[name] != null));
   return csvOf(entries, {

@@ -174,6 +174,12 @@ export const TASKS = {
     maxPauseMs: 8_000,
     alert: 'ticket',
   },
+  day_end: {
+    process: 'order-worker',
+    work: 'store the end of the trading day',
+    pauseMs: 10_000,
+    alert: 'ticket',
+  },
   late_fills: {
     process: 'order-worker',
     work: 'discard the notices of missing fills that have arrived',

@@ -1,0 +1,57 @@
+import { hash } from 'node:crypto';
+import { clientReport, type DayReport } from '../../contracts/day-report';
+import type { PublishedAction } from '../../contracts/published';
+import { allRows, rfc3339, type Queryable } from '../pool';
+
+/** A restore can lose a report that a client has got. The digest in its audit entry shows if the new one says the same. */
+
+/** Members that say when and in which order Tekil has booked something. Every recovery changes them. */
+const BOOKING_MEMBERS: ReadonlySet<string> = new Set([
+  'acceptedAt',
+  'bookedAt',
+  'recordedAt',
+  'sequence',
+  'lastSequence',
+  'runningBalance',
+]);
+
+export function digestOf(report: DayReport): string {
+  return hash('sha256', sortedText(clientReport(report)), 'hex');
+}
+
+function sortedText(value: unknown): string {
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+  const parts = Array.isArray(value)
+    ? value.map(sortedText)
+    : Object.entries(value)
+        .filter(([name, member]) => member !== undefined && !BOOKING_MEMBERS.has(name))
+        .map(([name, member]) => `${name}:${sortedText(member)}`);
+  return `[${parts.toSorted().join()}]`;
+}
+
+export function subjectOfDay({ accountId, day }: Pick<DayReport, 'accountId' | 'day'>): string {
+  return `${day} of ${accountId}`;
+}
+
+/**
+ * Names in a report the lost ones of its day that differ, whether their closing was applied, was dismissed or still waits.
+ * Releases up to 0.7.0 have published no digest, so theirs count as different.
+ */
+export async function withReplaced(
+  queryable: Queryable,
+  report: DayReport,
+  digest: string,
+): Promise<DayReport> {
+  const subject = subjectOfDay(report);
+  // No day is closed before it has begun, so the index of `done_at` skips earlier restores.
+  const lost = await allRows<{ entry: PublishedAction; closedAt: string }>(queryable, {
+    text: `
+      select entry as "entry", ${rfc3339('done_at')} as "closedAt" from lost_actions
+      where done_at >= $1::timestamptz and action = 'close day' and strpos(entry::text, $2::text) > 0 order by done_at`,
+    values: [report.from, subject],
+  });
+  const replaces = lost
+    .filter(({ entry }) => entry.subject === subject && entry.input?.['digest'] !== digest)
+    .map(({ closedAt }) => ({ day: report.day, closedAt }));
+  return replaces.length === 0 ? report : { ...report, replaces };
+}
