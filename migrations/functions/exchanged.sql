@@ -7,6 +7,7 @@ declare
 begin
   return case when valued = 'best' and amount < 0 and price is null then 0
               when drift is null then converted(amount, price, divides)
+              when valued <> 'best' then converted(amount, price, divides) * case when amount > 0 then 1 - drift else 1 end
               else converted(amount, price, divides) * greatest(1 + sign(amount) * drift, 0) end;
 end
 $body$;

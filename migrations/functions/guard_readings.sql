@@ -11,6 +11,12 @@ begin
     new.source := null;
     new.priced_at := null;
   end if;
+  if new.awaits_open and new.price is null and old.price is not null then
+    -- A symbol that trades may be quoted in the new units already, so its price bounds nothing.
+    select least(old.price, old.bid), greatest(old.price, old.ask), m.read_at into new.unsplit_low, new.unsplit_high, new.unsplit_at
+    from symbol_price(old.symbol) m
+    where m.is_kept or exists (select from trading_rules r where r.account_id = '' and r.symbol = old.symbol and r.state = 'HALTED');
+  end if;
   if is_sample and new.sampled_at > old.band_until + interval '1 minute' or new.awaits_open and new.price is null then
     select into new.history, new.source, new.low, new.high, new.low_mid, new.high_mid, new.bid, new.ask, new.priced_at
       null, null, null, null, null, null, null, null, null;

@@ -6,6 +6,7 @@ language sql stable as $body$
   select key, (value ->> 'lastPrice')::numeric, hashtextextended(row(
            are_books_complete, value ->> 'price' is null, value ->> 'lastPrice' is null,
            case when (value -> 'isDoubtful')::boolean then value ->> 'drift' end,
+           value -> 'isSuspect', value -> 'recentLow', value -> 'recentHigh', value -> 'wideSpread',
            (select t from instrument_terms t where t.symbol = key),
            array(select (r.symbol, r.margin_rate, r.min_margin_rate) from trading_rules r
                  where r.account_id = '' and r.symbol in ('', key) and coalesce(r.margin_rate, r.min_margin_rate) is not null

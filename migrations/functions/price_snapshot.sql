@@ -4,6 +4,8 @@ create or replace function price_snapshot(symbols text[]) returns jsonb language
     'price', trim_scale(price)::text, 'lastPrice', trim_scale(last_price)::text, 'low', trim_scale(low)::text,
     'high', trim_scale(high)::text, 'lowMid', trim_scale(low_mid)::text, 'highMid', trim_scale(high_mid)::text,
     'bid', trim_scale(bid)::text, 'ask', trim_scale(ask)::text, 'isDoubtful', is_doubtful is not false,
-    'drift', trim_scale(drift)::text)), '{}')
-  from unnest(symbols) symbol left join lateral symbol_price(symbol) on true
+    'drift', trim_scale(drift)::text) || jsonb_strip_nulls(jsonb_build_object(
+    'isSuspect', nullif(is_suspect, false), 'recentLow', recent_low::text, 'recentHigh', recent_high::text, 'readAt', read_at,
+    'isKept', nullif(is_kept, false), 'wideSpread', (select history ->> 'wideSpread' from margin_prices m where m.symbol = s.symbol)))), '{}')
+  from unnest(symbols) s (symbol) left join lateral symbol_price(symbol) on true
 $body$;

@@ -46,7 +46,7 @@ begin
   with stored as materialized (
     select account, j.* from unnest(accounts) account, jsonb_to_record(judgements -> account) j (
       level text, "isUnknown" boolean, "isNegative" boolean, "hasUncoveredOrders" boolean, cover numeric, slack numeric, marks bigint[],
-      corridors jsonb)
+      corridors jsonb, doubt text)
   ), unmarked as (
     delete from margin_marks where id = any (array(select unnest(marks) from stored))
   ), removed as (
@@ -55,15 +55,15 @@ begin
     insert into margin_corridors (account_id, symbol, basis, low, high)
     select account, c.* from stored, jsonb_to_recordset(corridors) c (symbol text, basis bigint, low numeric, high numeric)
   )
-  insert into margin_levels as l (account_id, level, is_unknown, is_negative, has_uncovered_orders, cover, slack, troubled_since, due_at)
-  select account, level, "isUnknown", "isNegative", "hasUncoveredOrders", cover, slack,
-         case when "isUnknown" or level = 'CLOSE_OUT' then now() end,
+  insert into margin_levels as l (account_id, level, is_unknown, is_negative, has_uncovered_orders, cover, slack, doubt, troubled_since, due_at)
+  select account, level, "isUnknown", "isNegative", "hasUncoveredOrders", cover, slack, doubt,
+         case when "isUnknown" or level = 'CLOSE_OUT' or doubt is not null then now() end,
          -- It only guards against a change without a mark. Accounts that were valued together don't become due together.
          now() + sign(slack) * (0.5 + random()) * interval '30 minutes'
   from stored where level is not null
   on conflict on constraint margin_levels_pkey do update
   set level = excluded.level, is_unknown = excluded.is_unknown, is_negative = excluded.is_negative, cover = excluded.cover,
-      has_uncovered_orders = excluded.has_uncovered_orders, slack = excluded.slack, due_at = excluded.due_at,
+      has_uncovered_orders = excluded.has_uncovered_orders, slack = excluded.slack, due_at = excluded.due_at, doubt = excluded.doubt,
       troubled_since = case when excluded.troubled_since is not null then least(l.troubled_since, now()) end,
       round_at = case when (l.level, l.is_unknown, l.has_uncovered_orders)
                            = (excluded.level, excluded.is_unknown, excluded.has_uncovered_orders) then l.round_at end,

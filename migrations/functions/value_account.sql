@@ -2,6 +2,7 @@
 -- - `price`: the figures that people see;
 -- - `best`: each position and currency at the end of its band that favours the account. It decides what is done against a client;
 -- - `worst`: at the worse mid of the last two readings, and `strict`: at the worse end of the band. They decide what a client may do.
+-- price_range says how far a price counts in each.
 -- `prices` replaces stored prices, see price_snapshot. `closed` lists {symbol, quantity, price} that count as closed, at that price if
 -- it is better. `draft` replaces a stored rule for the positions, see margin_rules.
 --
@@ -19,7 +20,7 @@ language sql stable as $body$
          case when is_known then total.initial end, case when is_known then total.maintenance end,
          case when is_known and with_orders then nullif(total.initial + total.ordered, 'NaN') end, total.is_flat, total.missing,
          case when is_known and with_orders then nullif(total.maintenance + total.ordered_maintenance, 'NaN') end,
-         case when is_known then nullif(total.exposure, 'NaN') end
+         case when is_known then total.exposure end
   from (
     select r.margin_currency is not null as has_margin, r.margin_price is not null as takes_higher, coalesce(r.margin_currency, (
       select b.currency from balances b join money_entries e on (e.account_id, e.currency, e.sequence) = (account, b.currency, 1)
@@ -32,9 +33,10 @@ language sql stable as $body$
            coalesce(-sum(exchanged(-c.maintenance, valued, divides, low, high, drift)), 0) as maintenance,
            coalesce(-sum(exchanged(-c.ordered, valued, divides, low, high, drift)), 0) as ordered,
            coalesce(-sum(exchanged(-c.ordered_maintenance, valued, divides, low, high, drift)), 0) as ordered_maintenance,
-           coalesce(sum(exchanged(
+           -- At best, a debt in a currency without a price is worth nothing, so it doesn't move.
+           coalesce(sum(nullif(exchanged(
              c.notional + 2 * (c.initial + c.ordered) + case when c.currency = own.currency then 0 else abs(c.equity) end,
-             valued, divides, low, high, drift)) filter (where divides is not null), 0) as exposure,
+             valued, divides, low, high, drift), 'NaN')), 0) as exposure,
            bool_or(c.has_margin) is not true as is_flat,
            min(coalesce(c.missing, case when low is null and (c.equity <> 0 and not is_trifle or c.initial + c.ordered <> 0) then
              coalesce('a good price of ' || x.symbol, format('an instrument that pairs %s with %s', c.currency, own.currency)) end)) as missing

@@ -1,6 +1,6 @@
 -- The positions of an account in a case of value_account, in their quote currencies. An amount that isn't known is NaN.
--- At best, a doubtful position has no loss and no margin, and one without a rate has no margin. At worst, an unconfirmed
--- price brings no gain.
+-- At best, a doubtful position has no loss and no margin, and one without a rate has no margin. At worst, a gain counts
+-- only as far as price_range allows.
 create or replace function valued_positions(
   account text, takes_higher boolean, valued text, prices jsonb, closed jsonb, draft jsonb default null
 )
@@ -20,18 +20,24 @@ language sql stable as $body$
     select p.symbol, p.quantity, p.average_price, t.*, case when takes_higher then abs(p.average_price) end as lowest_price,
            t.settlement = 'profit' and (valued <> 'best' or m.drift is null and t.rate is not null) as has_margin,
            case when valued = 'price' then m.price
-                when valued <> 'best' and m.is_unconfirmed and m.low is not null
-                  then case when p.quantity > 0 then least(m.low, p.average_price) else greatest(m.high, p.average_price) end
-                when valued <> 'best' then case when p.quantity > 0 then m.low else m.high end
-                when m.drift is null or m.low is null then case when p.quantity > 0 then m.high else m.low end
-                when p.quantity > 0 then greatest(m.high + abs(m.high) * m.drift, p.average_price)
-                else least(m.low - abs(m.low) * m.drift, p.average_price) end as price,
+                when m.low is null and (valued <> 'best' or own.bound is null) then null
+                when valued <> 'best' and p.quantity > 0
+                  then least(m.low, greatest(p.average_price, least(coalesce(m.gain_low, p.average_price), own.bound)))
+                when valued <> 'best'
+                  then greatest(m.high, least(p.average_price, greatest(coalesce(m.gain_high, p.average_price), own.bound)))
+                when m.drift is null then case when p.quantity > 0 then greatest(m.high, own.bound) else least(m.low, own.bound) end
+                when p.quantity > 0 then greatest(m.high + abs(m.high) * m.drift, own.bound, p.average_price)
+                else least(m.low - abs(m.low) * m.drift, own.bound, p.average_price) end as price,
            abs(p.quantity) - case when closed is null then 0 else (
              select coalesce(sum(c.quantity), 0) from jsonb_to_recordset(closed) c (symbol text, quantity numeric)
              where c.symbol = p.symbol) end as size
     from positions p
     left join lateral margin_rates(account, p.symbol, draft) t on true
     left join lateral price_range(p.symbol, valued, prices) m on true
+    cross join lateral (
+      select case when m.low is null or p.updated_at > m.fills_from then position_bound(
+        account, p.symbol, m.fills_from, sign(p.quantity) * case valued when 'best' then 1 else -1 end,
+        case when m.low is null then m.drift end) end as bound) own
     where p.account_id = account and p.quantity <> 0 and t.settlement is distinct from 'spot'
     offset 0
   ) p

@@ -20,8 +20,10 @@ begin
   from unnest(array['price', second_test]) valued cross join value_account(account, true, null, valued) v
   left join lateral exchange_rate(v.currency, unit, null, valued) x on true,
   lateral (select v.equity - case valued when 'worst' then v.used_maintenance else v.used_margin end as available) test
-  -- Without positions and orders, nothing can be closed out.
+  -- Without positions and orders, nothing can be closed out. But no doubtful price may cover a debt.
   where valued = 'price' or (v.is_flat and v.used_margin = 0) is not true
+    or exists (select from balances b where b.account_id = account and b.balance < 0)
+    or exists (select from positions p where p.account_id = account and p.quantity < 0)
   order by 1 nulls first limit 1;
 end
 $body$;

@@ -63,9 +63,10 @@ describe('the best case', () => {
       await account.trade('CFD', held, '10');
       await market.hold({ CFD: last });
       await market.hold({ CFD: null, EURUSD: '1.04' });
-      await market.pool.query(`update margin_prices set priced_at = priced_at - $1 * interval '25 h'`, [
-        days,
-      ]);
+      await market.pool.query(
+        `update margin_prices set priced_at = priced_at - $1 * interval '25 h' where symbol = 'CFD'`,
+        [days],
+      );
       expect(await bestCase(account)).toEqual([equity, '4160']);
       await market.pool.query(`delete from margin_prices where symbol = 'CFD'`);
       expect(await bestCase(account)).toEqual([null, null]);

@@ -203,6 +203,9 @@ describe("an operator's price", () => {
 describe('the price at the end of a trading day', () => {
   const at = (time: string) => Date.parse(`2026-03-10T${time}Z`);
   const open = { openMs: at('16:00') };
+  const resumed = () => trading().set(HALTED).read('10').set({ isHalted: false });
+  const wide = (seconds: number, tape = trading()) => tape.read(...Array<string>(seconds).fill('92/100'));
+  const widening = () => trading().read('99.8/100', '99.5/100', '99/100', '98/100', '96/100');
 
   test.each([
     ['is the median of 15 readings', trading().read('90', '90').set(open), '16:00', '100 feed'],
@@ -216,7 +219,21 @@ describe('the price at the end of a trading day', () => {
       '21:00',
       undefined,
     ],
-    ['is that of a halt', trading().read('90', '90').set(HALTED).wait(7_200).read(null), '18:00', '90 feed'],
+    ['is missing in a halt', trading().set(HALTED).read('10'), '16:00', undefined],
+    ["is an operator's in a halt", trading().set(HALTED).give('70').read('10'), '16:00', '70 operator'],
+    ['is not from before a halt', resumed().read('10', '10').set(open), '16:00', '10 feed'],
+    ['is not a single reading', resumed().read('10').set(open), '16:00', undefined],
+    ['is the last narrow one at an unusual spread', wide(30).set(open), '16:01', '100 feed'],
+    ['is the last narrow one before a wide close', wide(12).set(CLOSED).read(null), '21:00', '100 feed'],
+    ['is missing if that is over an hour old', wide(30).set(open), '17:00', undefined],
+    ['is the mid of a spread that is always wide', wide(15, new Tape()).set(open), '16:00', '96 feed'],
+    ['is the mid of a spread that has become usual', wide(4_500).set(open), '17:15', '96 feed'],
+    [
+      'is not moved by a spread that widens step by step',
+      wide(12, widening()).set(open),
+      '16:01',
+      '100 feed',
+    ],
     ["is an operator's", trading().give('70').wait(7_200).read('90'), '18:00', '70 operator'],
   ])('%s', (_, tape, end, expected) => {
     const found = priceAtDayEnd(tape.symbol, at(end));

@@ -16,7 +16,7 @@ const MARGINS = `
          trim_scale(v.initial_margin)::text as "initialMargin", trim_scale(v.maintenance_margin)::text as "maintenanceMargin",
          trim_scale(v.used_margin)::text as "usedMargin", trim_scale(v.equity - v.used_margin)::text as "available",
          ${LEVEL} as "level", r.margin_currency is not null and r.close_out is true as "closeOut",
-         case when v.currency is null then 'a balance' else v.missing end as "missing", l.obstacle as "obstacle"
+         case when v.currency is null then 'a balance' else v.missing end as "missing", coalesce(l.doubt, l.obstacle) as "obstacle"
   from a cross join lateral value_account(a.account_id, true) v
   left join trading_rules r on r.account_id = a.account_id and r.symbol = ''
   left join margin_levels l on l.account_id = a.account_id`;
@@ -55,7 +55,8 @@ const BY_STORED_COVER = `
     where equity is not null)
   select account_id as "id" from (${MARGIN_RULES}) r left join margin_levels l using (account_id) left join changed c using (account_id)
   where not $1::boolean or coalesce(c.equity < 0, is_negative)
-  order by (is_unknown or level = 'CLOSE_OUT') is true desc, case when c.equity is null then l.cover else c.cover end, account_id
+  order by (is_unknown or level = 'CLOSE_OUT' or doubt is not null) is true desc,
+           case when c.equity is null then l.cover else c.cover end, account_id
   offset $2::integer limit $3::integer`;
 
 const BY_PRESENT_COVER = `
@@ -64,7 +65,8 @@ const BY_PRESENT_COVER = `
   left join lateral (select * from margin_levels l where l.account_id = r.account_id offset 0) l using (account_id),
   lateral (select * from value_account(r.account_id, false) offset 0) v
   where not $1::boolean or coalesce(v.equity < 0, l.is_negative)
-  order by ${LEVEL} in ('CLOSE_OUT', 'UNKNOWN') desc, case when v.equity is null then l.cover else ${coverOf('v')} end, account_id
+  order by (${LEVEL} in ('CLOSE_OUT', 'UNKNOWN') or l.doubt is not null) desc,
+           case when v.equity is null then l.cover else ${coverOf('v')} end, account_id
   offset $2::integer limit $3::integer`;
 
 /**

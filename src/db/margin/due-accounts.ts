@@ -100,7 +100,20 @@ const NARROWING = `(
       where p.account_id = a.account_id and p.quantity <> 0 offset 0) sized) compared
   where size > average)`;
 
-/** Each case is at least as good as the one before it, so it is only calculated if that one leaves a margin uncovered. */
+/**
+ * SQL for `prices` with bands of a given width around each price, and without the fills that are newer. Figures at these change only
+ * with a price or its basis, so corridors can watch them.
+ */
+const withSpread = (spread: string): string => `(
+  select jsonb_object_agg(key, case when last is null then value else
+           value - 'readAt' || jsonb_build_object('low', (last - half)::text, 'high', (last + half)::text) end)
+  from jsonb_each(prices), lateral (select (value ->> 'lastPrice')::numeric as last, coalesce(${spread} * 0.5, 0) as half) band)`;
+
+const DOUBTS = `(
+  select jsonb_object_agg(key, case when value -> 'isDoubtful' = 'true' then 'the doubtful price of ' else 'the spread of ' end || key)
+  from jsonb_each(prices) where value -> 'isDoubtful' = 'true' or value ? 'wideSpread')`;
+
+/** Each best case is at least as good as the one before it, so it is only calculated if that one leaves a margin uncovered. */
 const VALUE_PAGE = `
   with accounts as materialized (
     select a.account_id, r.margin_currency, array(select * from valued_symbols(a.account_id)) as symbols,
@@ -110,8 +123,7 @@ const VALUE_PAGE = `
     left join lateral (select * from trading_rules r where r.account_id = a.account_id and r.symbol = '' offset 0) r on true
   ), now as materialized (
     select prices, ${ARE_BOOKS_COMPLETE} as is_complete,
-           (select jsonb_object_agg(key, value || jsonb_build_object('low', value -> 'lastPrice', 'high', value -> 'lastPrice'))
-            from jsonb_each(prices)) as narrow_prices
+           ${withSpread('null')} as narrow_prices, ${withSpread(`(value ->> 'wideSpread')::numeric`)} as wide_prices, ${DOUBTS} as doubts
     from price_snapshot(array(select unnest(symbols) from accounts union select '')) prices
   )
   select (select json_object_agg(symbol, json_build_object('price', price::text, 'basis', basis::text))
@@ -122,6 +134,7 @@ const VALUE_PAGE = `
       'marks', array(select id::text from margin_marks m where m.account_id = a.account_id limit ${MAX_MARKS_OF_ACCOUNT}),
       'before', json_build_object('level', coalesce(l.level, 'OK'), 'isNegative', l.is_negative is true, 'slack', l.slack::text),
       'areBooksComplete', is_complete, 'isFlat', v.is_flat, 'atPrice', ${figuresOf('v')}, 'narrowBest', ${figuresOf('n')},
+      'closable', ${figuresOf('c')}, 'doubts', array(select doubts ->> s from unnest(a.symbols) s where doubts ? s order by s),
       'best', ${figuresOf('b')}, 'cover', coalesce(${coverOf('v')}, ${coverOf('b')})::text))
     from accounts a
     left join lateral (select * from margin_levels l where l.account_id = a.account_id offset 0) l on true
@@ -132,6 +145,9 @@ const VALUE_PAGE = `
     left join lateral (
       select * from (select * from value_account(a.account_id, a.has_orders, null, 'best', prices) offset 0) b
       where n.equity < greatest(n.initial_margin, n.used_maintenance) offset 0) b on true
+    left join lateral (
+      select * from (select * from value_account(a.account_id, false, null, 'strict', wide_prices) offset 0) c
+      where doubts ?| a.symbols and v.equity is not null and not v.is_flat offset 0) c on true
   ) as "accounts"
   from now`;
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { assert } from '../../domain/assert';
 import { decimal, decimalText } from '../../domain/decimal';
-import { corridorOf, judgeAccount, levelChanges, slackOf } from '../../domain/margin/level';
+import { corridorOf, doubtOf, judgeAccount, levelChanges, slackOf } from '../../domain/margin/level';
 import { isolateBatch, isolateInTurn } from '../isolation';
 import { firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
@@ -113,6 +113,7 @@ function judgementOf(account: DueAccount, bases: ValuedPage['bases']): object {
     ...judgement,
     marks,
     cover,
+    doubt: doubtOf(account, judgement),
     slack: decimalText(slack),
     corridors: account.symbols.map((symbol) => {
       const { price = null, basis } = bases[symbol] ?? {};
@@ -135,7 +136,7 @@ function judgementOf(account: DueAccount, bases: ValuedPage['bases']): object {
 
 export interface LevelCounts {
   readonly byLevel: Readonly<Record<'MARGIN_CALL' | 'CLOSE_OUT' | 'UNKNOWN', number>>;
-  /** The longest time for which an account has been unknown, unjudged or at `CLOSE_OUT`; 0 if none is. */
+  /** The longest time for which an account has been unknown, unjudged, saved by a doubt or at `CLOSE_OUT`; 0 if none is. */
   readonly troubledSeconds: number;
   readonly negative: number;
 }
@@ -151,7 +152,7 @@ export async function countLevels(queryable: Queryable): Promise<LevelCounts> {
                'UNKNOWN', count(*) filter (where is_unknown)) as "byLevel",
              coalesce(extract(epoch from now() - least(min(troubled_since), ${FAILING_SINCE})), 0)::float8 as "troubledSeconds",
              count(*) filter (where is_negative)::integer as "negative"
-      from margin_levels where level <> 'OK' or is_unknown or is_negative`,
+      from margin_levels where level <> 'OK' or is_unknown or is_negative or doubt is not null`,
   });
   assert(row !== undefined, 'an aggregate has one row');
   return row;

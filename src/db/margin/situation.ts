@@ -3,6 +3,7 @@ import type { CloseOutSituation, Figures, Valuation } from '../../domain/margin/
 import { countedAsClosed } from '../../domain/margin/holdings';
 import type { PriceSnapshot } from '../../domain/margin/valuation';
 import { MAIN_VENUE } from '../../domain/venue';
+import { subjectOfScope } from '../audit-log';
 import { ARE_BOOKS_COMPLETE } from '../books';
 import { IS_LIVE } from '../order-groups/groups';
 import { millisecondsOf } from '../order-groups/situation';
@@ -14,6 +15,15 @@ const COUNTED_FAILURES = 5;
 const isHalted = (symbol: string): string =>
   `(combined_rule($1::text, ${symbol}, null, '{}')).state = 'HALTED'`;
 
+/**
+ * True if the symbol `p` was halted after it got its price. Each request that sets the state is a new halt, even if it changes nothing.
+ * Only the audit log tells those from other changes of the rule. Every release writes it, and a recovery restores it.
+ */
+const IS_HALTED_ANEW = `exists (
+  select from audit_log
+  where subject = format('${subjectOfScope({ symbol: '%s' })} HALTED', p.symbol)
+    and (action = 'change trading rule' and input ? 'state' and done_at > p.priced_at) is true)`;
+
 /** An operator's price releases an earlier halt of the symbol, but none that is general or names the account. */
 const BRAKE = `case
   when not ${ARE_BOOKS_COMPLETE} then 'the database is not checked or recovered yet'
@@ -21,7 +31,7 @@ const BRAKE = `case
   when not exists (select from held) then case when ${isHalted(`''`)} then 'trading is halted' end
   else (select 'trading in ' || min(symbol) || ' is halted' from held p where case when is_halted then
           source is distinct from 'operator' or ${isHalted(`''`)}
-          or (select bool_or(state = 'HALTED' and (account_id <> '' or changed_at > p.priced_at)) from trading_rules
+          or (select bool_or(state = 'HALTED' and (account_id <> '' or ${IS_HALTED_ANEW})) from trading_rules
               where account_id in ('', $1::text) and symbol = p.symbol) end) end`;
 
 const HOLDINGS = `

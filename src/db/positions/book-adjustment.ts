@@ -4,7 +4,7 @@ import { assert } from '../../domain/assert';
 import { fixedPoint, type FixedPoint } from '../../domain/decimal';
 import type { Position } from '../../domain/position';
 import { MAIN_VENUE } from '../../domain/venue';
-import { forgetPrice } from '../valuation/prices';
+import { splitPrice } from '../valuation/prices';
 import { lockAccounts } from '../money/balances';
 import { firstRow, rfc3339, type PoolClient } from '../pool';
 import { FEES_IN_KIND } from './fees-in-kind';
@@ -70,7 +70,7 @@ export async function bookAdjustment(connection: PoolClient, adjustment: Change)
     ({ effectiveAt } = place);
   }
   for (const key of keys) await recountVenueQuantities(connection, key);
-  if (kind === 'SPLIT') await forgetPrice(connection, symbol);
+  if (kind === 'SPLIT') await splitPrice(connection, adjustment);
   return { effectiveAt, before, after: await findHoldings(connection, keys) };
 }
 

@@ -204,6 +204,27 @@ function unpack({ readings, ...times }: StoredHistory): PriceHistory {
   };
 }
 
+/** Bookings with the same ratio in different accounts are one split for this long. */
+const SAME_SPLIT = `interval '7 days'`;
+
+/** Forgets the price at the first booking of a split. A price that has come since is in the new units, and stays. */
+export async function splitPrice(
+  queryable: Queryable,
+  split: Readonly<Record<'id' | 'accountId' | 'symbol', string>> & { readonly ratio?: string | undefined },
+): Promise<void> {
+  const { id, accountId, symbol, ratio } = split;
+  const { rowCount } = await queryable.query({
+    text: `
+      update margin_prices set split_ratio = $2::text, split_at = now()
+      where symbol = $1::text and ((split_ratio = $2::text and split_at > now() - ${SAME_SPLIT}) is not true or exists (
+        select from adjustments a
+        where a.account_id = $3::text and a.symbol = $1::text and a.id <> $4::text and a.terms ->> 'ratio' = $2::text
+          and (a.decision ->> 'isBooked')::boolean and (a.decision ->> 'at')::timestamptz >= split_at))`,
+    values: [symbol, ratio, accountId, id],
+  });
+  if (rowCount === 1) await forgetPrice(queryable, symbol);
+}
+
 /**
  * A price from before a split must not value the quantity after it. Until the market opens, a feed may repeat that price. A trigger
  * clears the readings, because processes of 0.6.0 send this statement, too.

@@ -33,6 +33,10 @@ export interface ValuedAccount {
   readonly best: Figures | null;
   /** The best case without bands. No band makes it worse, so what it rules out depends only on the prices. */
   readonly narrowBest: Figures | null;
+  /** Its doubtful prices and wide spreads, in words. */
+  readonly doubts: readonly string[];
+  /** Only with doubts: the figures where its positions can be closed, without a doubtful gain. */
+  readonly closable: Figures | null;
 }
 
 export interface Judgement {
@@ -64,6 +68,16 @@ export function judgeAccount({ before, areBooksComplete, isFlat, atPrice, best }
   return judged(isWorse(level, limit) ? limit : level, atPrice);
 }
 
+/** Says what saves an account that fails where its positions can be closed. Undefined if its level says enough. */
+export function doubtOf(
+  { isFlat, atPrice, closable, doubts }: ValuedAccount,
+  { level, isUnknown }: Pick<Judgement, 'level' | 'isUnknown'>,
+): string | undefined {
+  const fails = [atPrice, closable].some((each) => each !== null && levelAt(each, level) === 'CLOSE_OUT');
+  if (!fails || isFlat || isUnknown || level === 'CLOSE_OUT') return undefined;
+  return `it is saved only by ${doubts.join(' or ') || 'a spread, or a fill that is newer than its price'}`;
+}
+
 /** A client always gets its margin call before the close-out. */
 export function levelChanges(previousLevel: Level, level: Level): Record<'previousLevel' | 'level', Level>[] {
   if (previousLevel === 'OK' && level === 'CLOSE_OUT')
@@ -74,7 +88,7 @@ export function levelChanges(previousLevel: Level, level: Level): Record<'previo
 /** The share by which all prices can move, with any bands, while the judgement stays. It is zero if that rests on a band. */
 export function slackOf(account: ValuedAccount, level: Level): Decimal {
   const { before, isFlat, atPrice } = account;
-  const slacks = [MAX_SLACK, ...slacksAtBest(account, level)];
+  const slacks = [MAX_SLACK, ...slacksAtBest(account, level), ...slacksOfDoubt(account)];
   if (atPrice === null) {
     // The accounts that were closest to a threshold are the first when the price is back.
     if (before.slack !== null) slacks.push(largest(decimal(before.slack), MIN_KEPT_SLACK));
@@ -94,6 +108,15 @@ function slacksAtBest({ isFlat, atPrice, narrowBest }: ValuedAccount, level: Lev
   if (!isFlat && (atPrice === null || levelAt(atPrice, level) !== level))
     margins.push(atPrice !== null && level === 'OK' ? initialMargin : maintenanceMargin);
   return margins.map((margin) => shareOf(decimal(equity).minus(margin), narrowBest));
+}
+
+/** A bid moves by as much as its price, which can be a larger share of it. */
+function slacksOfDoubt({ atPrice, closable }: ValuedAccount): Decimal[] {
+  if (atPrice === null || closable === null) return [];
+  const exposure = decimalText(decimal(closable.exposure).plus(atPrice.exposure));
+  return [
+    shareOf(decimal(closable.equity).minus(closable.maintenanceMargin).abs(), { ...closable, exposure }),
+  ];
 }
 
 /** Both ends belong to it. A price of zero leaves it with any move, and no other one changes its sign within it. */

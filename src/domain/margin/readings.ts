@@ -1,6 +1,15 @@
-import { decimal, decimalText, largest, smallest, type Decimal } from '../decimal';
+import { decimal, decimalText, largest, smallest } from '../decimal';
 import { quoteText } from '../price';
 import { quoteOf, type GateVerdict } from '../quote-gate';
+import {
+  isUnusual,
+  midOf,
+  possibleMids,
+  remember,
+  wideSpreadOf,
+  type Certainties,
+  type Sides,
+} from './certainty';
 
 /** No single quote is a price. A symbol's price is the median of its readings, and its band is what else may be true. */
 
@@ -27,7 +36,7 @@ export interface Reading {
 }
 
 /** All that is remembered of a symbol. Times are those of the database, except for `madeMs`. */
-export interface PriceHistory {
+export interface PriceHistory extends Certainties {
   /** The oldest first. */
   readonly readings: readonly Reading[];
   readonly sampledMs: number;
@@ -35,6 +44,8 @@ export interface PriceHistory {
   readonly madeMs?: number | undefined;
   /** The last sample with an open gate. */
   readonly quotedMs?: number | undefined;
+  /** The last sample in a halt. The readings before it may be its cause. */
+  readonly haltedMs?: number | undefined;
   /** Only in a halt: the last quote within the trading hours. */
   readonly haltedQuote?: Sides | undefined;
   /** Only while the market is closed: what was sampled before this time doesn't count. */
@@ -72,7 +83,7 @@ export interface Sample {
   readonly price: BandedPrice | undefined;
 }
 
-type Sides = Pick<Reading, 'bid' | 'ask'>;
+type ClosingPrice = Pick<BandedPrice, 'price' | 'source' | 'takenMs'>;
 
 interface TimedQuote extends Sides {
   readonly madeMs: number;
@@ -88,34 +99,71 @@ export function takeSample(symbol: SampledSymbol, verdict?: GateVerdict): Sample
     ...symbol.history,
     sampledMs: nowMs,
     quotedMs: quote === undefined ? symbol.history.quotedMs : nowMs,
-    haltedQuote: isHalted ? lastQuoteInHours(symbol, quote) : undefined,
+    haltedQuote: undefined,
+    ...(isHalted && { haltedMs: nowMs, haltedQuote: lastQuoteInHours(symbol, quote) }),
     countsFromMs: isClosed ? countsFrom(symbol) : undefined,
   };
   const read = isClosed ? readClosedMarket : readOpenMarket;
   const history = isHalted || awaitsOpen ? before : read(before, quote);
-  return { history, awaitsOpen, price: priceOf({ ...symbol, history }, quote) };
+  const price = priceOf({ ...symbol, history }, quote);
+  return { history: withCertainties({ ...symbol, history }, price), awaitsOpen, price };
+}
+
+function withCertainties(symbol: SampledSymbol, price: BandedPrice | undefined): PriceHistory {
+  const { history, nowMs } = symbol;
+  const { middle, latest } = decidingReadings(symbol);
+  if (middle === undefined || price === undefined) return history;
+  const isNew = price.takenMs === nowMs && price.source !== 'operator' && followsHalt(history, middle);
+  const known = isNew && !price.isDoubtful ? { ...history, ...remember(history, middle, latest) } : history;
+  return { ...known, wideSpread: wideSpreadOf(known, middle) };
 }
 
 /** Puts an operator's price in the place of each reading. */
 export function withOperatorPrice(symbol: SampledSymbol, price: string): Sample {
   const reading = { bid: price, ask: price, takenMs: symbol.nowMs, source: 'operator' } as const;
-  return takeSample({ ...symbol, awaitsOpen: false, history: filledWith(symbol.history, reading) });
+  // It replaces the earlier prices, but says nothing about spreads.
+  const history = {
+    ...symbol.history,
+    ...remember({}, reading, []),
+    spreadLimit: symbol.history.spreadLimit,
+  };
+  return takeSample({ ...symbol, awaitsOpen: false, history: filledWith(history, reading) });
 }
 
-/** The price at the end of a trading day that has ended since the last sample. */
-export function priceAtDayEnd(
-  symbol: SampledSymbol,
-  endMs: number,
-): Pick<BandedPrice, 'price' | 'source' | 'takenMs'> | undefined {
-  const { history, isHalted, openMs } = symbol;
+/** The certain price at the end of a trading day that has ended since the last sample, if there is one. */
+export function priceAtDayEnd(symbol: SampledSymbol, endMs: number): ClosingPrice | undefined {
+  const { history, openMs } = symbol;
   const hadClosed = history.countsFromMs !== undefined || nextMinute(history.sampledMs) < endMs;
   const isClosed = hadClosed && (openMs ?? endMs) >= endMs;
   const { price } = takeSample({ ...symbol, nowMs: endMs, isClosed, openMs: null });
-  // Without samples, it isn't known if a halt or an operator's price would have lasted through a session.
+  if (price === undefined || price.isDoubtful) return undefined;
+  // Without samples, it isn't known if an operator's price would have lasted through a session.
   const isWatched = isClosed || endMs - history.sampledMs <= HOUR_MS;
-  if (isWatched && (isHalted || price?.isGood === true)) return price;
-  const reading = median(history.readings.filter(({ takenMs }) => takenMs >= endMs - HOUR_MS));
-  return reading && { ...reading, price: decimalText(midOf(reading)) };
+  return isWatched && price.isGood ? keptPrice(history, price) : tradedPrice(history, endMs - HOUR_MS);
+}
+
+/** A market's close and an operator's price are certain, so they also count without a narrow quote. */
+function keptPrice(history: PriceHistory, price: BandedPrice): ClosingPrice {
+  if (price.source === 'operator' || !isUnusual(history, price)) return price;
+  return narrowPriceSince(history, price.takenMs - HOUR_MS) ?? price;
+}
+
+function tradedPrice(history: PriceHistory, fromMs: number): ClosingPrice | undefined {
+  const readings = history.readings.filter((each) => each.takenMs >= fromMs && followsHalt(history, each));
+  const reading = median(readings);
+  if (reading === undefined || !isConfirmed(readings)) return undefined;
+  if (isUnusual(history, reading)) return narrowPriceSince(history, fromMs);
+  return { ...reading, price: decimalText(midOf(reading)) };
+}
+
+function narrowPriceSince(history: PriceHistory, fromMs: number): ClosingPrice | undefined {
+  const { narrowPrice: price, narrowMs: takenMs = -Infinity } = history;
+  if (price === undefined || takenMs < fromMs || !followsHalt(history, { takenMs })) return undefined;
+  return { price, takenMs, source: 'feed' };
+}
+
+function followsHalt({ haltedMs = -Infinity }: PriceHistory, { takenMs }: Pick<Reading, 'takenMs'>): boolean {
+  return takenMs > haltedMs;
 }
 
 function timedQuoteOf(verdict: GateVerdict | undefined): TimedQuote | undefined {
@@ -180,7 +228,7 @@ function priceOf(symbol: SampledSymbol, quote: Sides | undefined): BandedPrice |
   const isFrozen = symbol.isHalted && !isGiven;
   return {
     ...last,
-    ...bandOf(isFrozen ? [...latest, ...unreadQuotes(symbol, quote)] : latest),
+    ...bandOf(symbol.history, isFrozen ? [...latest, ...unreadQuotes(symbol, quote)] : latest),
     source: middle.source,
     price: decimalText(midOf(middle)),
     isGood: isGiven || isQuoted(symbol, quote),
@@ -240,16 +288,15 @@ function median(readings: readonly Reading[]): Reading | undefined {
   return readings[Math.min(...sorted.slice(Math.floor(half), Math.ceil(half) + 1).map(({ index }) => index))];
 }
 
-function bandOf(quotes: readonly Sides[]): Pick<BandedPrice, 'low' | 'high' | 'lowMid' | 'highMid'> {
-  const mids = quotes.map(midOf);
+function bandOf(
+  known: Certainties,
+  quotes: readonly Sides[],
+): Pick<BandedPrice, 'low' | 'high' | 'lowMid' | 'highMid'> {
+  const mids = quotes.flatMap((quote) => possibleMids(known, quote));
   return {
     low: decimalText(smallest(...quotes.map(({ bid }) => decimal(bid)))),
     high: decimalText(largest(...quotes.map(({ ask }) => decimal(ask)))),
     lowMid: decimalText(smallest(...mids)),
     highMid: decimalText(largest(...mids)),
   };
-}
-
-function midOf({ bid, ask }: Sides): Decimal {
-  return decimal(bid).plus(ask).times('0.5');
 }

@@ -12,6 +12,14 @@ export interface SymbolPrice {
   readonly isDoubtful: boolean;
   /** The share by which a doubtful price may have moved. */
   readonly drift: string | null;
+  /** It is doubtful for another reason than its age. */
+  readonly isSuspect?: true;
+  readonly recentLow?: string;
+  readonly recentHigh?: string;
+  /** Without it, an account's later fills don't count. */
+  readonly readAt?: string;
+  readonly isKept?: true;
+  readonly wideSpread?: string;
 }
 
 /** A result of `price_snapshot`. `value_account` takes it in the place of the stored prices. */

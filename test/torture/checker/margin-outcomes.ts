@@ -90,14 +90,21 @@ const lastQuoteOf = ({ quotes }: MarginRun, symbol: string): Quote =>
 const lastGoodQuotes = ({ quotes }: MarginRun, symbol: string): Quote[] =>
   quotes.filter((each) => each.symbol === symbol && opensGate(each)).slice(-1);
 
-/** The gain of a doubtful position: at its last price, moved in the client's favour by its margin rate. */
+/** The band of a symbol without quotes stays that of its last two readings, which may differ. */
+const bandQuotes = (run: MarginRun, symbol: string, toMs: number): Quote[] => [
+  ...lastGoodQuotes(run, symbol),
+  ...(opensGate(lastQuoteOf(run, symbol)) ? [] : recentQuotes(run, symbol, { fromMs: toMs, toMs })),
+];
+
+/** The gain of a doubtful position: at the better end of its band, moved in the client's favour by its margin rate, or at a newer fill. */
 function doubtfulGain(position: BookedPosition, quotes: readonly Quote[]): Big {
   const factor = Big(MARGIN.initialRate)
     .times(isLong(position) ? '1' : '-1')
     .plus('1');
   return highestOf([
     ZERO,
-    ...quotes.filter(opensGate).map((quote) => profitOf(position, midOf(quote).times(factor))),
+    ...quotes.filter(opensGate).map((quote) => profitOf(position, factor.times(bestEndOf(position, quote)))),
+    ...(position.newerFills ?? []).map((price) => profitOf(position, price)),
   ]);
 }
 
@@ -138,13 +145,16 @@ function closableOf(books: Books, position: BookedPosition): Big {
 }
 
 /** The levels that an account may have at the last quotes. Between its best case and its figures, that depends on its past. */
-function possibleLevels({ balance, positions }: Books, run: MarginRun): string[] {
+function possibleLevels({ balance, positions, toMs }: Books, run: MarginRun): string[] {
   if (positions.length === 0) return ['OK'];
   const rankOf = (isBest: boolean, leeway: string, callRate: Big | string): number =>
     [callRate, MARGIN.maintenanceRate].filter((rate) => {
       const parts = positions.map((position) => {
         const quote = lastQuoteOf(run, position.symbol);
-        if (!opensGate(quote)) return doubtfulGain(position, lastGoodQuotes(run, position.symbol));
+        if (!opensGate(quote))
+          return isBest
+            ? doubtfulGain(position, bandQuotes(run, position.symbol, toMs))
+            : doubtfulGain({ ...position, newerFills: [] }, lastGoodQuotes(run, position.symbol));
         return surplusOf(position, isBest ? bestEndOf(position, quote) : midOf(quote), rate);
       });
       return sumOf([balance, leeway, ...parts]).lt(ZERO);
@@ -162,7 +172,7 @@ const RESTING_RULES: Readonly<Record<string, (books: Books, run: MarginRun) => s
   [COMES]: (books, run) => {
     const [due] = dueHoldings(books, run, (symbol) => [
       lastQuoteOf(run, symbol),
-      ...lastGoodQuotes(run, symbol),
+      ...bandQuotes(run, symbol, books.toMs),
     ]);
     return due === undefined
       ? undefined

@@ -15,6 +15,8 @@ export interface BookedPosition {
   readonly symbol: string;
   readonly held: string;
   readonly average: string;
+  /** The prices of its fills since the symbol's last reading. */
+  readonly newerFills?: readonly string[];
 }
 
 export interface BookedOrder extends Readonly<
@@ -78,7 +80,9 @@ const BOOKS = `
       select from event_publication where checked_database not like extract(epoch from pg_postmaster_start_time()) || ' %'),
     'balance', (select coalesce(sum(balance), 0)::text from balances where account_id = $1),
     'positions', array(
-      select jsonb_build_object('symbol', symbol, 'held', quantity::text, 'average', average_price::text)
+      select jsonb_build_object('symbol', symbol, 'held', quantity::text, 'average', average_price::text, 'newerFills', array(
+        select effective_price::text from fills f join margin_prices m using (symbol)
+        where f.account_id = $1 and f.symbol = positions.symbol and f.booked_at > m.priced_at))
       from positions where account_id = $1 and quantity <> 0),
     'orders', array(
       select jsonb_build_object(
