@@ -3,6 +3,61 @@
 -- The functions are in alphabetical order, and call one another.
 set local check_function_bodies = off;
 
+-- The instrument whose price converts one currency into another; no row if there is none. `price` is null unless it is good.
+-- `low`, `high` and `drift` are those of a rate in price_range, for `exchanged`. Only a positive price converts.
+create or replace function exchange_rate(unit text, into_unit text, prices jsonb default null, valued text default 'price')
+returns table (symbol text, price numeric, divides boolean, low numeric, high numeric, drift numeric)
+language sql stable as $body$
+  select null, 1, false, 1, 1, null where unit = into_unit
+  union all
+  select pair.symbol, case when m.price > 0 then m.price end, pair.base_currency = into_unit,
+         case when m.rate_low > 0 then m.rate_low end, case when m.rate_high > 0 then m.rate_high end, m.rate_drift
+  from currency_pairs pair left join lateral price_range(pair.symbol, valued, prices) m on true
+  where unit <> into_unit and least(pair.base_currency, pair.quote_currency) = least(unit, into_unit)
+    and greatest(pair.base_currency, pair.quote_currency) = greatest(unit, into_unit)
+$body$;
+
+-- What an account has (positive) or owes (negative), converted at a row of exchange_rate: in the case `best` at the end that favours the
+-- account, and otherwise at the other one. NaN if it isn't known; at best, such a debt is worth nothing.
+create or replace function exchanged(amount numeric, valued text, divides boolean, low numeric, high numeric, drift numeric)
+returns numeric language plpgsql immutable as $body$
+declare
+  price numeric := case when ((amount > 0) = (valued = 'best')) = divides then low else high end;
+begin
+  return case when valued = 'best' and amount < 0 and price is null then 0
+              when drift is null then converted(amount, price, divides)
+              when valued <> 'best' then converted(amount, price, divides) * case when amount > 0 then 1 - drift else 1 end
+              else converted(amount, price, divides) * greatest(1 + sign(amount) * drift, 0) end;
+end
+$body$;
+
+-- Handles the writes to margin_prices that know no readings. A split clears the readings. The sample of a process of 0.6.0 is a single
+-- quote, so it is only stored while no later process samples; after a minute of that, its price is newer than the readings.
+create or replace function guard_readings() returns trigger language plpgsql as $body$
+declare
+  is_sample boolean := new.sampled_at > old.sampled_at;
+begin
+  if is_sample and new.sampled_at < old.band_until then
+    return null;
+  end if;
+  if is_sample then
+    new.source := null;
+    new.priced_at := null;
+  end if;
+  if new.awaits_open and new.price is null and old.price is not null then
+    -- A symbol that trades may be quoted in the new units already, so its price bounds nothing.
+    select least(old.price, old.bid), greatest(old.price, old.ask), m.read_at into new.unsplit_low, new.unsplit_high, new.unsplit_at
+    from symbol_price(old.symbol) m
+    where m.is_kept or exists (select from trading_rules r where r.account_id = '' and r.symbol = old.symbol and r.state = 'HALTED');
+  end if;
+  if is_sample and new.sampled_at > old.band_until + interval '1 minute' or new.awaits_open and new.price is null then
+    select into new.history, new.source, new.low, new.high, new.low_mid, new.high_mid, new.bid, new.ask, new.priced_at
+      null, null, null, null, null, null, null, null, null;
+  end if;
+  return new;
+end
+$body$;
+
 -- The cash check. Returns null if an account can pay for an order and has what it sells. Otherwise returns the facts of the refusal.
 -- Without a quantity, returns what limits it most. `new_cost` is the highest price that the order may pay, and `closable`
 -- comes from route_order: a position can only be sold at the venue that holds it. `terms` are those of the order's commission, which
@@ -84,58 +139,6 @@ begin
     'code', 'INSUFFICIENT_FUNDS', 'currency', short.currency, 'required', trim_scale(short.required)::text,
     'available', trim_scale(short.available)::text,
     'allowedQuantity', trim_scale(case when short.room >= old_quantity then tradable_quantity(traded, filled + short.room) else 0 end)::text);
--- The instrument whose price converts one currency into another; no row if there is none. `price` is null unless it is good.
--- `low`, `high` and `drift` are those of a rate in price_range, for `exchanged`. Only a positive price converts.
-create or replace function exchange_rate(unit text, into_unit text, prices jsonb default null, valued text default 'price')
-returns table (symbol text, price numeric, divides boolean, low numeric, high numeric, drift numeric)
-language sql stable as $body$
-  select null, 1, false, 1, 1, null where unit = into_unit
-  union all
-  select pair.symbol, case when m.price > 0 then m.price end, pair.base_currency = into_unit,
-         case when m.rate_low > 0 then m.rate_low end, case when m.rate_high > 0 then m.rate_high end, m.rate_drift
-  from currency_pairs pair left join lateral price_range(pair.symbol, valued, prices) m on true
-  where unit <> into_unit and least(pair.base_currency, pair.quote_currency) = least(unit, into_unit)
-    and greatest(pair.base_currency, pair.quote_currency) = greatest(unit, into_unit)
-$body$;
-
--- What an account has (positive) or owes (negative), converted at a row of exchange_rate: in the case `best` at the end that favours the
--- account, and otherwise at the other one. NaN if it isn't known; at best, such a debt is worth nothing.
-create or replace function exchanged(amount numeric, valued text, divides boolean, low numeric, high numeric, drift numeric)
-returns numeric language plpgsql immutable as $body$
-declare
-  price numeric := case when ((amount > 0) = (valued = 'best')) = divides then low else high end;
-begin
-  return case when valued = 'best' and amount < 0 and price is null then 0
-              when drift is null then converted(amount, price, divides)
-              when valued <> 'best' then converted(amount, price, divides) * case when amount > 0 then 1 - drift else 1 end
-              else converted(amount, price, divides) * greatest(1 + sign(amount) * drift, 0) end;
-end
-$body$;
-
--- Handles the writes to margin_prices that know no readings. A split clears the readings. The sample of a process of 0.6.0 is a single
--- quote, so it is only stored while no later process samples; after a minute of that, its price is newer than the readings.
-create or replace function guard_readings() returns trigger language plpgsql as $body$
-declare
-  is_sample boolean := new.sampled_at > old.sampled_at;
-begin
-  if is_sample and new.sampled_at < old.band_until then
-    return null;
-  end if;
-  if is_sample then
-    new.source := null;
-    new.priced_at := null;
-  end if;
-  if new.awaits_open and new.price is null and old.price is not null then
-    -- A symbol that trades may be quoted in the new units already, so its price bounds nothing.
-    select least(old.price, old.bid), greatest(old.price, old.ask), m.read_at into new.unsplit_low, new.unsplit_high, new.unsplit_at
-    from symbol_price(old.symbol) m
-    where m.is_kept or exists (select from trading_rules r where r.account_id = '' and r.symbol = old.symbol and r.state = 'HALTED');
-  end if;
-  if is_sample and new.sampled_at > old.band_until + interval '1 minute' or new.awaits_open and new.price is null then
-    select into new.history, new.source, new.low, new.high, new.low_mid, new.high_mid, new.bid, new.ask, new.priced_at
-      null, null, null, null, null, null, null, null, null;
-  end if;
-  return new;
 end
 $body$;
 
