@@ -1,11 +1,15 @@
 import { Option, type Command } from 'commander';
 import { adjustmentRequestBody, type AdjustmentBody } from '../contracts/adjustments';
 import { fieldFaults } from '../contracts/fields';
-import { decideAdjustment, listAdjustments, proposeAdjustment } from '../db/positions/adjustments';
+import { listAdjustments, proposeAdjustment } from '../db/positions/adjustments';
+import type { Once } from '../db/once';
+import { decideJudgedAdjustment } from '../db/positions/judge-adjustment';
 import { ADJUSTMENT_KINDS } from '../domain/adjustment';
+import { dryRunOption, withDryRun } from './dry-runs';
 import { allPages, jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import {
   accountOption,
+  allowCloseOutOption,
   databaseUrlOption,
   operatorOption,
   printNotes,
@@ -72,12 +76,14 @@ export function addAdjustmentCommands(positions: Command): void {
         return printList({ json, table }, rows, describeAdjustment, cellsOfAdjustment);
       }),
     );
-  addDecision(positions, 'book', true, 'approve and book an adjustment that somebody else has proposed');
+  addDecision(positions, 'book', true, 'approve and book an adjustment that somebody else has proposed')
+    .addOption(allowCloseOutOption())
+    .addOption(dryRunOption());
   addDecision(positions, 'discard', false, 'discard a proposed adjustment');
 }
 
-function addDecision(positions: Command, name: string, isBooked: boolean, description: string): void {
-  positions
+function addDecision(positions: Command, name: string, isBooked: boolean, description: string): Command {
+  return positions
     .command(name)
     .description(description)
     .argument('<id>', 'id of the adjustment')
@@ -85,10 +91,16 @@ function addDecision(positions: Command, name: string, isBooked: boolean, descri
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
-    .action((id: string, { databaseUrl, json, by, reason }: ActionOptions) =>
-      withPool('positions', databaseUrl, async (pool) => {
-        printOne({ json }, await decideAdjustment(pool, { id, isBooked, reason, by }), describeAdjustment);
-      }),
+    .action(
+      withDryRun((id: string, { databaseUrl, json, ...decision }: ActionOptions, once: Once) =>
+        withPool('positions', databaseUrl, async (pool) => {
+          const { notes, ...decided } = await once.run(pool, (connection) =>
+            decideJudgedAdjustment(connection, { ...decision, id, isBooked }),
+          );
+          printOne({ json }, decided, describeAdjustment);
+          printNotes(notes);
+        }),
+      ),
     );
 }
 

@@ -7,13 +7,16 @@ import {
   type SetAsideBody,
   type SetAsideReason,
 } from '../contracts/operator-api';
-import { decide, type Decided, type DecisionCommand } from '../db/executions/operator-decisions';
+import { decideWithNotes } from '../db/executions/judge-decision';
+import type { Decided, DecisionCommand } from '../db/executions/operator-decisions';
 import { findSetAside, listSetAside } from '../db/executions/set-aside-events';
 import { noteUnknownNames } from '../db/known-names';
+import type { Once } from '../db/once';
 import { readPayload } from '../kafka/parse-execution';
 import { createLogger } from '../platform/logger';
 import { connectExecutionDelivery } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
+import { dryRunOption, withDryRun } from './dry-runs';
 import {
   jsonOption,
   printNewest,
@@ -136,8 +139,11 @@ function addDecision(group: Command, decision: OperatorDecision, description: st
     .addOption(operatorOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
-    .action((eventId: string, options: DecisionOptions) =>
-      carryOut(commandFrom(eventId, decision, options), options),
+    .addOption(dryRunOption())
+    .action(
+      withDryRun((eventId: string, options: DecisionOptions, once: Once) =>
+        carryOut(commandFrom(eventId, decision, options), options, once),
+      ),
     );
 }
 
@@ -154,17 +160,23 @@ function commandFrom(
   return { ...command, order: { accountId: account, clientOrderId: order } };
 }
 
-async function carryOut(command: DecisionCommand, { databaseUrl, json }: ReadOptions): Promise<void> {
+async function carryOut(
+  command: DecisionCommand,
+  { databaseUrl, json }: ReadOptions,
+  once: Once,
+): Promise<void> {
   await withPool('executions', databaseUrl, async (pool) => {
-    if (command.decision === 'discard') {
-      report({ json }, command, await decide(pool, command, readPayload));
+    const decide = () => once.run(pool, (connection) => decideWithNotes(connection, command, readPayload));
+    if (command.decision === 'discard' || once.isDryRun) {
+      report({ json }, command, await decide());
       return;
     }
     // Connect first: without Temporal the order's workflow could not be informed of the decision.
     const config = loadConfig();
     await withTemporal(config, createLogger('executions', 'warn'), async (client) => {
-      const decided = await decide(pool, command, readPayload);
+      const decided = await decide();
       report({ json }, command, decided);
+      printNotes(decided.notes);
       if (decided.forRun === undefined) return;
       await connectExecutionDelivery(config, client, pool).deliver(decided.forRun);
     });

@@ -17,8 +17,9 @@ import {
   removeInstruments,
 } from '../db/trading/instruments';
 import type { Pool, Queryable } from '../db/pool';
+import { dryRunOption } from './dry-runs';
 import { registerInstrumentNames } from './instrument-names';
-import { printImported, printListFile, readListFile, type ListFileOptions } from './list-file';
+import { printDoubts, printImported, printListFile, readListFile, type ListFileOptions } from './list-file';
 import { jsonOption, printOne, tableOption, type ReadOptions } from './output';
 import { keyed, keyOption } from './retries';
 import {
@@ -58,6 +59,7 @@ export function registerInstruments(program: Command): void {
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
     .addOption(keyOption())
+    .addOption(dryRunOption())
     .action(keyed(importFile));
   group
     .command('remove')
@@ -69,6 +71,7 @@ export function registerInstruments(program: Command): void {
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
     .addOption(keyOption())
+    .addOption(dryRunOption())
     .action(keyed(remove));
   group
     .command('list')
@@ -130,6 +133,7 @@ async function importFile(
   if (plain.items.length === 0) throw new Error(`nothing was imported from ${path}\nit has no instruments`);
   await withPool('instruments', databaseUrl, async (pool) => {
     const read = await withRates(pool, plain, kind, (rated) => readListFile(path, rated, answer));
+    if (once.isDryRun) printDoubts(read);
     const { losing, notes } = await once.run(pool, async (connection) => ({
       losing: await listLosingStopOrders(connection, read.items),
       notes: await importInstruments(connection, read.items, author, { restate, allowCloseOut }),

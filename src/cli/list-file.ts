@@ -34,6 +34,13 @@ export function printImported(
     `imported ${items.length} ${noun}`,
     ...(unusedColumns.length > 0 ? [`columns not used: ${unusedColumns.join(', ')}`] : []),
   ]);
+  printDoubts({ warnings, unusedRows });
+}
+
+export function printDoubts({
+  warnings,
+  unusedRows,
+}: Pick<ReadList<unknown>, 'warnings' | 'unusedRows'>): void {
   for (const warning of warnings) console.error(printable(`warning: ${warning}`));
   if (unusedRows.length > 0)
     printNotes([`lines not used (${unusedRows.length}): ${unusedRows.slice(0, MAX_SHOWN_ROWS).join('; ')}`]);

@@ -3,20 +3,31 @@ import type { z } from 'zod';
 import { dayField, fieldFaults, planNameField } from '../contracts/fields';
 import { closingPricesBody, swapImportBody, type NightBody, type NightState } from '../contracts/nights';
 import { FieldRefusedError } from '../db/known-names';
+import { importJudgedSwaps, setJudgedPrices } from '../db/nights/judge-revision';
 import { findNight, findNightState } from '../db/nights/night-state';
-import { setClosingPrices, todayOf, type Calendar } from '../db/nights/nights';
+import { todayOf, type Calendar } from '../db/nights/nights';
 import { runNight } from '../db/nights/run-night';
-import { importSwaps, listSwapRates, textOf } from '../db/nights/swap-rates';
+import { listSwapRates, textOf } from '../db/nights/swap-rates';
 import type { Once } from '../db/once';
 import type { Queryable } from '../db/pool';
-import type { SwapRate } from '../domain/nights/swap';
-import { CLOSING_PRICE_LIST, SWAP_LIST } from '../files/night-lists';
+import { listInstruments } from '../db/trading/instruments';
+import { TRIPLE_DAYS, type SwapRate } from '../domain/nights/swap';
+import { SWAP_UNITS } from '../domain/nights/swap-units';
+import {
+  CLOSING_PRICE_COLUMNS,
+  closingPriceList,
+  SWAP_COLUMNS,
+  swapList,
+  type SwapFileOptions,
+} from '../files/night-lists';
 import { readDayEnd } from './day-end';
-import { printImported, readListFile, type ListFileOptions } from './list-file';
+import { dryRunOption } from './dry-runs';
+import { printDoubts, printImported, readListFile, type ListFileOptions } from './list-file';
 import { cellsIn, jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import { keyed, keyOption } from './retries';
 import {
   accountOption,
+  allowCloseOutOption,
   answerOption,
   databaseUrlOption,
   operatorOption,
@@ -40,42 +51,59 @@ const withFile = (command: Command, columns: readonly string[]): Command =>
   command
     .argument('<file>', `CSV or .xlsx with the columns ${columns.join(', ')}`)
     .addOption(answerOption())
+    .addOption(allowCloseOutOption())
+    .addOption(dryRunOption())
     .addOption(reasonOption())
     .addOption(operatorOption());
 
 /** `tekil swaps import|list` */
 export function registerSwaps(program: Command): void {
   const group = program.command('swaps').description('set what positions cost or earn overnight');
-  withFile(
-    add(group, 'import', 'set the rates of the symbols in a file; a cost is negative'),
-    SWAP_LIST.fields,
-  )
+  withFile(add(group, 'import', 'set the rates of the symbols in a file; a cost is negative'), SWAP_COLUMNS)
     .option('--plan <name>', 'only for this plan', parseField(planNameField))
     .addOption(dayOption('--from <date>', 'first trading day (default: the present one)'))
     .option('--allow-high', 'accept rates that seem to be in another unit')
+    .addOption(new Option('--unit <unit>', 'of the rates, if the file does not say it').choices(SWAP_UNITS))
+    .addOption(new Option('--triple-day <day>', 'for a file without that column').choices(TRIPLE_DAYS))
+    .option('--skip-unknown', 'leave out the rows whose symbol has no instrument')
     .addOption(keyOption())
-    .action(
-      keyed((file: string, { databaseUrl, json, answer, by, ...options }: ListFileOptions, once: Once) =>
-        withPool('swaps', databaseUrl, async (pool) => {
-          const read = await readListFile(file, SWAP_LIST, answer);
-          const { notes } = await fromFile(swapImportBody, { ...options, rates: read.items }, (request) =>
-            once.run(pool, async (connection) =>
-              importSwaps(connection, request, by, await calendar(connection)),
-            ),
-          );
-          printImported({ json }, read, 'rates');
-          printNotes(notes);
-        }),
-      ),
-    );
+    .action(keyed(importSwapFile));
   add(group, 'list', 'list the rates of today, and of later days')
     .addOption(tableOption())
     .action(({ databaseUrl, ...output }: ReadOptions) =>
       withPool('swaps', databaseUrl, async (pool) => {
         const rates = await listSwapRates(pool, { from: todayOf(await calendar(pool)) });
-        await printList(output, rates, describeRate, cellsIn(['plan', ...SWAP_LIST.fields, 'from']));
+        await printList(output, rates, describeRate, cellsIn(['plan', ...SWAP_COLUMNS, 'from']));
       }),
     );
+}
+
+function importSwapFile(
+  file: string,
+  {
+    databaseUrl,
+    json,
+    answer,
+    by,
+    unit,
+    tripleDay,
+    skipUnknown,
+    ...options
+  }: ListFileOptions & Partial<SwapFileOptions>,
+  once: Once,
+): Promise<void> {
+  return withPool('swaps', databaseUrl, async (pool) => {
+    const days = await calendar(pool);
+    const { plan, from = todayOf(days) } = options;
+    const kind = swapList({ plan, from, unit, tripleDay, skipUnknown }, await listInstruments(pool));
+    const read = await readListFile(file, kind, answer);
+    if (once.isDryRun) printDoubts(read);
+    const { notes } = await fromFile(swapImportBody, { ...options, from, rates: read.items }, (request) =>
+      once.run(pool, (connection) => importJudgedSwaps(connection, request, by, days)),
+    );
+    printImported({ json }, read, 'rates');
+    printNotes(notes);
+  });
 }
 
 /** `tekil night show|prices|run` */
@@ -94,7 +122,7 @@ export function registerNight(program: Command): void {
         ]);
       }),
     );
-  withFile(add(group, 'prices', 'supply or correct closing prices'), CLOSING_PRICE_LIST.fields)
+  withFile(add(group, 'prices', 'supply or correct closing prices'), CLOSING_PRICE_COLUMNS)
     .addOption(dayOption('--day <date>', 'trading day, e.g. 2026-03-14').makeOptionMandatory())
     .option('--allow-far', 'accept prices that are far from the known ones')
     .addOption(keyOption())
@@ -106,10 +134,11 @@ export function registerNight(program: Command): void {
           once: Once,
         ) =>
           withPool('night', databaseUrl, async (pool) => {
-            const read = await readListFile(file, CLOSING_PRICE_LIST, answer);
+            const read = await readListFile(file, closingPriceList(day), answer);
+            if (once.isDryRun) printDoubts(read);
             const notes = await fromFile(closingPricesBody, { ...options, prices: read.items }, (request) =>
               once.run(pool, async (connection) =>
-                setClosingPrices(connection, { ...request, day }, by, await calendar(connection)),
+                setJudgedPrices(connection, { ...request, day }, by, await calendar(connection)),
               ),
             );
             printImported({ json }, read, 'prices');

@@ -1,13 +1,14 @@
 import type { Command } from 'commander';
 import { defaultPlanRequestBody, planChangeBody, type Plan } from '../contracts/plans';
 import type { Once } from '../db/once';
-import { namesOf } from '../db/valuation/change-checks';
+import { namesOf } from '../db/valuation/guard';
 import { noteMissingDefault, setDefaultPlan } from '../db/plans/default-plan';
 import { listPlans, setPlan } from '../db/plans/plans';
 import { countHoldersWithoutTerms } from '../db/plans/without-terms';
 import { nounFor } from '../domain/noun-for';
 import { TERM_NAMES } from '../domain/plans';
 import { describePrices, wholeNumber } from './commission';
+import { dryRunOption } from './dry-runs';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import { keyed, keyOption } from './retries';
 import {
@@ -53,6 +54,7 @@ export function registerPlan(program: Command): void {
   addChange('default', 'choose the plan of new accounts; "unchecked" gives them unlimited credit')
     .option('--existing <plan>', 'the plan for the accounts that have no terms yet')
     .addOption(allowCloseOutOption())
+    .addOption(dryRunOption())
     .addOption(keyOption())
     .action(keyed(setDefault));
   group

@@ -7,6 +7,7 @@ import { setPair } from '../db/valuation/currency-pairs';
 import { listPrices, setPrice } from '../db/valuation/operator-prices';
 import type { Pool } from '../db/pool';
 import { readDayEnd } from './day-end';
+import { dryRunOption } from './dry-runs';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import { keyed, keyOption } from './retries';
 import {
@@ -28,6 +29,7 @@ export function registerPrice(program: Command): void {
     add(name, description)
       .argument('<symbol>')
       .addOption(allowCloseOutOption())
+      .addOption(dryRunOption())
       .addOption(reasonOption())
       .addOption(operatorOption());
   add('list', 'list the prices with their bands, and the instruments that convert')

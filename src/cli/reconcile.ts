@@ -10,8 +10,9 @@ import { createLogger } from '../platform/logger';
 import { connectExecutionDelivery } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
 import { allPages, jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
+import { dryRunOption } from './dry-runs';
 import { keyed, keyOption } from './retries';
-import { databaseUrlOption, operatorOption, parseField, reasonOption, withPool } from './shared';
+import { databaseUrlOption, operatorOption, parseField, printNotes, reasonOption, withPool } from './shared';
 import { addStatementCommands, addStatementListCommands } from './statement-files';
 
 const PAGE_DIFFERENCES = 1_000;
@@ -67,6 +68,7 @@ export function registerReconcile(program: Command): void {
       .option('--order <clientOrderId>', 'the order of a trade for which the statement names none')
       .addOption(jsonOption())
       .addOption(keyOption())
+      .addOption(dryRunOption())
       .action(
         keyed((id: string, { databaseUrl, json, account, order, ...command }: DecisionOptions, once: Once) =>
           decide({ databaseUrl, json }, { id, decision, ...command, order: orderOf(account, order) }, once),
@@ -90,8 +92,9 @@ async function decide(
   once: Once,
 ): Promise<void> {
   await withPool('reconcile', databaseUrl, async (pool) => {
-    const { difference, adopted } = await decideOnce(pool, once, command);
+    const { difference, adopted, notes } = await decideOnce(pool, once, command);
     printOne({ json }, difference, describeDifference);
+    printNotes(notes);
     if (adopted === undefined) return;
     const config = loadConfig();
     await withTemporal(config, createLogger('reconcile', 'warn'), async (client) => {

@@ -3,6 +3,7 @@ import { createReadStream, statSync } from 'node:fs';
 import { Option, type Command } from 'commander';
 import { databaseFault } from '../db/errors';
 import { KeyReusedError, Once } from '../db/once';
+import { withDryRun } from './dry-runs';
 import { printNotes } from './shared';
 
 /** Options that don't say what is changed. */
@@ -19,6 +20,7 @@ export function keyOption(): Option {
 /** Calls an action with its arguments, its other options, and the `Once` through which it makes its change. */
 export function keyed(action: (...given: never[]) => Promise<void>): (this: Command) => Promise<void> {
   return async function () {
+    if (this.getOptionValue('dryRun') === true) return withDryRun(action).call(this);
     const { idempotencyKey = '', ...options } = this.opts<{ idempotencyKey?: string; by: string }>();
     const isMadeUp = idempotencyKey === '';
     const key = isMadeUp ? randomUUID() : idempotencyKey;

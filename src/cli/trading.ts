@@ -14,6 +14,7 @@ import { changeTradingRule, listTradingRules } from '../db/trading/trading-rules
 import { ORDER_LIMITS, TRADING_STATES, type OrderLimit } from '../domain/trading-rules';
 import { readQuotes } from '../services/shared/gate-board';
 import { addMassCancelCommands, cancelAll } from './cancels';
+import { dryRunOption } from './dry-runs';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import { keyed, keyOption } from './retries';
 import {
@@ -162,7 +163,8 @@ export function addTermOptions(set: Command): Command {
       '--margin-check <check>',
       '"strict": orders and withdrawals need the initial margin at the worse of bid and ask; "none": at the mid',
     )
-    .addOption(allowCloseOutOption());
+    .addOption(allowCloseOutOption())
+    .addOption(dryRunOption());
 }
 
 async function setRule(

@@ -4,10 +4,13 @@ import { transferRequestBody, type TransferBody, type TransferRequest } from '..
 import { chargeAccount } from '../db/money/charges';
 import type { NoDecision } from '../db/money/published-decision';
 import { transferMoney, type TransferOutcome } from '../db/money/transfers';
+import type { Once } from '../db/once';
 import { CHARGE_KINDS, TRANSFER_KINDS } from '../domain/money';
+import { dryRunOption, withDryRun } from './dry-runs';
 import { jsonOption, printOne, type OutputOptions } from './output';
 import {
   accountOption,
+  allowCloseOutOption,
   databaseUrlOption,
   flagOf,
   operatorOption,
@@ -49,7 +52,7 @@ export function registerTransfer(program: Command): void {
     .option('--to-account <account-id>', 'account that receives a TRANSFER')
     .requiredOption('--currency <currency>', 'e.g. USD')
     .requiredOption('--amount <amount>', 'above zero; that of a CORRECTION can be negative', expandAmount);
-  withSharedOptions(command).action(transfer);
+  withSharedOptions(command).action(withDryRun(transfer));
 }
 
 /** `tekil charge` */
@@ -63,7 +66,7 @@ export function registerCharge(program: Command): void {
     .requiredOption('--currency <currency>', 'e.g. USD')
     .option('--debit <amount>', 'what the account pays, even if it lacks the money', expandAmount)
     .option('--credit <amount>', 'what the account receives', expandAmount);
-  withSharedOptions(command).action(charge);
+  withSharedOptions(command).action(withDryRun(charge));
 }
 
 function withSharedOptions(command: Command): Command {
@@ -74,45 +77,45 @@ function withSharedOptions(command: Command): Command {
       seconds,
       DEFAULT_WAIT_SECONDS,
     )
+    .addOption(allowCloseOutOption())
+    .addOption(dryRunOption())
     .addOption(reasonOption())
     .addOption(operatorOption())
     .addOption(jsonOption())
     .addOption(databaseUrlOption());
 }
 
-async function charge({
-  databaseUrl,
-  by,
-  json,
-  waitSeconds,
-  account,
-  ...terms
-}: TransferOptions): Promise<void> {
+async function charge(
+  { databaseUrl, by, json, waitSeconds, account, ...terms }: TransferOptions,
+  once: Once,
+): Promise<void> {
   const request = parseFlags(chargeRequestBody, { ...terms, accountId: account });
   await withPool('charge', databaseUrl, async (pool) => {
-    const outcome = await chargeAccount(pool, request, by, waitSeconds * 1_000, printNotes);
+    const outcome = await chargeAccount(pool, request, by, waitSeconds * 1_000, {
+      onNotes: printNotes,
+      once,
+    });
     if (outcome.kind !== 'booked') throw errorOf(outcome, '--charge-id');
     printOne({ json }, outcome.charge, describeCharge);
     if (outcome.replayed) printNotes([BOOKED_BEFORE]);
   });
 }
 
-async function transfer({
-  databaseUrl,
-  by,
-  json,
-  waitSeconds,
-  account,
-  toAccount,
-  ...terms
-}: TransferOptions): Promise<void> {
+async function transfer(
+  { databaseUrl, by, json, waitSeconds, account, toAccount, ...terms }: TransferOptions,
+  once: Once,
+): Promise<void> {
   const request = parseFlags(transferRequestBody, {
     ...terms,
     accountId: account,
     ...(toAccount === undefined ? {} : { toAccountId: toAccount }),
   });
   await withPool('transfer', databaseUrl, async (pool) => {
-    print(request, await transferMoney(pool, request, by, waitSeconds * 1_000, printNotes), { json });
+    print(
+      request,
+      await transferMoney(pool, request, by, waitSeconds * 1_000, { onNotes: printNotes, once }),
+      { json },
+    );
   });
 }
 

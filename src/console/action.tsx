@@ -1,6 +1,7 @@
 import { Dialog } from '@base-ui/react/dialog';
 import { useEffect, useRef, useState, type ReactElement, type ReactNode, type SubmitEvent } from 'react';
 import { dataOf, isUnanswered, messageOf, useMayAct, useRefresh, type Answer } from './api';
+import { AllowCloseOut } from './fields';
 import { amountOf, commaDoubt } from './figures';
 import { Known } from './known';
 import { recordNotes } from './notes';
@@ -115,12 +116,18 @@ function lookOf<T>({ isDangerous = false, isMain = false }: ActionProps<T>): str
 
 type FormProps<T> = ActionProps<T> & { readonly onClose: () => void };
 
+/** True if the strict guard has refused a change whose form doesn't offer the consent yet. */
+function lacksConsent(error: unknown, form: HTMLFormElement): boolean {
+  return messageOf(error).includes('Allow close-outs') && form.elements.namedItem('allowCloseOut') === null;
+}
+
 /** Asks the question if there is one, runs the action, and says what went wrong. */
 function useRun<T>({ name, question, run, onDone, onClose }: FormProps<T>) {
   const refresh = useRefresh();
   const [asked, setAsked] = useState('');
   const [fault, setFault] = useState('');
   const [isRunning, setIsRunning] = useState(false);
+  const [needsConsent, setNeedsConsent] = useState(false);
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const form = event.currentTarget;
@@ -144,6 +151,7 @@ function useRun<T>({ name, question, run, onDone, onClose }: FormProps<T>) {
           ? '. It may be done all the same, so look before you repeat it'
           : '';
         setFault(capitalised(messageOf(error)) + doubt);
+        if (lacksConsent(error, form)) setNeedsConsent(true);
         // The dialog was closed in the meantime.
         if (!form.isConnected)
           recordNotes([`${name}: ${messageOf(error)}${doubt}`], { request: name, page: undefined });
@@ -152,13 +160,13 @@ function useRun<T>({ name, question, run, onDone, onClose }: FormProps<T>) {
         return refresh();
       });
   };
-  return { asked, setAsked, fault, isRunning, submit };
+  return { asked, setAsked, fault, needsConsent, isRunning, submit };
 }
 
 /** It exists only while the dialog is open, so nothing of an earlier action is left in its fields. */
 function ActionForm<T>(props: FormProps<T>): ReactElement {
   const { effect, preview, children } = props;
-  const { asked, setAsked, fault, isRunning, submit } = useRun(props);
+  const { asked, setAsked, fault, needsConsent, isRunning, submit } = useRun(props);
   const element = useRef<HTMLFormElement>(null);
   const [form, setForm] = useState(() => new FormData());
   useEffect(() => {
@@ -190,6 +198,7 @@ function ActionForm<T>(props: FormProps<T>): ReactElement {
           {preview(form)}
         </div>
       )}
+      {needsConsent ? <AllowCloseOut /> : null}
       <Reason {...props} />
       <div className="decision">
         {asked === '' ? null : (

@@ -170,6 +170,11 @@ export function AllowCloseOut(): ReactElement {
   return <Consent name="allowCloseOut">Allow close-outs that this change causes</Consent>;
 }
 
+/** Without the tick, the request lacks the member, which an earlier release would refuse. */
+export function closeOutConsent(form: FormData): { readonly allowCloseOut?: true } {
+  return form.has('allowCloseOut') ? { allowCloseOut: true } : {};
+}
+
 export function Consent({ name, children }: Readonly<Record<'name' | 'children', string>>): ReactElement {
   return (
     <label className="check">

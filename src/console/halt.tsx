@@ -10,7 +10,7 @@ import {
   useStates,
   type RuleScope,
 } from './books';
-import { AccountField } from './fields';
+import { AccountField, closeOutConsent } from './fields';
 import { quantityText } from './figures';
 import type { Schemas } from './schemas';
 import { Age } from './parts';
@@ -33,7 +33,9 @@ export async function changeRule(form: FormData, body: Change): Promise<Answer<R
       `somebody has changed this since you have opened the dialog: ${ruleText(present)}. Cancel, and look again`,
     );
   }
-  return api.PATCH('/v1/operator/trading-rules', { body: { ...body, ...filledIn(form, ['note']) } });
+  return api.PATCH('/v1/operator/trading-rules', {
+    body: { ...body, ...closeOutConsent(form), ...filledIn(form, ['note']) },
+  });
 }
 
 /** The rule with exactly this scope. */

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { CHARGE_KINDS } from '../domain/money';
 import {
   accountIdField,
+  allowCloseOutField,
   amountField,
   choiceField,
   clientOrderIdField,
@@ -28,6 +29,7 @@ export const chargeRequestBody = z
     ...terms,
     debit: quantityField.exactOptional().meta({ description: 'What the account pays to the firm.' }),
     credit: quantityField.exactOptional().meta({ description: 'What the firm pays to the account.' }),
+    allowCloseOut: allowCloseOutField,
     reason: reasonField,
   })
   .refine(({ debit, credit }) => (debit === undefined) !== (credit === undefined), {

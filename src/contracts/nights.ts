@@ -3,6 +3,7 @@ import { TRIPLE_DAYS } from '../domain/nights/swap';
 import { SETTLEMENTS } from '../domain/settlement';
 import {
   accountIdField,
+  allowCloseOutField,
   amountField,
   choiceField,
   dayField,
@@ -81,6 +82,7 @@ export const swapImportBody = z
     ...swapChange.shape,
     from: dayField.optional().meta({ description: 'Default: the present trading day.' }),
     allowHigh: z.boolean().optional().meta({ description: 'Accepts rates that seem to be in another unit.' }),
+    allowCloseOut: allowCloseOutField,
     reason: reasonField,
   })
   .meta({ id: 'SwapImport' });
@@ -113,6 +115,7 @@ export const closingPricesBody = z
       .boolean()
       .optional()
       .meta({ description: 'Accepts prices that are far from the known ones.' }),
+    allowCloseOut: allowCloseOutField,
     reason: reasonField,
   })
   .meta({ id: 'ClosingPricesRequest' });
@@ -188,12 +191,10 @@ export const nightBody = z
         }),
       )
       .meta({ description: 'Positive if the firm has received them.' }),
-    withoutRate: z
-      .array(symbolField)
-      .meta({
-        description:
-          'The first 100 symbols that are held now, and have no rate, or none in the plan of a holder.',
-      }),
+    withoutRate: z.array(symbolField).meta({
+      description:
+        'The first 100 symbols that are held now, and have no rate, or none in the plan of a holder.',
+    }),
     financedTwice: z
       .array(z.strictObject({ accountId: accountIdField, symbol: symbolField }))
       .meta({ description: "The first 100 positions that got both a swap and a venue's `FINANCING`." }),

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { TRANSFER_KINDS } from '../domain/money';
 import {
   accountIdField,
+  allowCloseOutField,
   amountField,
   choiceField,
   clientOrderIdField,
@@ -32,6 +33,7 @@ export const transferRequestBody = z
   .strictObject({
     ...terms,
     amount: decimalField.meta({ description: 'Above zero. That of a `CORRECTION` can be negative.' }),
+    allowCloseOut: allowCloseOutField,
     reason: reasonField,
   })
   .superRefine(({ kind, accountId, toAccountId, amount }, context) => {

@@ -26,7 +26,7 @@ export class KeyReusedError extends Error {
 /** Undoes an attempt, because another one has committed first. */
 class OvertakenError extends Error {}
 
-interface Steps<Prepared, Result> {
+export interface Steps<Prepared, Result> {
   /** Checks and other slow work before the transaction. */
   readonly prepare: () => Promise<Prepared>;
   /** Its result must survive JSON, and is published: no secrets. A refusal throws. */
@@ -40,6 +40,8 @@ interface Steps<Prepared, Result> {
  * result. The receipt comes last, so a key takes no lock for which a halt could wait. Without a key, this is a plain transaction.
  */
 export class Once {
+  /** True if the change is undone. `prepare` must then store nothing. */
+  readonly isDryRun: boolean = false;
   readonly #request: KeyedRequest | undefined;
   #replayed: Receipt | undefined;
 

@@ -1,4 +1,5 @@
 import type { AppDeps } from './dependencies';
+import { DRY_RUN_OPERATIONS } from './dry-runs';
 import type { Operations } from './operation';
 import { EXECUTION_OPERATIONS } from './executions/execution-routes';
 import { MARGIN_OPERATIONS, OPERATOR_MARGIN_OPERATIONS } from './margin/margin-routes';
@@ -70,6 +71,7 @@ export const API = {
     QUOTE_OPERATIONS,
     SYSTEM_OPERATIONS,
     API_KEY_OPERATIONS,
+    DRY_RUN_OPERATIONS,
   ],
 } as const;
 

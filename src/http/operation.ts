@@ -2,7 +2,7 @@ import type { Request, Response } from 'express';
 import type { z } from 'zod';
 import type { ErrorCode } from '../contracts/error-codes';
 import { operatorActionBody } from '../contracts/operator-views';
-import type { Once } from '../db/once';
+import { Once } from '../db/once';
 import type { Permission } from '../domain/api-key-scopes';
 import type { ApiDeps, OperatorDeps } from './dependencies';
 import type { DocumentedHeaders } from './openapi-responses';
@@ -66,7 +66,7 @@ interface Call<Path, Query, Body> extends Exchange {
   readonly params: Readonly<Record<keyof Path, string>>;
   readonly query: Query;
   readonly body: Body;
-  /** Only with `retry: 'key'`. */
+  /** It has a key only with `retry: 'key'`. */
   readonly once: Once;
 }
 
@@ -90,7 +90,7 @@ export interface Operation<Deps> extends Declaration<Deps> {
   readonly method: Lowercase<Method>;
   readonly path: string;
   /** Parses the request, runs the handler and sends its result. */
-  readonly run: (deps: Deps, exchange: Exchange) => Promise<void>;
+  readonly run: (deps: Deps, exchange: Exchange, dryRun?: Once) => Promise<void>;
 }
 
 /** Operations by their `operationId`. */
@@ -102,14 +102,18 @@ export function operation<Path, Query, Body, Result, Deps = ApiDeps & OperatorDe
     Handler<Deps, Call<Path, Query, Body>, Sendable<NoInfer<Result>>>,
 ): Operation<NoInfer<Deps>> {
   const [method, path] = declared.route.split(' ') as [Method, string];
-  const run = async (deps: Deps, exchange: Exchange): Promise<void> => {
+  const run = async (deps: Deps, exchange: Exchange, dryRun?: Once): Promise<void> => {
     const { request, response } = exchange;
     const query = parseQuery(declared.query, request);
     declared.checkHeaders?.(request);
     const body = declared.body === undefined ? undefined : parseBody(declared.body.schema, request);
-    const call = { ...exchange, params: request.params, query, body } as Call<Path, Query, Body>;
+    const call = { ...exchange, params: request.params, query, body, once: dryRun ?? new Once() } as Call<
+      Path,
+      Query,
+      Body
+    >;
     if ('respond' in declared) return declared.respond(deps, call);
-    const result = await (declared.retry === 'key'
+    const result = await (declared.retry === 'key' && dryRun === undefined
       ? handleOnce(declared.route, request, response, (once) => declared.handle(deps, { ...call, once }))
       : declared.handle(deps, call));
     sendJson(response, declared.statusOf?.(result) ?? declared.answer.status ?? 200, result);

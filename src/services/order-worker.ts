@@ -7,6 +7,7 @@ import { connectWorker } from '../temporal/worker-connection';
 import { discardNoticesOfLateFills } from '../db/executions/late-fills';
 import { copyNextBatch } from '../db/plans/members';
 import { storeDayEnd } from '../db/trading-days';
+import { storeGuardSetting } from '../db/valuation/guard';
 import { AnswerBoard } from '../http/orders/answer-board';
 import { createTaskSlots, installRuntime } from '../temporal/worker';
 import { startBacklogSampling } from './tasks/backlog-sampling';
@@ -57,6 +58,7 @@ export async function runOrderWorker(
       fail,
     );
     startTask(lifecycle, { metrics, logger }, 'day_end', () => storeDayEnd(pool, config.TRADING_DAY_END));
+    await storeGuardSetting(pool, config.STRICT_CLOSE_OUT_GUARD);
     const commands = startVenueCommands(lifecycle, { config, logger, metrics });
     const temporal = await connectWorker(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());

@@ -205,7 +205,7 @@ test("an operator's price needs a consent if it closes out a holder, or an accou
     judgePrice(desk.api.pool, { symbol, price, allowCloseOut });
   expect(await judge('ES', '4990')).toEqual([]);
   await expect(judge('ES', '4989')).rejects.toThrow(`close out ${account.accountId}`);
-  expect(await judge('ES', '4989', true)).toEqual([]);
+  expect(await judge('ES', '4989', true)).toEqual([expect.stringContaining(`due for ${account.accountId}`)]);
   expect(await judge('EURUSD', '1')).toEqual([]);
   await expect(judge('EURUSD', '0.999')).rejects.toThrow(`close out ${account.accountId}`);
 
@@ -296,7 +296,7 @@ describe('a note', () => {
       amount,
       reason: 'a test',
     } as const;
-    await transferMoney(desk.api.pool, request, 'ann', 1, (more) => notes.push(...more));
+    await transferMoney(desk.api.pool, request, 'ann', 1, { onNotes: (more) => notes.push(...more) });
     expect(notes).toEqual(Array(count).fill(expect.stringContaining('a close-out is due')));
   });
 });

@@ -1,9 +1,16 @@
 import { Readable } from 'node:stream';
 import { doubtOfRate } from '../../src/domain/nights/doubts';
-import { CLOSING_PRICE_LIST, SWAP_LIST } from '../../src/files/night-lists';
+import { closingPriceList, swapList, type SwapFileOptions } from '../../src/files/night-lists';
 import { readList } from '../../src/files/tables/read-list';
 
 const bytes = (text: string) => () => Readable.from([Buffer.from(text)]);
+const INSTRUMENTS = [
+  { symbol: 'EURUSD', baseCurrency: 'EUR', quoteCurrency: 'USD', tickSize: '0.00001' },
+  { symbol: 'USDJPY', baseCurrency: 'USD', quoteCurrency: 'JPY', tickSize: '0.001' },
+  { symbol: 'US500', baseCurrency: 'US500', quoteCurrency: 'USD', tickSize: '0.25' },
+];
+const SWAP_LIST = swapList({ from: '2026-03-02' }, INSTRUMENTS);
+const CLOSING_PRICE_LIST = closingPriceList('2026-03-07');
 const HEADER = 'symbol,long,short,pointSize,daysPerYear,tripleDay\n';
 const POINTS = {
   symbol: 'EURUSD',
@@ -30,6 +37,69 @@ test.each([
   [',-7.2,2.1,0.00001,,', 'symbol is required unless both rates are 0'],
 ])('the row %s is refused', async (row, message) => {
   await expect(readList(bytes(HEADER + row), SWAP_LIST)).rejects.toThrow(message);
+});
+
+describe('a table of swap rates', () => {
+  type Case<T> = [text: string, options: Partial<SwapFileOptions>, expected: T];
+  const read = (text: string, options: Partial<SwapFileOptions>) =>
+    readList(bytes(text), swapList({ from: '2026-03-02', ...options }, INSTRUMENTS));
+  const withColumn = (name: string, cell: string) =>
+    `symbol,long,short,point,${name}\nEURUSD,-7.2,2.1,0.00001,${cell}`;
+
+  test.each<Case<object[]>>([
+    [
+      'Currency Pair,Long Position,Short Position\nEUR/USD,-7.2,2.1',
+      { unit: 'points', tripleDay: 'Wed' },
+      [POINTS],
+    ],
+    ['symbol,long,short,tripleDay\nUS500,-7.5,1.5,', { unit: 'percent', tripleDay: 'Wed' }, [PERCENT]],
+    [
+      'symbol,swap_long,swap_short,point,swap_mode\nUS500,-7.5,1.5,0.01,SYMBOL_SWAP_MODE_INTEREST_CURRENT',
+      {},
+      [PERCENT],
+    ],
+    [
+      'Symbol,Long (points),Short (points)\nUS500,-90,9',
+      {},
+      [{ symbol: 'US500', long: '-90', short: '9', pointSize: '0.01' }],
+    ],
+    [
+      'Pair,Long Position in Pips,Short Position in Pips\nEURUSD,-0.7,0.2\nOthers\nEURNOK,-9,4\nUSDJPY,1,-2',
+      { skipUnknown: true },
+      [
+        { symbol: 'EURUSD', long: '-0.7', short: '0.2', pointSize: '0.0001' },
+        { symbol: 'USDJPY', long: '1', short: '-2', pointSize: '0.01' },
+      ],
+    ],
+    [withColumn('plan,from', 'fx,02/03/2026'), { plan: 'fx', tripleDay: 'Wed' }, [POINTS]],
+    [withColumn('unit', 'lot'), { tripleDay: 'Wed' }, [POINTS]],
+  ])('is obeyed: %j', async (text, options, rates) => {
+    expect((await read(text, options)).items).toEqual(rates);
+  });
+
+  test.each<Case<string>>([
+    [withColumn('plan', 'fx'), {}, 'plan is fx, but the import is for all plans'],
+    [withColumn('plan', 'fx'), { plan: 'pro' }, 'the import is for pro'],
+    [withColumn('Valid from', '9.3.2026'), {}, 'applies from 2026-03-02'],
+    [withColumn('swap_mode', 'CURRENCY_DEPOSIT'), {}, 'unit must be points, pips or percent'],
+    [withColumn('swap_mode', '5'), {}, 'unit must be'],
+    [withColumn('unit', 'pips'), {}, 'pointSize must be 0.0001'],
+    [withColumn('unit', 'points'), { unit: 'pips' }, '"points" contradicts "--unit pips"'],
+    ['symbol,long (%),short (%),point\nUS500,-7,1,0.01', {}, 'daysPerYear is required'],
+    ['symbol,long (USD),short (USD),point\nUS500,-7,1,0.01', {}, 'unit must be'],
+    ['symbol,long (% a day),short,daysPerYear\nUS500,-1,0,360', {}, 'unit must be'],
+    ['symbol,long (points),short,daysPerYear\nUS500,-7,1,360', {}, 'daysPerYear must be empty'],
+    ['symbol,long,short\nUS500,-7,1', { unit: 'pips' }, 'US500 is no currency pair'],
+    ['symbol,long,short\nEURNOK,-7,1', { unit: 'pips' }, '--skip-unknown'],
+  ])('is refused: %j with %j', async (text, options, message) => {
+    await expect(read(text, options)).rejects.toThrow(message);
+  });
+});
+
+test("a Saturday takes Friday's closing price, but that of no other day", async () => {
+  const read = (day: string) => readList(bytes(`date,symbol,close\n${day},US500,5000`), CLOSING_PRICE_LIST);
+  expect((await read('2026-03-06')).items).toEqual([{ symbol: 'US500', price: '5000' }]);
+  await expect(read('2026-03-05')).rejects.toThrow('--day is 2026-03-07');
 });
 
 test('a closing price that is empty or can be read in two ways is not guessed', async () => {

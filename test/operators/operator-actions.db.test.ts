@@ -7,7 +7,7 @@ import { anOrder } from '../support/http-api';
 import { anAcceptedOrder } from '../support/orders';
 import { aDifference, aTransfer } from './action-cases';
 import { aSceneAt, CASES, hashTables } from './all-cases';
-import { COMMANDS, openDesk, OPERATIONS, type Desk, type Fields } from './desk';
+import { COMMANDS, hasOption, openDesk, OPERATIONS, type Desk, type Fields } from './desk';
 
 // As in the routes, Temporal is a fake.
 jest.mock('../../src/services/shared/temporal-client', () => ({
@@ -46,6 +46,14 @@ afterAll(() => desk.stop());
 const aScene = () => aSceneAt(desk);
 const readTables = () => hashTables(desk.api.pool);
 
+/** Undefined if the action has no dry run. */
+function runDry(way: string, fields: Fields) {
+  if (OPERATIONS.has(`${way}DryRun`)) return desk.run(`${way}DryRun`, fields);
+  return COMMANDS.has(way) && hasOption(way, '--dry-run')
+    ? desk.run(way, { ...fields, dryRun: true })
+    : undefined;
+}
+
 const entriesWith = (reason: string) =>
   allRows<AuditEntry>(desk.api.pool, {
     text: `select ${ENTRY_COLUMNS}, input from audit_log where reason = $1`,
@@ -55,7 +63,9 @@ const entriesWith = (reason: string) =>
 describe('an action of an operator', () => {
   test('has a case for each operation and command', () => {
     const changing = [
-      ...[...OPERATIONS].filter(([, { permission }]) => permission !== 'observe').map(([id]) => id),
+      ...[...OPERATIONS]
+        .filter(([id, { permission }]) => permission !== 'observe' && !id.endsWith('DryRun'))
+        .map(([id]) => id),
       ...[...COMMANDS.keys()].filter((command) => !NO_ACTIONS.includes(command)),
     ];
     // Running the night decides nothing: it only does now what the schedule would do.
@@ -70,6 +80,7 @@ describe('an action of an operator', () => {
     const tables = await readTables();
     expect((await desk.run(way, { ...fields, ...refused[0] })).refusal).toContain(refused[1]);
     expect((await desk.run(way, { ...fields, reason: 'unrecordable' })).refusal).toBeDefined();
+    expect((await runDry(way, fields))?.refusal).toBeUndefined();
     expect(await readTables()).toEqual(tables);
 
     const earlier = await listActions(desk.api.pool, 1);

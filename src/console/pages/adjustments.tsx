@@ -104,8 +104,11 @@ function Decide({ adjustment }: { readonly adjustment: Adjustment }): ReactEleme
           name="Book"
           title="Book this adjustment"
           effect={`Changes the position of ${accountId} in ${symbol} now, as ${nameOf(proposedBy)} has proposed (“${proposed}”): ${changeText(adjustment)}.`}
-          run={(reason) =>
-            api.POST('/v1/operator/adjustments/{adjustmentId}/book', { params, body: { reason } })
+          run={(reason, form) =>
+            api.POST('/v1/operator/adjustments/{adjustmentId}/book', {
+              params: { ...params, query: form.has('allowCloseOut') ? { allowCloseOut: 'true' } : {} },
+              body: { reason },
+            })
           }
         />
       )}{' '}

@@ -6,7 +6,7 @@ import { api, sendTransfer, useLive, useMayMoveMoney, type Answer, type Booking 
 import { useCurrencies, useOwnRules, usePositions } from '../books';
 import { PATIENT, useMargin, type Client } from '../client';
 import { useToday } from '../clock';
-import { AccountField, Amount, Options, Text } from '../fields';
+import { AccountField, Amount, closeOutConsent, Options, Text } from '../fields';
 import {
   add,
   availableText,
@@ -154,6 +154,7 @@ function send({ kind, isCredit, ...terms }: Terms, reason: string, form: FormDat
     chargeId: transferId,
     kind: CHARGE_KINDS.find((each) => each === textIn(form, 'kind')) ?? 'FEE',
     [isCredit ? 'credit' : 'debit']: amount,
+    ...closeOutConsent(form),
     reason,
   };
   return sendTransfer(body, PATIENT);

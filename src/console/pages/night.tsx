@@ -4,7 +4,7 @@ import { Action, amountIn } from '../action';
 import { api, useLive, useMayMoveMoney } from '../api';
 import { useInstruments, useNightState } from '../books';
 import { moneyColumn, NoPrice } from '../columns';
-import { Amount, Consent } from '../fields';
+import { Amount, closeOutConsent, Consent } from '../fields';
 import { priceText } from '../figures';
 import { DayFilter, useDay } from '../filters';
 import { useAwaited } from '../known';
@@ -137,6 +137,7 @@ function SetPrice({ day, symbol }: Readonly<Record<'day' | 'symbol', string>>): 
           body: {
             prices: [{ symbol, price: amountIn(form, 'price') }],
             allowFar: form.has('allowFar'),
+            ...closeOutConsent(form),
             reason,
           },
         })

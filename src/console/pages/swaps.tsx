@@ -3,7 +3,7 @@ import { TRIPLE_DAYS } from '../../domain/nights/swap';
 import { Action, amountIn, filledIn, textIn } from '../action';
 import { api, useLive, useMayMoveMoney } from '../api';
 import { useSymbols } from '../books';
-import { Amount, Consent, Options, Text } from '../fields';
+import { Amount, closeOutConsent, Consent, Options, Text } from '../fields';
 import { quantityText } from '../figures';
 import { Card, Data, FundsHint, Title } from '../parts';
 import type { Column } from '../rows';
@@ -75,6 +75,7 @@ function SetRate({ present }: { readonly present?: Rate }): ReactElement {
       ...filledIn(form, ['plan', 'from']),
       rates: [rate],
       allowHigh: form.has('allowHigh'),
+      ...closeOutConsent(form),
       reason,
     };
     return api.POST('/v1/operator/swaps', { body });

@@ -6,34 +6,40 @@ import { CHARGE_PREFIX } from '../../domain/money';
 import { recordAction } from '../audit-log';
 import { findPublicationState } from '../books';
 import { FieldRefusedError, requireAccount } from '../known-names';
-import { noteDueCloseOut } from '../valuation/change-checks';
+import { Once } from '../once';
+import { watchAccount } from '../valuation/change-checks';
 import { firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
-import { inTransaction } from '../transaction';
 import { findFunds, lockAccounts } from './balances';
 import { postFirmMovements } from './firm-movements';
-import { awaitDecision, type NoDecision, type StoredDecision } from './published-decision';
+import {
+  awaitDecision,
+  noteDryRun,
+  type BookingOptions,
+  type NoDecision,
+  type StoredDecision,
+} from './published-decision';
 
 const CONTENT = ['kind', 'currency', 'debit', 'credit', 'reason'] as const;
 
 /**
  * Books a charge unless its id is known, and waits up to `waitMs` for it to be published. Funds aren't checked.
- * @param onNotes gets the warnings for the operator
  * @throws {UnknownNameError}
  */
 export async function chargeAccount(
   pool: Pool,
-  request: ChargeRequest,
+  { allowCloseOut, ...request }: ChargeRequest,
   by: string,
   waitMs: number,
-  onNotes?: (notes: readonly string[]) => void,
+  { onNotes, once = new Once() }: BookingOptions = {},
 ): Promise<
   NoDecision | { readonly kind: 'booked'; readonly charge: ChargeBody; readonly replayed: boolean }
 > {
   const { chargeId, accountId, reason, ...terms } = request;
-  const step = await inTransaction(pool, async (connection) => {
-    if (!(await claimCharge(connection, request))) return 'repeated';
+  const { step, notes } = await once.run(pool, async (connection) => {
+    if (!(await claimCharge(connection, request)))
+      return { step: 'repeated', notes: noteDryRun(once, 'repeated') };
     const { books } = await findPublicationState(connection);
-    if (books !== 'complete') return books;
+    if (books !== 'complete') return { step: books, notes: noteDryRun(once, books) };
     await requireAccount(connection, accountId);
     await requireCurrency(connection, request);
     const { balance } = await findFunds(connection, accountId, terms.currency);
@@ -48,11 +54,12 @@ export async function chargeAccount(
       after: { ...terms, balance: decimalText(changeOf(request).plus(balance)) },
       input: { request },
     });
+    const judge = await watchAccount(connection, accountId);
     await storeCharge(connection, request, id);
-    return 'booked';
+    return { step: 'booked', notes: await judge({ allowCloseOut }) };
   });
   if (step === 'unknown' || step === 'incomplete') return { kind: 'held', books: step };
-  if (step === 'booked' && terms.debit !== undefined) onNotes?.(await noteDueCloseOut(pool, accountId));
+  onNotes?.(notes);
   const outcome = await awaitDecision(request, CONTENT, () => findCharge(pool, request), waitMs);
   if (outcome.kind !== 'published') return outcome;
   return { kind: 'booked', charge: outcome.stored.body, replayed: step === 'repeated' };

@@ -1,5 +1,6 @@
 import type { BooksState } from '../../contracts/system-state';
 import { pollUntil } from '../../platform/repeat';
+import type { Once } from '../once';
 
 /**
  * How transfers and charges are answered. The caller learns a decision only when order-worker has published its audit entry, so a
@@ -7,6 +8,25 @@ import { pollUntil } from '../../platform/repeat';
  */
 
 const POLL_INTERVAL_MS = 200;
+
+export interface BookingOptions {
+  /** Gets the warnings for the operator. */
+  readonly onNotes?: (notes: readonly string[]) => void;
+  readonly once?: Once;
+}
+
+const UNBOOKED = {
+  repeated: 'its id is used already',
+  refused: 'the money is not available',
+  unvalued: "the account's margin can't be calculated",
+  unknown: 'the database is not checked yet',
+  incomplete: 'the database is not recovered yet',
+};
+
+/** A dry run has no other answer that could say so. */
+export function noteDryRun({ isDryRun }: Once, step: keyof typeof UNBOOKED): string[] {
+  return isDryRun ? [`this would not be booked: ${UNBOOKED[step]}`] : [];
+}
 
 export type NoDecision =
   /** The id was already used for a request that differs in these fields. */

@@ -6,13 +6,20 @@ import { PAYOUT_KINDS } from '../../domain/money';
 import { recordAction } from '../audit-log';
 import { requireAccount, UnknownNameError } from '../known-names';
 import { LOCKS, shared } from '../locks';
-import { noteDueCloseOut } from '../valuation/change-checks';
+import { Once } from '../once';
+import { watchAccount } from '../valuation/change-checks';
 import { firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { findPublicationState } from '../books';
 import { atomically, type Database } from '../transaction';
 import { findFunds, lockAccounts } from './balances';
 import { postEntries } from './entries';
-import { awaitDecision, type NoDecision, type StoredDecision } from './published-decision';
+import {
+  awaitDecision,
+  noteDryRun,
+  type BookingOptions,
+  type NoDecision,
+  type StoredDecision,
+} from './published-decision';
 
 /** Deposits, withdrawals, transfers and corrections. One transaction stores the decision, its entries and its audit entry. */
 
@@ -37,21 +44,27 @@ interface Unvalued {
 
 /**
  * Decides a transfer unless its id is known, and waits up to `waitMs` for the decision to be published.
- * @param onNotes gets the warnings for the operator
  * @throws {UnknownNameError}
  */
 export async function transferMoney(
   pool: Pool,
-  request: TransferRequest,
+  { allowCloseOut, ...request }: TransferRequest,
   by: string,
   waitMs: number,
-  onNotes?: (notes: readonly string[]) => void,
+  { onNotes, once = new Once() }: BookingOptions = {},
 ): Promise<TransferOutcome> {
-  const step = await decideTransfer(pool, request, by);
+  const { step, notes } = await once.run(pool, async (connection) => {
+    const judgeAccount = await watchAccount(
+      connection,
+      isUncheckedDebit(request) ? request.accountId : undefined,
+    );
+    const decided = await decideTransfer(connection, request, by);
+    if (decided === 'booked') return { step: decided, notes: await judgeAccount({ allowCloseOut }) };
+    return { step: decided, notes: noteDryRun(once, typeof decided === 'object' ? decided.kind : decided) };
+  });
   if (step === 'unknown' || step === 'incomplete') return { kind: 'held', books: step };
   if (typeof step === 'object') return step;
-  if (step === 'booked' && isUncheckedDebit(request))
-    onNotes?.(await noteDueCloseOut(pool, request.accountId));
+  onNotes?.(notes);
   const outcome = await awaitDecision(request, CONTENT, () => findTransfer(pool, request), waitMs);
   if (outcome.kind !== 'published') return outcome;
   const { body: transfer, refusedAvailable: available, stopped } = outcome.stored;

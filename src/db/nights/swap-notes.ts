@@ -2,7 +2,7 @@ import type { SwapChange } from '../../contracts/nights';
 import { rateFinder, swapOf, type SwapRate, type SwapTerms } from '../../domain/nights/swap';
 import { nextDay } from '../../domain/trading-day';
 import { allRows, type Queryable } from '../pool';
-import { namesOf } from '../valuation/change-checks';
+import { namesOf } from '../valuation/guard';
 import { IS_HELD } from '../valuation/prices';
 import { planAt } from './day-ends';
 

@@ -5,7 +5,7 @@ import { requireCheckedBooks } from '../books';
 import { FieldRefusedError, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
 import { Once } from '../once';
-import { namesOf } from '../valuation/change-checks';
+import { namesOf } from '../valuation/guard';
 import { firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { judgeJoining } from '../trading/joining';
 import { ruleOf, type RuleRow } from '../trading/rule-members';
@@ -52,7 +52,7 @@ export async function setDefaultPlan(
         );
       return existing === undefined
         ? { joined: 0, notes: [] as string[] }
-        : joinAll(pool, accounts, existing, { by, reason, allowCloseOut });
+        : joinAll(pool, accounts, existing, { by, reason, allowCloseOut }, once);
     },
     async change(connection, joining) {
       await storeDefaultPlan(connection, plan, { by, reason });
@@ -72,9 +72,11 @@ async function joinAll(
   accounts: readonly string[],
   plan: string,
   { allowCloseOut, ...author }: Author & { readonly allowCloseOut: boolean },
+  { isDryRun }: Once,
 ): Promise<Noted<{ readonly joined: number }>> {
   const { terms } = await requirePlan(pool, plan, 'existing');
   const notes = await judgeJoining(pool, accounts, { ...terms, plan, allowCloseOut, reason: author.reason });
+  if (isDryRun) return { joined: 0, notes };
   let joined = 0;
   for (let start = 0; start < accounts.length; start += BATCH_ACCOUNTS) {
     const batch = accounts.slice(start, start + BATCH_ACCOUNTS);

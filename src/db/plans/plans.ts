@@ -74,8 +74,7 @@ export async function setPlan(
       if (current?.isCopying === true && change.stopWithdrawals !== undefined) await copyPlans(pool);
       const notes = await noteTerms(pool, change);
       if (symbols !== undefined && minMarginRate !== null) notes.push(...(await checkSymbols(pool, symbols)));
-      if (current !== undefined && change.allowCloseOut !== true)
-        notes.push(...(await judgePlan(pool, current, terms, edit.floors)));
+      if (current !== undefined) notes.push(...(await judgePlan(pool, current, terms, edit)));
       return notes;
     },
     async change(connection, notes) {
@@ -137,7 +136,12 @@ async function checkSymbols(queryable: Queryable, symbols: readonly string[]): P
 }
 
 /** Values the accounts whose close-out a change can bring about. */
-async function judgePlan(pool: Pool, current: Plan, terms: AccountTerms, floors: Floors): Promise<string[]> {
+async function judgePlan(
+  pool: Pool,
+  current: Plan,
+  terms: AccountTerms,
+  { floors = {}, allowCloseOut }: PlanEdit,
+): Promise<string[]> {
   const { plan } = current;
   const stored = floorsOf(current);
   const hasNewFloor = Object.entries(floors).some(([key, rate]) => rate !== (stored.get(key) ?? null));
@@ -156,7 +160,9 @@ async function judgePlan(pool: Pool, current: Plan, terms: AccountTerms, floors:
       after = members[BATCH_ACCOUNTS - 1]?.accountId;
     }
   });
-  return judgeAccounts(pool, changes, (connection) => storeFloors(connection, plan, floors));
+  return judgeAccounts(pool, changes, (connection) => storeFloors(connection, plan, floors), {
+    allowCloseOut,
+  });
 }
 
 /** Stores a change without judging it, and returns notes. `copyPlans` takes it to the accounts. @throws {FieldRefusedError} */

@@ -4,7 +4,7 @@ import { openMinutesOf, type OpenMinutes } from '../../domain/trading-hours';
 import { changeList, recordAction, subjectOfAll, type AuditedList, type Author } from '../audit-log';
 import type { Noted } from '../known-names';
 import { withoutCloseOuts } from '../valuation/change-checks';
-import { notePairs } from '../valuation/currency-pairs';
+import { notePairs, preferPairs } from '../valuation/currency-pairs';
 import { findRates, importRates } from './rates';
 import { importTerms } from '../positions/change-terms';
 import { findTerms, markSampleTerms } from '../money/terms';
@@ -50,7 +50,8 @@ export function importInstruments(
       await recordAction(connection, { ...author, action: 'import instruments', subject, ...values, input });
       return ofRates;
     });
-    return [...result, ...(await notePairs(connection, symbols)), ...notes];
+    const preferred = isJudged ? await preferPairs(connection, symbols, author) : [];
+    return [...result, ...preferred, ...(await notePairs(connection, symbols)), ...notes];
   });
 }
 

@@ -3,7 +3,8 @@ import { FOLLOWED_TERMS, termsIn } from '../../domain/plans';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, type Queryable } from '../pool';
 import type { Database } from '../transaction';
-import { draftOf, judgeAccounts, namesOf } from '../valuation/change-checks';
+import { draftOf, judgeAccounts } from '../valuation/change-checks';
+import { namesOf } from '../valuation/guard';
 import { noteRule } from '../valuation/change-notes';
 import { noteTerms } from './rule-checks';
 

@@ -15,6 +15,7 @@ import { exclusive, LOCKS } from '../locks';
 import { Once } from '../once';
 import { draftOf, judgeRule } from '../valuation/change-checks';
 import { noteHalt, noteRule } from '../valuation/change-notes';
+import { judgeLiftedHalt } from '../valuation/lifted-halts';
 import { noteMassCancels } from '../orders/mass-cancels';
 import { asRequested, storeMembership, storeSources, withPlanTerms } from '../money/plan-terms';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
@@ -151,6 +152,7 @@ async function judgeRequest(
   if (request.plan !== undefined) await requireCheckedBooks(pool);
   const change = await withPlanTerms(pool, request, () => findRule(pool, request));
   const notes = await checkRuleChange(pool, change, findQuoted);
+  notes.push(...(await judgeLiftedHalt(pool, wholeOf(change), () => findRule(pool, change))));
   if (change.plan != null && change.accountId !== undefined) {
     notes.push(
       ...(await judgeJoining(pool, [change.accountId], wholeOf(change), await findRule(pool, change))),

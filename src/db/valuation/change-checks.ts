@@ -1,32 +1,39 @@
 import type { TradingRule, TradingRuleChange } from '../../contracts/trading';
 import type { PriceSnapshot, SymbolPrice } from '../../domain/margin/valuation';
 import { SAMPLES_AUTHOR } from '../audit-log';
-import { FieldRefusedError, type Noted } from '../known-names';
+import type { Noted } from '../known-names';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, inTransaction, setSavepoint, withoutDeferring, type Database } from '../transaction';
+import { IS_OPEN_ORDER, PAGE_SIZE, PLAN_FOR_PAGES, type Assumed } from './dangers';
+import { judge, valuePages, type Comparison, type Consent } from './guard';
 
 /**
- * The guard behind `allowCloseOut`. It values the accounts that a change touches, with and without the change, at one snapshot of the last
- * known prices. So neither a closed gate nor a price that moves meanwhile decides. Call it without the lock of the rules.
+ * Brings each kind of change to the guard. The accounts that it touches are valued with and without it, at one snapshot of the last known
+ * prices. So neither a closed gate nor a price that moves meanwhile decides. Call these without the exclusive lock of the rules.
  */
 
-const PAGE_SIZE = 1_000;
-const MAX_NAMED_ACCOUNTS = 100;
-const MAX_NOTES = 10;
+const refusing = ({ allowCloseOut, state }: Consent & Pick<TradingRuleChange, 'state'>) => ({
+  allowCloseOut,
+  refusesCloseOut: true,
+  halts: state === 'HALTED',
+});
 
-/** Compiling a valuation takes longer than running it, and the statistics of a new table can make it scan for each account. */
-const PLAN_FOR_PAGES = 'set local jit = off; set local enable_seqscan = off';
-
-interface Consent {
-  readonly allowCloseOut?: boolean | undefined;
+export function valuing(connection: PoolClient, assumed: Assumed): Comparison['before'] {
+  return async (accountIds) => (await valuePages(connection, accountIds, assumed)).troubled;
 }
 
-/** What a valuation takes in the place of what is stored. */
-interface Assumed {
-  readonly prices: PriceSnapshot;
-  readonly draft?: object;
-  /** Instead of `draft`: the plan and the terms of each account. */
-  readonly changes?: ReadonlyMap<string, object>;
+/** Values accounts without a change that is stored already. */
+function valuingWithout(
+  connection: PoolClient,
+  assumed: Assumed,
+  { undo, redo }: Record<'undo' | 'redo', () => Promise<void>>,
+): Comparison['before'] {
+  return async (accountIds) => {
+    await undo();
+    const { troubled } = await valuePages(connection, accountIds, assumed);
+    await redo();
+    return troubled;
+  };
 }
 
 /** The argument of `margin_rules`: a rule as it will be. */
@@ -37,15 +44,18 @@ export function draftOf(current: TradingRule | undefined, change: TradingRuleCha
 /** Judges a change of a rule before it is stored, and returns notes. @throws {FieldRefusedError} */
 export async function judgeRule(pool: Pool, change: TradingRuleChange, draft: object): Promise<string[]> {
   const { accountId, symbol } = change;
-  // Such a rule has only rates, which make no level unknown.
-  if (accountId === undefined && change.allowCloseOut === true) return [];
+  // No note is worth delaying a halt.
+  if (change.state === 'HALTED' && accountId === undefined && change.allowCloseOut === true) return [];
   return inTransaction(pool, async (connection) => {
-    const prices = lastKnown(await readPrices(connection));
+    const prices = await readLastKnown(connection);
     const accounts =
       accountId === undefined
         ? await listTouched(connection, symbol === undefined ? null : [symbol])
         : [accountId];
-    return judge(connection, accounts, change, { before: { prices }, after: { prices, draft } });
+    return judge(connection, accounts, refusing(change), {
+      before: valuing(connection, { prices }),
+      after: { prices, draft },
+    });
   });
 }
 
@@ -62,7 +72,7 @@ export async function judgeAccounts(
 ): Promise<string[]> {
   if (changes.size === 0) return [];
   return atomically(database, async (connection) => {
-    const prices = lastKnown(await readPrices(connection));
+    const prices = await readLastKnown(connection);
     let rollBack: () => Promise<void>;
     const undo = (): Promise<void> => rollBack();
     const redo = async (): Promise<void> => {
@@ -70,8 +80,11 @@ export async function judgeAccounts(
       await assume?.(connection);
     };
     await redo();
-    const comparison = { before: { prices }, after: { prices, changes }, undo, redo };
-    const notes = await judge(connection, [...changes.keys()], consent, comparison);
+    const comparison = {
+      before: valuingWithout(connection, { prices }, { undo, redo }),
+      after: { prices, changes },
+    };
+    const notes = await judge(connection, [...changes.keys()], refusing(consent), comparison);
     await undo();
     return notes;
   });
@@ -92,16 +105,16 @@ export function judgePrice(
     // An account that fails at another doubtful price may be sound, so it is also judged with all doubts.
     if (change.allowCloseOut !== true && doubtful.some(([other]) => other !== symbol)) {
       const doubted = { ...prices, ...Object.fromEntries(doubtful) };
-      await judge(connection, accounts, change, {
-        before: { prices: doubted },
+      await judge(connection, accounts, refusing(change), {
+        before: valuing(connection, { prices: doubted }),
         after: { prices: { ...doubted, [symbol]: certain(price) } },
       });
     }
-    return judge(connection, accounts, change, {
+    return judge(connection, accounts, refusing(change), {
       // A doubtful price closes nobody out, so even its confirmation is a change.
-      before: {
+      before: valuing(connection, {
         prices: stored[symbol]?.isDoubtful === true ? { ...prices, [symbol]: stored[symbol] } : prices,
-      },
+      }),
       after: { prices: { ...prices, [symbol]: certain(price) } },
     });
   });
@@ -119,7 +132,7 @@ export async function withoutCloseOuts<T>(
 ): Promise<Noted<{ readonly result: T }>> {
   if (options.isJudged === false || !(await hasMarginAccounts(connection, '')))
     return { result: await change(), notes: [] };
-  const assumed = { prices: lastKnown(await readPrices(connection)) };
+  const assumed = { prices: await readLastKnown(connection) };
   const before = await readSymbols(connection);
   const undo = await setSavepoint(connection, 'unjudged');
   let result = await withoutDeferring(connection, change);
@@ -136,107 +149,35 @@ export async function withoutCloseOuts<T>(
   const redo = async (): Promise<void> => {
     result = await withoutDeferring(connection, change);
   };
-  const notes = await judge(connection, accounts, options, { before: assumed, after: assumed, undo, redo });
+  const notes = await judge(connection, accounts, refusing(options), {
+    before: valuingWithout(connection, assumed, { undo, redo }),
+    after: assumed,
+  });
   return { result, notes };
 }
 
-/** Warns if an account is below its maintenance margin, and will be closed out. */
-export function noteDueCloseOut(pool: Pool, accountId: string): Promise<string[]> {
-  return inTransaction(pool, async (connection) => {
-    if (!(await hasMarginAccounts(connection, ''))) return [];
-    const prices = lastKnown(await readPrices(connection));
-    return failing(await listTroubled(connection, [accountId], { prices })).map(
-      (id) =>
-        `${id} is now below its maintenance margin, so a close-out is due. A halt of the account stops it`,
-    );
-  });
-}
-
-interface Comparison {
-  readonly before: Assumed;
-  readonly after: Assumed;
-  /** Only for a change that is stored already. */
-  readonly undo?: () => Promise<void>;
-  readonly redo?: () => Promise<void>;
-}
-
-async function judge(
+/**
+ * Values an account before a booking. The result judges it afterwards, once its entries are posted: it returns notes, or throws a
+ * `FieldRefusedError`.
+ */
+export async function watchAccount(
   connection: PoolClient,
-  accounts: readonly string[],
-  { allowCloseOut = false }: Consent,
-  { before, after, undo, redo }: Comparison,
-): Promise<string[]> {
-  const troubled = await listTroubled(connection, accounts, after);
-  const suspects = failing(troubled);
-  if (suspects.length > 0 && !allowCloseOut) {
-    await undo?.();
-    const anyway = new Set(failing(await listTroubled(connection, suspects, before)));
-    await redo?.();
-    // A deposit or a close-out may have saved an account between the two valuations.
-    const others = suspects.filter((id) => !anyway.has(id));
-    const closed = failing(await listTroubled(connection, others, after));
-    if (closed.length > 0)
-      throw new FieldRefusedError(
-        'allowCloseOut',
-        `is needed, because this would close out ${namesOf(closed)}`,
-      );
-  }
-  const causes = [...new Set(troubled.flatMap(({ missing }) => missing ?? []))].toSorted();
-  return causes.slice(0, MAX_NOTES).map((cause) => {
-    const unknown = troubled.filter(({ missing }) => missing === cause).map(({ accountId }) => accountId);
-    return `the margin level of ${namesOf(unknown)} is UNKNOWN without ${cause}. A margin call or a close-out may follow once it is known`;
-  });
+  accountId: string | null | undefined,
+): Promise<(consent: Consent) => Promise<string[]>> {
+  const text = 'select from trading_rules where account_id = $1::text and margin_currency is not null';
+  if (accountId == null || (await firstRow(connection, { text, values: [accountId] })) === undefined)
+    return () => Promise.resolve([]);
+  const after = { prices: await readLastKnown(connection) };
+  const { troubled } = await valuePages(connection, [accountId], after);
+  return (consent) =>
+    judge(connection, [accountId], consent, { before: () => Promise.resolve(troubled), after });
 }
 
-/** An account that would be closed out, or that can't be valued without `missing`. */
-interface Troubled {
-  readonly accountId: string;
-  readonly fails: boolean;
-  readonly missing: string | null;
-}
-
-function failing(accounts: readonly Troubled[]): string[] {
-  return accounts.filter(({ fails }) => fails).map(({ accountId }) => accountId);
-}
-
-/** The accounts $1 that have a position, each with the draft for its change in $3. A draft keeps the rates that its change leaves out. */
-const OWN_DRAFTS = `(
-  select id, jsonb_build_object('accountId', id, 'symbol', '', 'marginRate', margin_rate, 'minMarginRate', min_margin_rate)
-             || ($3::jsonb -> (place::integer - 1)) as own_draft
-  from unnest($1::text[]) with ordinality given (id, place)
-  left join lateral (select margin_rate, min_margin_rate from trading_rules where account_id = id and symbol = '' offset 0) r on true
-  where exists (select from positions where account_id = id and quantity <> 0 offset 0) offset 0) drafted`;
-
-/** At prices without a band and without doubt, the best case differs only if the figures are unknown. */
-async function listTroubled(
-  connection: PoolClient,
-  accounts: readonly string[],
-  { prices, draft, changes }: Assumed,
-): Promise<Troubled[]> {
-  const troubled: Troubled[] = [];
-  const [source, assumed] =
-    changes === undefined ? ['unnest($1::text[]) id', '$3::jsonb'] : [OWN_DRAFTS, 'own_draft'];
-  await connection.query(PLAN_FOR_PAGES);
-  for (let start = 0; start < accounts.length; start += PAGE_SIZE) {
-    const ids = accounts.slice(start, start + PAGE_SIZE);
-    const page = await allRows<Troubled>(connection, {
-      text: `
-        select id as "accountId", case when v.equity is null then v.missing end as "missing", r.close_out is true and exists (
-          select from value_account(id, false, valued => 'best', prices => $2::jsonb, draft => ${assumed}) best
-          where best.equity < best.maintenance_margin) as "fails"
-        from ${source}, lateral (
-          select close_out from margin_rules(${assumed}) where account_id = id and symbol = '' and margin_currency is not null offset 0
-        ) r, value_account(id, false, prices => $2::jsonb, draft => ${assumed}) v
-        where not v.is_flat and (v.equity >= v.maintenance_margin) is not true order by id`,
-      values: [ids, prices, changes === undefined ? draft : JSON.stringify(ids.map((id) => changes.get(id)))],
-    });
-    troubled.push(...page);
-  }
-  return troubled;
-}
-
-/** Lists the margin accounts that have ever held one of the symbols, or that convert between a pair's currencies. Null: all symbols. */
-async function listTouched(
+/**
+ * Lists the margin accounts that have ever held one of the symbols or have an open order in one, or that convert between a pair's
+ * currencies. Null: all symbols.
+ */
+export async function listTouched(
   connection: PoolClient,
   symbols: readonly string[] | null,
   pairs: readonly (string | null | undefined)[] = [],
@@ -249,6 +190,8 @@ async function listTouched(
       text: `
         select account_id as "id", $2::text[] is null or exists (
           select from positions p where p.account_id = r.account_id and (p.symbol = any ($2::text[])) is true offset 0
+        ) or exists (
+          select from orders o where o.account_id = r.account_id and ${IS_OPEN_ORDER} and (o.symbol = any ($2::text[])) is true offset 0
         ) or $3::text[] <> '{}' and exists (
           select from (
             select currency from balances b where b.account_id = r.account_id
@@ -285,6 +228,10 @@ async function readPrices(queryable: Queryable): Promise<PriceSnapshot> {
   return (await firstRow<{ prices: PriceSnapshot }>(queryable, { text }))?.prices ?? {};
 }
 
+export async function readLastKnown(queryable: Queryable): Promise<PriceSnapshot> {
+  return lastKnown(await readPrices(queryable));
+}
+
 function lastKnown(prices: PriceSnapshot): PriceSnapshot {
   return Object.fromEntries(
     Object.entries(prices).map(([symbol, own]) => [
@@ -294,7 +241,7 @@ function lastKnown(prices: PriceSnapshot): PriceSnapshot {
   );
 }
 
-function certain(price: string): SymbolPrice {
+export function certain(price: string): SymbolPrice {
   const band = { low: price, high: price, lowMid: price, highMid: price, bid: price, ask: price };
   return { price, lastPrice: price, ...band, isDoubtful: false, drift: '0' };
 }
@@ -304,8 +251,4 @@ export async function hasMarginAccounts(queryable: Queryable, exceptBy = SAMPLES
   const text =
     'select from trading_rules where margin_currency is not null and changed_by <> $1::text limit 1';
   return (await firstRow(queryable, { text, values: [exceptBy] })) !== undefined;
-}
-
-export function namesOf(names: readonly string[], most = MAX_NAMED_ACCOUNTS, total = names.length): string {
-  return names.slice(0, most).join(', ') + (total > most ? ` and ${total - most} more` : '');
 }

@@ -4,7 +4,8 @@ import { decimal } from '../../domain/decimal';
 import { SAMPLES_AUTHOR } from '../audit-log';
 import type { Names } from '../known-names';
 import { allRows, firstRow, type Queryable } from '../pool';
-import { hasMarginAccounts, namesOf } from './change-checks';
+import { hasMarginAccounts } from './change-checks';
+import { namesOf } from './guard';
 
 /** What a change does to margins that its operator may not expect. */
 
@@ -147,6 +148,12 @@ export async function noteRates(queryable: Queryable, changes: readonly RateChan
     stepsOf('maintenanceRate', halved).map(stepText),
     (list) => `maintenanceRate is left out, so it is half of marginRate. That changes ${list}`,
   );
+  notes.push(
+    ...(await noteHighMinimums(
+      queryable,
+      stepsOf('minMargin').map(({ symbol }) => symbol),
+    )),
+  );
   if (changes.length === 0 || !(await hasMarginAccounts(queryable))) return notes;
   for (const name of ['marginRate', 'maintenanceRate', 'minMargin'] as const) {
     const lowered = stepsOf(name).filter(({ before, after }) => decimal(after).lt(before));
@@ -154,6 +161,23 @@ export async function noteRates(queryable: Queryable, changes: readonly RateChan
   }
   const rates = new Map(stepsOf('marginRate').map(({ symbol, after }) => [symbol, after]));
   return rates.size === 0 ? notes : [...notes, ...(await noteUnreached(queryable, rates))];
+}
+
+/** A broker's file can have the margin of a whole lot under this name. Call it once the rates are stored. */
+async function noteHighMinimums(queryable: Queryable, symbols: readonly string[]): Promise<string[]> {
+  if (symbols.length === 0) return [];
+  const rows = await allRows<{ text: string }>(queryable, {
+    text: `
+      select format('%s (%s)', symbol, coalesce(trim_scale(round(100 * min_margin / nullif(unit, 0), 1)) || ' % of the price', 'no price to compare')) as "text"
+      from instrument_terms left join margin_prices m using (symbol), abs(m.price * multiplier) unit
+      where symbol = any ($1::text[]) and min_margin > coalesce(unit * margin_rate, 0) order by symbol`,
+    values: [symbols],
+  });
+  return noteOf(
+    rows.map(({ text }) => text),
+    (list) =>
+      `minMargin raises the margin of each unit of ${list}. If it is the margin of a lot, import the column empty`,
+  );
 }
 
 /** Says which close-outs a halt stops. A halt must answer at once, so this values no account, and names only the first that are due. */

@@ -1,9 +1,9 @@
 import type { PairRequest, PriceBody } from '../../contracts/prices';
-import { lockSubject, recordAction } from '../audit-log';
+import { lockSubject, recordAction, type Author } from '../audit-log';
 import { FieldRefusedError, type Noted } from '../known-names';
 import { allRows, firstRow, type PoolClient } from '../pool';
 import { atomically, type Database } from '../transaction';
-import { withoutCloseOuts } from './change-checks';
+import { listTouched, withoutCloseOuts } from './change-checks';
 import { requirePrice } from './operator-prices';
 import { SYMBOLS_IN_USE } from './prices';
 
@@ -46,12 +46,7 @@ export function setPair(
     if (before === undefined)
       throw new FieldRefusedError('symbol', 'must be an instrument with two different currencies');
     const { notes } = await withoutCloseOuts(connection, input, () =>
-      connection.query({
-        text: `
-          update currency_pairs p set symbol = i.symbol, base_currency = i.base_currency, quote_currency = i.quote_currency, chosen_at = null
-          from instruments i where p.symbol = $1::text and i.symbol = $2::text`,
-        values: [before.symbol, symbol],
-      }),
+      replacePair(connection, before, symbol),
     );
     const after = { ...before, symbol };
     await recordAction(connection, {
@@ -67,14 +62,58 @@ export function setPair(
   });
 }
 
-/** Names the pairs in use that this transaction has chosen, and those that stay although one of the symbols could convert, too. */
+async function replacePair(connection: PoolClient, before: Pair, symbol: string): Promise<void> {
+  await connection.query({
+    text: `
+      update currency_pairs p set symbol = i.symbol, base_currency = i.base_currency, quote_currency = i.quote_currency, chosen_at = null
+      from instruments i where p.symbol = $1::text and i.symbol = $2::text`,
+    values: [before.symbol, symbol],
+  });
+}
+
+const isFuture = (row: string): string =>
+  `exists (select from instrument_terms t where t.symbol = ${row}.symbol and t.multiplier <> 1)`;
+
+/** Lets imported pairs replace a future that was chosen only because it came first, while no margin account depends on it. Returns notes. */
+export async function preferPairs(
+  connection: PoolClient,
+  symbols: readonly string[],
+  author: Author,
+): Promise<string[]> {
+  const rows = await allRows<Pair & Record<'better' | 'pair', string>>(connection, {
+    text: `
+      select ${PAIR_COLUMNS}, min(i.symbol) as "better", p.base_currency || ' ' || p.quote_currency as "pair"
+      from instruments i ${JOIN_PAIR}
+      where i.symbol = any ($1::text[]) and p.chosen_at is not null and ${isFuture('p')} and not ${isFuture('i')}
+      group by p.symbol order by 1`,
+    values: [symbols],
+  });
+  const notes: string[] = [];
+  for (const { better: symbol, pair, ...before } of rows) {
+    if ((await listTouched(connection, [], [pair])).length > 0) continue;
+    await replacePair(connection, before, symbol);
+    // A recovery can't decide this again, because accounts may depend on the choice by then.
+    const values = { before, after: { ...before, symbol }, input: { symbol } };
+    await recordAction(connection, {
+      ...author,
+      action: 'set converting instrument',
+      subject: symbol,
+      ...values,
+    });
+    notes.push(`${symbol} converts between ${before.currencies}, instead of ${before.symbol}`);
+  }
+  return notes.slice(0, MAX_NOTES);
+}
+
+/** Names the pairs in use that this transaction has chosen, and any that one of the symbols could replace. */
 export async function notePairs(connection: PoolClient, symbols: readonly string[]): Promise<string[]> {
   const rows = await allRows<Pair & { rival: string | null }>(connection, {
     text: `
       with ${SYMBOLS_IN_USE}
-      select ${PAIR_COLUMNS}, min(nullif(i.symbol, p.symbol)) as "rival" from converting i ${JOIN_PAIR}
-      where (p.chosen_at = now() or i.symbol = any ($1::text[]) and i.symbol <> p.symbol)
-        and exists (select from instrument_terms where margin_rate is not null and not is_sample)
+      select ${PAIR_COLUMNS}, min(nullif(i.symbol, p.symbol)) as "rival" from instruments i ${JOIN_PAIR}
+      where (p.chosen_at = now() and i.symbol in (select symbol from converting) or i.symbol = any ($1::text[]) and i.symbol <> p.symbol)
+        and (exists (select from instrument_terms where margin_rate is not null and not is_sample)
+             or ${isFuture('p')} and not ${isFuture('i')})
       group by p.symbol order by 3, 1 limit ${MAX_NOTES}`,
     values: [symbols],
   });

@@ -32,6 +32,10 @@ export interface ListKind<T> extends ListColumns {
   readonly dates?: readonly string[];
   /** Fields with times of day, whose hours may have one digit. */
   readonly hours?: readonly string[];
+  /** Fields whose heading can name a unit. `line` gets it under the field's name with `Heading`. */
+  readonly headings?: readonly string[];
+  /** Returns true for a row that is left out, like a note. */
+  readonly skips?: (values: Record<string, string>) => boolean;
   /** One message for each part of an item that must be unique. Two items with the same message are a mistake. */
   readonly repeatsOf: (item: T) => readonly string[];
   /** A warning about an item that is imported all the same. */
@@ -127,8 +131,7 @@ async function findRows(all: TableRows, kind: Shape) {
     const header = headerOf(row, kind);
     const listed = listRowOf(row, headers.at(-1), rows.at(-1), kind);
     if (header !== undefined) headers.push(header);
-    else if (listed !== undefined && kind.identifying.some((field) => listed.values[field] !== ''))
-      rows.push(listed);
+    else if (listed !== undefined && isItem(listed, kind)) rows.push(listed);
     else unusedRows.push(placeOf(row));
     if (headers.length === 0) closest = closerToHeader(closest, row, kind);
   }
@@ -137,6 +140,10 @@ async function findRows(all: TableRows, kind: Shape) {
     cells.filter((name, index) => name !== '' && ![...columns.values()].includes(index)),
   );
   return { rows, headers, unusedRows, unusedColumns: [...new Set(unused)] };
+}
+
+function isItem({ values }: ListRow, { identifying, skips }: Shape): boolean {
+  return identifying.some((field) => values[field] !== '') && skips?.(values) !== true;
 }
 
 /** Leaves bare numbers, and returns what puts each sign back. A workbook's cell counts as it is shown. */
@@ -272,12 +279,16 @@ function readingsOfDate(text: string): ReadonlyMap<DateOrder, string> {
   );
 }
 
+function headingsOf({ cells, columns }: Header, { headings = [] }: Shape): object {
+  return Object.fromEntries(headings.map((field) => [`${field}Heading`, cells[columns.get(field) ?? -1]]));
+}
+
 function readItem<T>(
   { cells, header, values, isApart }: ListRow,
-  { line, repeatsOf }: ListKind<T>,
+  kind: ListKind<T>,
   seen: Set<string>,
 ): { readonly item: T } | { readonly faults: readonly string[] } | { readonly isNote: true } {
-  const parsed = line.safeParse(values);
+  const parsed = kind.line.safeParse({ ...values, ...headingsOf(header, kind) });
   if (isApart && !parsed.success) return { isNote: true };
   if (header.sheet === undefined && cells.slice(header.cells.length).some((cell) => cell !== '')) {
     const advice = 'Put quotation marks around a value that contains the separator';
@@ -285,7 +296,7 @@ function readItem<T>(
   }
   if (!parsed.success)
     return { faults: fieldFaults(parsed.error).map(({ field, message }) => `${field} ${message}`) };
-  const keys = repeatsOf(parsed.data);
+  const keys = kind.repeatsOf(parsed.data);
   const repeated = keys.find((key) => seen.has(key));
   for (const key of keys) seen.add(key);
   return repeated === undefined ? { item: parsed.data } : { faults: [repeated] };

@@ -8,11 +8,14 @@ import {
   setAsidePageBody,
   type OperatorDecision,
 } from '../../contracts/operator-api';
-import { decide, DecisionRefusedError, type DecisionCommand } from '../../db/executions/operator-decisions';
+import { decideWithNotes } from '../../db/executions/judge-decision';
+import { DecisionRefusedError, type DecisionCommand } from '../../db/executions/operator-decisions';
 import { findSetAside, listSetAside, type SetAsideFilter } from '../../db/executions/set-aside-events';
+import type { Once } from '../../db/once';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import { operatorOf } from '../authentication';
 import type { ApiDeps, OperatorDeps } from '../dependencies';
+import { addNotes } from '../notes';
 import { operation, type Operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
 import { ProblemError } from '../responses';
@@ -119,14 +122,15 @@ function decisionOf(decision: OperatorDecision, summary: string): Operation<ApiD
       'ORDERS_MISSING',
       'TEMPORAL_UNAVAILABLE',
     ],
-    async handle(deps, { params: { executionRef: eventId }, body: { reason, order }, response }) {
-      const decided = await decideOrRefuse(deps, {
+    async handle(deps, { params: { executionRef: eventId }, body: { reason, order }, response, once }) {
+      const decided = await decideOrRefuse(deps, once, {
         eventId,
         decision,
         reason,
         decidedBy: operatorOf(response),
         ...(order === undefined ? {} : { order }),
       });
+      addNotes(response, decided.notes);
       const outcome = decided.repeated ? 'repeated' : decided.decision.outcome;
       deps.metrics.operatorDecisions.inc({ decision, outcome });
       // If this fails, the decision is already stored, and a retry signals the workflow again.
@@ -151,9 +155,13 @@ const REFUSAL_CODES = {
   impossible: 'DECISION_IMPOSSIBLE',
 } as const satisfies Record<DecisionRefusedError['kind'], string>;
 
-async function decideOrRefuse(deps: OperatorDeps, command: DecisionCommand): ReturnType<typeof decide> {
+async function decideOrRefuse(
+  deps: OperatorDeps,
+  once: Once,
+  command: DecisionCommand,
+): ReturnType<typeof decideWithNotes> {
   try {
-    return await decide(deps.pool, command, deps.readPayload);
+    return await once.run(deps.pool, (connection) => decideWithNotes(connection, command, deps.readPayload));
   } catch (error) {
     if (!(error instanceof DecisionRefusedError)) throw error;
     deps.metrics.operatorDecisions.inc({ decision: command.decision, outcome: 'refused' });

@@ -7,10 +7,11 @@ import {
   swapImportBody,
   swapRatesBody,
 } from '../../contracts/nights';
+import { importJudgedSwaps, setJudgedPrices } from '../../db/nights/judge-revision';
 import { findNight, findNightState } from '../../db/nights/night-state';
-import { setClosingPrices, todayOf, type Calendar } from '../../db/nights/nights';
+import { todayOf, type Calendar } from '../../db/nights/nights';
 import { runNight } from '../../db/nights/run-night';
-import { importSwaps, listSwapRates } from '../../db/nights/swap-rates';
+import { listSwapRates } from '../../db/nights/swap-rates';
 import type { Queryable } from '../../db/pool';
 import { findDayEnd } from '../../db/trading-days';
 import type { TradingDayEnd } from '../../domain/deadlines';
@@ -59,7 +60,12 @@ export const NIGHT_OPERATIONS = {
       return noting(
         response,
         await once.run(pool, async (connection) =>
-          importSwaps(connection, body, operatorOf(response), await calendar(connection, tradingDayEnd)),
+          importJudgedSwaps(
+            connection,
+            body,
+            operatorOf(response),
+            await calendar(connection, tradingDayEnd),
+          ),
         ),
       );
     },
@@ -117,7 +123,7 @@ export const NIGHT_OPERATIONS = {
       requirePermission(response, 'funds');
       const { day } = parseValue(nightPath, params);
       const notes = await once.run(pool, async (connection) =>
-        setClosingPrices(
+        setJudgedPrices(
           connection,
           { ...body, day },
           operatorOf(response),

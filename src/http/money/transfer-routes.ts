@@ -58,9 +58,12 @@ export const TRANSFER_OPERATIONS = {
     },
     otherAnswer: { ...NOT_FINAL, schema: pendingTransferBody },
     errors: ['INSUFFICIENT_FUNDS', 'TRANSFER_ID_REUSED', 'ORDERS_MISSING', 'GATE_UNAVAILABLE'],
-    async respond({ pool, answerDeadlineMs }, { body, response }) {
-      const outcome = await transferMoney(pool, body, operatorOf(response), answerDeadlineMs, (notes) => {
-        setNotes(response, notes);
+    async respond({ pool, answerDeadlineMs }, { body, response, once }) {
+      const outcome = await transferMoney(pool, body, operatorOf(response), answerDeadlineMs, {
+        once,
+        onNotes: (notes) => {
+          setNotes(response, notes);
+        },
       });
       send(response, answerOf(body, outcome));
     },
@@ -82,9 +85,12 @@ export const TRANSFER_OPERATIONS = {
     },
     otherAnswer: { ...NOT_FINAL, schema: pendingChargeBody },
     errors: ['TRANSFER_ID_REUSED', 'ORDERS_MISSING'],
-    async respond({ pool, answerDeadlineMs }, { body, response }) {
-      const outcome = await chargeAccount(pool, body, operatorOf(response), answerDeadlineMs, (notes) => {
-        setNotes(response, notes);
+    async respond({ pool, answerDeadlineMs }, { body, response, once }) {
+      const outcome = await chargeAccount(pool, body, operatorOf(response), answerDeadlineMs, {
+        once,
+        onNotes: (notes) => {
+          setNotes(response, notes);
+        },
       });
       send(
         response,

@@ -6,9 +6,11 @@ import {
   adjustmentPageBody,
   adjustmentRequestBody,
 } from '../../contracts/adjustments';
+import { choiceField } from '../../contracts/fields';
 import { requireAccount } from '../../db/known-names';
-import { decideAdjustment, listAdjustments, proposeAdjustment } from '../../db/positions/adjustments';
+import { listAdjustments, proposeAdjustment } from '../../db/positions/adjustments';
 import { AdjustmentRefusedError } from '../../db/positions/book-adjustment';
+import { decideJudgedAdjustment } from '../../db/positions/judge-adjustment';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import { mayApproveMoney, operatorOf } from '../authentication';
 import type { ApiDeps, OperatorDeps } from '../dependencies';
@@ -36,6 +38,13 @@ const EXAMPLE = {
   proposedAt: '2026-03-14T07:26:53.589793Z',
   decision: null,
 };
+
+/** The body is shared with other actions. */
+const consentQuery = z.strictObject({
+  allowCloseOut: choiceField(['true', 'false'])
+    .optional()
+    .meta({ description: 'Books it even if that endangers the account.' }),
+});
 
 export const ADJUSTMENT_OPERATIONS = {
   listAdjustments: operation({
@@ -82,12 +91,20 @@ function decisionOf(name: 'book' | 'discard', summary: string): Operation<ApiDep
     ...OPERATOR_ACTION,
     summary,
     params: z.object({ adjustmentId: adjustmentIdField }),
+    ...(name === 'book' && { query: consentQuery }),
     answer: { schema: adjustmentBody },
     errors: ['ADJUSTMENT_NOT_FOUND', 'DECISION_IMPOSSIBLE', 'ORDERS_MISSING'],
-    handle({ pool, adjustmentsNeedFunds }, { params: { adjustmentId: id }, body: { reason }, response }) {
+    async handle(
+      { pool, adjustmentsNeedFunds },
+      { params: { adjustmentId: id }, query, body: { reason }, response, once },
+    ) {
       const decision = { id, isBooked: name === 'book', reason, by: operatorOf(response) };
       const mayMoveMoney = mayApproveMoney(response, adjustmentsNeedFunds);
-      return refusing(decideAdjustment(pool, { ...decision, mayMoveMoney }));
+      const allowCloseOut = decision.isBooked && query.allowCloseOut === 'true';
+      const decided = once.run(pool, (connection) =>
+        decideJudgedAdjustment(connection, { ...decision, mayMoveMoney, allowCloseOut }),
+      );
+      return noting(response, await refusing(decided));
     },
   });
 }

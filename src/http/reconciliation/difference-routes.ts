@@ -24,6 +24,7 @@ import type { ExecutionBatch } from '../../domain/execution';
 import { orderWorkflowId } from '../../domain/order';
 import { mayApproveMoney, operatorOf } from '../authentication';
 import type { ApiDeps, OperatorDeps } from '../dependencies';
+import { addNotes, noting } from '../notes';
 import { operation, type Operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
 import { ProblemError } from '../responses';
@@ -128,13 +129,14 @@ function decisionOfOne(decision: DifferenceDecision, summary: string): Operation
       { params: { differenceId: id }, body: command, response, once },
     ) {
       try {
-        const { difference, adopted } = await decideOnce(pool, once, {
+        const { difference, adopted, notes } = await decideOnce(pool, once, {
           ...{ ...command, id, decision },
           by: operatorOf(response),
           mayMoveMoney: mayApproveMoney(response, adjustmentsNeedFunds),
         });
         // If this fails, the decision is stored already, and a retry delivers the execution again.
         if (adopted !== undefined) await executions.deliver(adopted);
+        addNotes(response, notes);
         return difference;
       } catch (error) {
         if (!(error instanceof DifferenceRefusedError)) throw error;
@@ -165,20 +167,23 @@ function decisionOfMany(decision: DifferenceDecision, summary: string): Operatio
       },
     },
     errors: ['ORDERS_MISSING', 'TEMPORAL_UNAVAILABLE'],
-    handle(deps, { body: { ids, reason }, response, once }) {
+    async handle(deps, { body: { ids, reason }, response, once }) {
       const command = {
         decision,
         reason,
         by: operatorOf(response),
         mayMoveMoney: mayApproveMoney(response, deps.adjustmentsNeedFunds),
       };
-      return once.runSteps(deps.pool, {
+      const result = await once.runSteps(deps.pool, {
         prepare: () => decideEach(deps, ids, command, once),
         change: (_, decided) => Promise.resolve(decided),
       });
+      return noting(response, result);
     },
   });
 }
+
+const MAX_NOTES = 20;
 
 /** Decides one difference after the other, because a refusal must not undo the others. */
 async function decideEach(
@@ -190,10 +195,12 @@ async function decideEach(
   const differences: DifferenceBody[] = [];
   const refusals: { readonly id: string; readonly detail: string }[] = [];
   const adopted: ExecutionBatch[] = [];
+  const notes: string[] = [];
   for (const id of ids) {
     try {
       const decided = await decideOnce(pool, once.part(id), { ...command, id });
       differences.push(decided.difference);
+      notes.push(...decided.notes);
       if (decided.adopted !== undefined) adopted.push(decided.adopted);
     } catch (error) {
       if (!(error instanceof DifferenceRefusedError)) throw error;
@@ -202,7 +209,7 @@ async function decideEach(
   }
   // If this fails, the decisions are stored already, and a retry delivers the executions again.
   for (const batch of oneForEachOrder(adopted)) await executions.deliver(batch);
-  return { differences, refusals };
+  return { differences, refusals, notes: [...new Set(notes)].slice(0, MAX_NOTES) };
 }
 
 function oneForEachOrder(batches: readonly ExecutionBatch[]): ExecutionBatch[] {

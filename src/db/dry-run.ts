@@ -1,0 +1,53 @@
+import { Once, type Steps } from './once';
+import type { Pool } from './pool';
+import { inTransaction, withoutDeferring } from './transaction';
+
+/** Rolls the transaction back, and skips all that would follow the change. */
+class DryRunEnd extends Error {
+  readonly notes: readonly string[];
+
+  constructor(notes: readonly string[]) {
+    super('the dry run has ended');
+    this.notes = notes;
+  }
+}
+
+/** It has no key, so it neither writes a receipt nor finds one. */
+class DryRun extends Once {
+  override readonly isDryRun = true;
+
+  /** A dry run is never a retry. */
+  override get hasKey(): boolean {
+    return true;
+  }
+
+  override part(): Once {
+    return this;
+  }
+
+  override async runSteps<Prepared, Result>(
+    pool: Pool,
+    { prepare, change }: Steps<Prepared, Result>,
+  ): Promise<Result> {
+    const prepared = await prepare();
+    return inTransaction(pool, async (connection) => {
+      throw new DryRunEnd(notesOf(await withoutDeferring(connection, () => change(connection, prepared))));
+    });
+  }
+}
+
+/** A change returns its notes as a list, or in a member of that name. */
+function notesOf(result: unknown): readonly string[] {
+  return Array.isArray(result) ? (result as string[]) : ((result as { notes?: string[] }).notes ?? []);
+}
+
+/** Runs an action up to the commit of its change, and returns its notes. A refusal throws, as it would otherwise. */
+export async function dryRun(action: (once: Once) => Promise<unknown>): Promise<readonly string[]> {
+  try {
+    await action(new DryRun());
+  } catch (error) {
+    if (error instanceof DryRunEnd) return error.notes;
+    throw error;
+  }
+  throw new Error('the action has ignored its dry run, and may have been carried out');
+}

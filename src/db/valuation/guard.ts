@@ -1,0 +1,160 @@
+import { FieldRefusedError } from '../known-names';
+import { firstRow, type PoolClient, type Queryable } from '../pool';
+import { listTroubled, PAGE_SIZE, type Assumed, type Troubled } from './dangers';
+
+/** The guard behind `allowCloseOut`. It names the accounts that a change endangers, in a refusal or else in notes. */
+
+const MAX_NAMED_ACCOUNTS = 100;
+/** Notes travel in a header, which proxies limit. */
+const MAX_NOTED_ACCOUNTS = 25;
+const MAX_NOTES = 10;
+/** A check that can't refuse anything must not make its change miss the deadline of a request. */
+const MAX_NOTING_MS = 3_000;
+
+export interface Consent {
+  readonly allowCloseOut?: boolean | undefined;
+}
+
+interface Policy extends Consent {
+  /** True if a close-out is refused also without the strict setting. */
+  readonly refusesCloseOut?: boolean;
+  /** True for a change that includes a halt, to which the strict setting doesn't apply. */
+  readonly halts?: boolean;
+}
+
+export interface Comparison {
+  readonly after: Assumed;
+  /** Lists the troubles that some of the accounts have without the change. */
+  readonly before: (accountIds: readonly string[]) => Promise<readonly Troubled[]>;
+  readonly pageSize?: number;
+}
+
+interface Danger {
+  readonly has: (account: Troubled) => boolean;
+  /** What follows "this would". */
+  readonly effect: (names: string, first: Troubled) => string;
+}
+
+const CLOSE_OUT: Danger = { has: ({ fails }) => fails, effect: (names) => `close out ${names}` };
+const CANCELS: Danger = {
+  has: ({ losesOrders }) => losesOrders,
+  effect: (names) => `cancel open orders of ${names}`,
+};
+const UNKNOWN: Danger = {
+  has: ({ missing }) => missing !== null,
+  effect: (names, { missing }) => `make the equity of ${names} unknown, without ${missing}`,
+};
+
+/** Commands and the API read the setting here, so that no shell can forget it. */
+export async function storeGuardSetting(queryable: Queryable, isStrict: boolean): Promise<void> {
+  await queryable.query({
+    text: `
+      insert into close_out_guard (is_strict) values ($1::boolean)
+      on conflict on constraint close_out_guard_pkey do update set is_strict = excluded.is_strict`,
+    values: [isStrict],
+  });
+}
+
+async function findRefused(queryable: Queryable, policy: Policy): Promise<Danger[]> {
+  if (policy.allowCloseOut === true) return [];
+  const strict = await firstRow(queryable, { text: 'select from close_out_guard where is_strict' });
+  if (strict !== undefined && policy.halts !== true) return [CLOSE_OUT, CANCELS, UNKNOWN];
+  return policy.refusesCloseOut === true ? [CLOSE_OUT] : [];
+}
+
+/** Returns notes. @throws {FieldRefusedError} */
+export async function judge(
+  connection: PoolClient,
+  accounts: readonly string[],
+  policy: Policy,
+  { before, after, pageSize = PAGE_SIZE }: Comparison,
+): Promise<string[]> {
+  if (accounts.length === 0) return [];
+  const refused = await findRefused(connection, policy);
+  const untilMs = refused.length > 0 ? Infinity : performance.now() + MAX_NOTING_MS;
+  const { troubled, left } = await valuePages(connection, accounts, after, { pageSize, untilMs });
+  const dangers = [CLOSE_OUT, CANCELS, ...refused];
+  const suspects = troubled.filter((each) => dangers.some(({ has }) => has(each)));
+  const earlier = new Map(
+    (suspects.length === 0 ? [] : await before(idsOf(suspects))).map((each) => [each.accountId, each]),
+  );
+  const isNew = ({ has }: Danger, account: Troubled): boolean => {
+    const was = earlier.get(account.accountId);
+    return has(account) && (was === undefined || !has(was));
+  };
+  const blamed = suspects.filter((each) => dangers.some((danger) => isNew(danger, each)));
+  // A deposit or a close-out may have saved an account between the two valuations.
+  const confirmed =
+    refused.length === 0
+      ? blamed
+      : (await valuePages(connection, idsOf(blamed), after, { pageSize })).troubled;
+  const victimsOf = (danger: Danger): Troubled[] => confirmed.filter((each) => isNew(danger, each));
+  refuse(refused, victimsOf);
+  return [
+    ...noteOf(
+      victimsOf(CLOSE_OUT),
+      (names) => `with this change, a close-out is due for ${names}. A halt of the account stops it`,
+    ),
+    ...noteOf(
+      victimsOf(CANCELS),
+      (names) => `with this change, Tekil cancels open orders of ${names}, for lack of margin`,
+    ),
+    ...noteUnknown(troubled),
+    ...(left > 0 ? [`there was no time to check ${left} more accounts; "tekil margin" lists the worst`] : []),
+  ];
+}
+
+/** @throws {FieldRefusedError} */
+function refuse(dangers: readonly Danger[], victimsOf: (danger: Danger) => readonly Troubled[]): void {
+  const effects = dangers.flatMap((danger) => {
+    const victims = victimsOf(danger);
+    return victims[0] === undefined ? [] : danger.effect(namesOf(idsOf(victims)), victims[0]);
+  });
+  if (effects.length > 0)
+    throw new FieldRefusedError('allowCloseOut', `is needed, because this would ${effects.join(', and ')}`);
+}
+
+/** Values at least one page, and counts the accounts that are left at `untilMs`. */
+export async function valuePages(
+  connection: PoolClient,
+  accounts: readonly string[],
+  assumed: Assumed,
+  { pageSize = PAGE_SIZE, untilMs = Infinity } = {},
+): Promise<{ troubled: Troubled[]; left: number }> {
+  const troubled: Troubled[] = [];
+  for (let start = 0; start < accounts.length; start += pageSize) {
+    if (start > 0 && performance.now() > untilMs) return { troubled, left: accounts.length - start };
+    troubled.push(...(await listTroubled(connection, accounts.slice(start, start + pageSize), assumed)));
+  }
+  return { troubled, left: 0 };
+}
+
+function noteUnknown(troubled: readonly Troubled[]): string[] {
+  const causes = [...new Set(troubled.flatMap(({ missing }) => missing ?? []))].toSorted();
+  return causes.slice(0, MAX_NOTES).flatMap((cause) => {
+    const unknown = troubled.filter(({ missing }) => missing === cause);
+    return [
+      ...noteOf(
+        unknown.filter(({ isFlat }) => !isFlat),
+        (names) =>
+          `the margin level of ${names} is UNKNOWN without ${cause}. A margin call or a close-out may follow once it is known`,
+      ),
+      ...noteOf(
+        unknown.filter(({ isFlat }) => isFlat),
+        (names) => `the equity of ${names} is unknown without ${cause}`,
+      ),
+    ];
+  });
+}
+
+function idsOf(accounts: readonly Troubled[]): string[] {
+  return accounts.map(({ accountId }) => accountId);
+}
+
+function noteOf(accounts: readonly Troubled[], say: (names: string) => string): string[] {
+  return accounts.length === 0 ? [] : [say(namesOf(idsOf(accounts), MAX_NOTED_ACCOUNTS))];
+}
+
+export function namesOf(names: readonly string[], most = MAX_NAMED_ACCOUNTS, total = names.length): string {
+  return names.slice(0, most).join(', ') + (total > most ? ` and ${total - most} more` : '');
+}

@@ -1,0 +1,113 @@
+import type { TradingRule, TradingRuleChange } from '../../contracts/trading';
+import { decimal, decimalText } from '../../domain/decimal';
+import type { PriceSnapshot } from '../../domain/margin/valuation';
+import { allRows, type Pool, type Queryable } from '../pool';
+import { inTransaction } from '../transaction';
+import { certain, draftOf, listTouched, readLastKnown, valuing } from './change-checks';
+import { judge, namesOf } from './guard';
+import { beginSample } from './prices';
+
+/** A halt stops close-outs, so lifting it can start them. */
+
+const MAX_NAMED = 10;
+
+/** Judges a change of a rule if it ends a halt or makes an exception from one, and returns notes. @throws {FieldRefusedError} */
+export async function judgeLiftedHalt(
+  pool: Pool,
+  change: TradingRuleChange,
+  findCurrent: () => Promise<TradingRule | undefined>,
+): Promise<string[]> {
+  const { accountId, symbol, state = 'HALTED' } = change;
+  if (state === 'HALTED') return [];
+  const current = await findCurrent();
+  if (current?.state !== 'HALTED' && change.exception !== true) return [];
+  return inTransaction(pool, async (connection) => {
+    const touched =
+      accountId === undefined
+        ? await listTouched(
+            connection,
+            symbol === undefined ? null : [symbol],
+            await findPairs(connection, symbol),
+          )
+        : [accountId];
+    if (touched.length === 0) return [];
+    const prices = await readLastKnown(connection);
+    const notes = await judge(connection, await listReleased(connection, touched, change), change, {
+      after: {
+        prices: { ...prices, ...(await findQuoted(connection, change)) },
+        draft: draftOf(current, change),
+      },
+      before: async (ids) =>
+        (await valuing(connection, { prices })(ids)).map((each) => ({
+          ...each,
+          fails: false,
+          losesOrders: false,
+        })),
+    });
+    return [...notes, ...(await noteMissedSplits(connection, current))];
+  });
+}
+
+async function findPairs(queryable: Queryable, symbol: string | undefined): Promise<string[]> {
+  const rows = await allRows<{ pair: string }>(queryable, {
+    text: `select base_currency || ' ' || quote_currency as "pair" from currency_pairs where symbol = $1::text`,
+    values: [symbol],
+  });
+  return rows.map(({ pair }) => pair);
+}
+
+/** The price that a symbol gets from the feed once its own halt has ended. */
+async function findQuoted(
+  queryable: Queryable,
+  { accountId, symbol }: TradingRuleChange,
+): Promise<PriceSnapshot> {
+  if (symbol === undefined || accountId !== undefined) return {};
+  const [stored] = await beginSample(queryable, [symbol]);
+  const quote = stored?.isClosed === false ? stored.history.haltedQuote : undefined;
+  return quote === undefined
+    ? {}
+    : { [symbol]: certain(decimalText(decimal(quote.bid).plus(quote.ask).times('0.5'))) };
+}
+
+/** Leaves out the accounts that another halt certainly protects: one without an exception, and without an operator's price. */
+async function listReleased(
+  queryable: Queryable,
+  accounts: readonly string[],
+  { accountId = '', symbol = '', exception = false }: TradingRuleChange,
+): Promise<readonly string[]> {
+  if (exception) return accounts;
+  const rows = await allRows<{ id: string }>(queryable, {
+    text: `
+      select id as "id" from unnest($1::text[]) id
+      where not exists (
+        select from trading_rules h
+        where h.state = 'HALTED' and h.account_id in ('', id) and (h.account_id, h.symbol) <> ($2::text, $3::text)
+          and (h.symbol = '' or exists (select from positions p where p.account_id = id and p.symbol = h.symbol and p.quantity <> 0))
+          and (h.account_id = id or not exists (select from margin_prices m where m.symbol = h.symbol and m.source = 'operator'))
+          and not exists (select from trading_rules e where e.account_id = id and 'state' = any (e.exceptions)
+                            and (e.account_id, e.symbol) > (h.account_id, h.symbol)) offset 0)`,
+    values: [accounts, accountId, symbol],
+  });
+  return rows.map(({ id }) => id);
+}
+
+/** Until the market opens, no price shows that a holder lacks the split which others have got in the halt. */
+async function noteMissedSplits(queryable: Queryable, halt: TradingRule | undefined): Promise<string[]> {
+  if (halt?.symbol == null || halt.accountId !== null) return [];
+  const rows = await allRows<{ id: string }>(queryable, {
+    text: `
+      with splits as materialized (
+        select account_id, (decision ->> 'at')::timestamptz as at from adjustments
+        where symbol = $1::text and kind = 'SPLIT' and (decision -> 'isBooked')::boolean)
+      select account_id as "id" from positions
+      where symbol = $1::text and quantity <> 0 and exists (select from splits where at >= $2::timestamptz)
+        and account_id not in (select account_id from splits where at >= $2::timestamptz - interval '7 days')
+      order by 1`,
+    values: [halt.symbol, halt.changedAt],
+  });
+  const names = namesOf(
+    rows.map(({ id }) => id),
+    MAX_NAMED,
+  );
+  return rows.length === 0 ? [] : [`the split of ${halt.symbol} is not booked for ${names}`];
+}
