@@ -567,6 +567,28 @@ tests:
         eval_time: 15m
         exp_samples: []
 
+  - name: AccountFailing fires while a task keeps failing for an account
+    interval: 1m
+    input_series:
+      - series: 'tekil_failing_accounts'
+        values: '1x10'
+    promql_expr_test:
+      - expr: ALERTS{alertname="AccountFailing", alertstate="firing"}
+        eval_time: 5m
+        exp_samples:
+          - labels: 'ALERTS{alertname="AccountFailing", alertstate="firing", severity="page"}'
+            value: 1
+
+  - name: AccountFailing is quiet once the task has succeeded
+    interval: 1m
+    input_series:
+      - series: 'tekil_failing_accounts'
+        values: '1 1 0x8'
+    promql_expr_test:
+      - expr: ALERTS{alertname="AccountFailing", alertstate="firing"}
+        eval_time: 5m
+        exp_samples: []
+
   - name: MarginUnresolved fires if a close-out lasts
     interval: 1m
     input_series:

@@ -50,6 +50,15 @@ groups:
           action: Search the logs of order-worker and order-api for the name of the task, and fix the server that they name.
           runbook: docs/operations.md#a-background-task-stalls
 
+      - alert: AccountFailing
+        expr: max(tekil_failing_accounts) > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: 'A task keeps failing for {{ $value }} accounts'
+          action: Run "tekil status", which names the task, the account and the error.
+          runbook: docs/operations.md#a-task-fails-for-one-account
+
       - alert: MeasurementOld
         expr: |
           time() - max by (sample) (tekil_sample_timestamp_seconds) > 120

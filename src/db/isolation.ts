@@ -1,7 +1,7 @@
 import { types } from 'node:util';
 import type { Logger } from '../platform/logger';
 import { databaseFault, isDatabaseOutage } from './errors';
-import type { Queryable } from './pool';
+import type { Pool, Queryable } from './pool';
 import {
   clearFailures,
   recordFailure,
@@ -29,9 +29,10 @@ const TEMPORAL_OUTAGES = new Set(['TemporalUnavailableError', 'TemporalNotReadyE
 
 const loggers = new WeakMap<Queryable, Logger>();
 
-/** Logs each failure that is recorded through this pool, with its stack. */
-export function logFailures(pool: Queryable, logger: Logger): void {
+/** Logs each failure that is recorded through this pool or one of its connections, with its stack. */
+export function logFailures(pool: Pool, logger: Logger): void {
   loggers.set(pool, logger);
+  pool.on('connect', (connection) => loggers.set(connection, logger));
 }
 
 /**
@@ -92,15 +93,15 @@ export async function isolateAtOnce<T extends Item>(
   items: readonly T[],
   work: (item: T) => Promise<unknown>,
   onEnded: () => unknown = () => undefined,
-): Promise<void> {
+): Promise<Failure[]> {
   const running = new Map(items.map((item) => [item, work(item)]));
   await Promise.allSettled(running.values());
   await onEnded();
-  await isolateInTurn(queryable, task, items, (item) => running.get(item));
+  return isolateInTurn(queryable, task, items, (item) => running.get(item));
 }
 
 /** True if a server is the cause of an error. */
-export function isOutage(error: unknown): boolean {
+function isOutage(error: unknown): boolean {
   return isDatabaseOutage(error) || (types.isNativeError(error) && TEMPORAL_OUTAGES.has(error.name));
 }
 

@@ -1,5 +1,6 @@
+import type { CheckBody } from '../contracts/operator-views';
 import { assert } from '../domain/assert';
-import { firstRow, growingPause, type Queryable } from './pool';
+import { allRows, firstRow, growingPause, type Queryable } from './pool';
 
 /** The rows of `task_failures`. Tasks write them through `isolation.ts`. */
 
@@ -29,6 +30,8 @@ export interface FailureKey {
 }
 
 export interface Failure extends FailureKey {
+  readonly error: unknown;
+  /** The stored text of the error. */
   readonly cause: string;
   /** The number of failures in a row. */
   readonly tries: number;
@@ -61,7 +64,7 @@ export async function recordFailure(
     values: [task, accountId, item, cause, PERSISTENT.has(task)],
   });
   assert(row !== undefined, 'a row is inserted or updated');
-  return { accountId, item, cause, tries: row.tries };
+  return { accountId, item, error, cause, tries: row.tries };
 }
 
 /** While the task has no failure, this reads one entry of an index and writes nothing. */
@@ -77,6 +80,32 @@ export async function clearFailures(
       where task = $1::text and ((account_id, item) in (select * from unnest($2::text[], $3::text[]))) is true`,
     values: [task, keys.map(({ accountId }) => accountId), keys.map(({ item }) => item)],
   });
+}
+
+/** A single failure, such as a deadlock, needs nobody. */
+const IS_REPEATED = 'tries > 1 and lapses_at > now()';
+const MAX_NAMED = 5;
+
+/** Names the oldest repeated failures, for `tekil status` and the console. */
+export async function checkTasks(queryable: Queryable): Promise<Omit<CheckBody, 'name'>> {
+  const rows = await allRows<{ text: string; count: number }>(queryable, {
+    text: `
+      select format('%s fails for %s: %s', task, trim(account_id || ' ' || item), cause) as "text", count(*) over ()::integer as "count"
+      from task_failures where ${IS_REPEATED} order by since, account_id limit ${MAX_NAMED}`,
+  });
+  if (rows[0] === undefined) return { isGood: true, detail: 'none keeps failing for an account' };
+  const others = rows[0].count > MAX_NAMED ? [`and ${rows[0].count - MAX_NAMED} more`] : [];
+  return { isGood: false, detail: [...rows.map(({ text }) => text), ...others].join('; ') };
+}
+
+/** Counts the accounts for which a task has kept failing for a minute. */
+export async function countFailingAccounts(queryable: Queryable): Promise<number> {
+  const row = await firstRow<{ count: number }>(queryable, {
+    text: `
+      select count(distinct account_id)::integer as "count" from task_failures
+      where ${IS_REPEATED} and failed_at >= since + interval '1 minute'`,
+  });
+  return row?.count ?? 0;
 }
 
 /** A time that is further ahead than the longest pause is from before a change of the clock. */

@@ -250,6 +250,7 @@ const METRICS = {
     'The longest time for which a margin account has been at CLOSE_OUT, or without figures',
   ),
   accountsWithoutTerms: sampled('tekil_accounts_without_terms', 'Accounts that hold positions without terms'),
+  failingAccounts: sampled('tekil_failing_accounts', 'Accounts for which a task keeps failing'),
   negativeEquities: sampled('tekil_negative_equities', 'Margin accounts whose equity is negative'),
   nightWaitingSeconds: sampled(
     'tekil_night_waiting_seconds',

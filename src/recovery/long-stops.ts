@@ -1,14 +1,15 @@
+import { isolateAtOnce } from '../db/isolation';
 import { findKnownStops, recordFailures } from '../db/orders/failing-runs';
 import { isDue, nextTry, type Reminder } from '../domain/reminder';
 import { FAILURES_OF_A_STOP } from '../domain/repair';
-import { forEachLimited } from '../platform/limiter';
+import { createLimiter } from '../platform/limiter';
 import { isInvalidArgument } from '../temporal/connection';
 import { listRuns } from '../temporal/list-runs';
 import { hasSeveralBuilds } from '../temporal/pollers';
 import type { RunId } from '../temporal/run-history';
 import { findPendingTask, wakeRun } from '../temporal/run-tasks';
 import type { RecordedRun, TaskFailure } from '../temporal/worker-failures';
-import type { RepairParts } from './repair-run';
+import { withOrderKeys, type RepairParts } from './repair-run';
 
 /** Temporal sets this search attribute after five attempts of a task. */
 const HAS_PROBLEMS = `ExecutionStatus = 'Running' AND TemporalReportedProblems IS NOT NULL`;
@@ -36,28 +37,55 @@ export function watchLongStops(
 ): () => Promise<void> {
   /** The next signal of each examined run; undefined if it gets none. */
   let wakes = new Map<string, Reminder | undefined>();
+  /** The runs whose history the last call could not read. They go behind the others. */
+  let unread = new Set<string>();
   return async () => {
     const listed = await withoutKnownStops(parts, await listRunsWithProblems(parts));
     const ids = new Set(listed.map(({ runId }) => runId));
     wakes = new Map([...wakes].filter(([runId]) => ids.has(runId)));
     if (listed.length === 0 || (await isBehind())) return;
-    const next = listed.filter(({ runId }) => !wakes.has(runId)).slice(0, MAX_RUNS_PER_CALL);
-    const replayable = await examine(parts, next, replay);
+    const next = listed
+      .filter(({ runId }) => !wakes.has(runId))
+      .toSorted((a, b) => Number(unread.has(a.workflowId)) - Number(unread.has(b.workflowId)))
+      .slice(0, MAX_RUNS_PER_CALL);
+    const failing: RecordedRun[] = [];
+    unread = await forEachRun(parts, next, async (run) => {
+      const task = await findPendingTask(parts, run);
+      // If the first attempt has timed out, the history shows none of the later failures.
+      if (task !== undefined) failing.push({ ...run, events: task.events });
+    });
+    const replayable = await examine(parts, failing, replay);
     const nowMs = Date.now();
-    for (const { runId } of next)
+    for (const { runId } of next.filter(({ workflowId }) => !unread.has(workflowId)))
       wakes.set(runId, replayable.has(runId) ? { atMs: nowMs, tries: 0 } : undefined);
     const due = listed.flatMap((run) => {
       const wake = wakes.get(run.runId);
-      return isDue(wake, nowMs) && wake.tries < MAX_WAKES ? [{ run, wake }] : [];
+      return isDue(wake, nowMs) && wake.tries < MAX_WAKES ? [{ ...run, wake }] : [];
     });
     const isUpgrading = due.length > 0 && (await hasSeveralBuilds(parts));
-    await forEachLimited(due.slice(0, MAX_RUNS_PER_CALL), PARALLEL_RUNS, async ({ run, wake }) => {
+    await forEachRun(parts, due.slice(0, MAX_RUNS_PER_CALL), async ({ wake, ...run }) => {
       wakes.set(run.runId, nextTry(wake, nowMs));
       const task = await findPendingTask(parts, run);
       if (task === undefined || task.attempt < PATIENT_ATTEMPT) return;
       if (task.failures.length > 0 || isUpgrading) await wakeRun(parts, run);
     });
   };
+}
+
+/** Returns the ids of the workflows for which the work has failed. */
+async function forEachRun<T extends RunId>(
+  { pool }: RepairParts,
+  runs: readonly T[],
+  work: (run: T) => Promise<void>,
+): Promise<Set<string>> {
+  const limited = createLimiter(PARALLEL_RUNS);
+  const items = runs.map((run) => ({
+    run,
+    accountId: withOrderKeys([run])[0]?.accountId ?? '',
+    item: run.workflowId,
+  }));
+  const failures = await isolateAtOnce(pool, 'long_stops', items, ({ run }) => limited(() => work(run)));
+  return new Set(failures.map(({ item }) => item));
 }
 
 function listRunsWithProblems(parts: RepairParts): Promise<RunId[]> {
@@ -79,15 +107,9 @@ async function withoutKnownStops({ pool }: RepairParts, runs: readonly RunId[]):
 /** Records the runs that this release can't replay either, and returns the ids of the other failing ones. */
 async function examine(
   parts: RepairParts,
-  runs: readonly RunId[],
+  failing: readonly RecordedRun[],
   replay: Parameters<typeof watchLongStops>[1],
 ): Promise<Set<string>> {
-  const failing: RecordedRun[] = [];
-  await forEachLimited(runs, PARALLEL_RUNS, async (run) => {
-    const task = await findPendingTask(parts, run);
-    // If the first attempt has timed out, the history shows none of the later failures.
-    if (task !== undefined) failing.push({ ...run, events: task.events });
-  });
   // A replay has the same result each time, so one failure is enough.
   const failures = failing.length === 0 ? [] : await replay(failing);
   if (failures.length > 0)

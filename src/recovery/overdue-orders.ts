@@ -13,7 +13,7 @@ import { orderWorkflowId } from '../domain/order';
 import { judgeLook, PATIENCE_WHILE_BEHIND_MS, type Remedy } from '../domain/overdue';
 import { REPAIR_RATE, REPAIRS_OF_A_WORKFLOW } from '../domain/repair';
 import { findRunState, wakeRun } from '../temporal/run-tasks';
-import { finishAndReport, type RoundParts } from './repair-round';
+import { finishAndReport, forEachOrder, type RoundParts } from './repair-round';
 
 export interface OverdueParts extends RoundParts {
   /** True while work waits for Tekil's own workers. */
@@ -22,22 +22,14 @@ export interface OverdueParts extends RoundParts {
 
 /** Gets overdue orders going, or calls a person. Several processes can do this at once. */
 export async function lookAfterOverdueOrders(parts: OverdueParts): Promise<void> {
-  const { pool, limits, logger } = parts;
+  const { pool, limits } = parts;
   await forgetHandledExecutions(pool);
   if ((await noteOverdueOrders(pool, limits)) === 0) return;
   const isBehind = await parts.isBehind();
   // A remedy can cost a status request, like a repair.
   const next = { limit: REPAIR_RATE.count, minAgeMs: isBehind ? PATIENCE_WHILE_BEHIND_MS : 0 };
-  const looks = (await takeOverdueOrders(pool, limits, next)).map((order) =>
-    // It holds up no other order, and has a pause of its own.
-    lookAt(parts, order, isBehind).catch((error: unknown) => {
-      logger.warn(
-        { err: error, workflowId: orderWorkflowId(order) },
-        'could not look after an overdue order; will retry',
-      );
-    }),
-  );
-  await Promise.all(looks);
+  const orders = await takeOverdueOrders(pool, limits, next);
+  await forEachOrder(parts, 'overdue_replacements', orders, (order) => lookAt(parts, order, isBehind));
 }
 
 async function lookAt(parts: OverdueParts, order: OverdueOrder, isBehind: boolean): Promise<void> {

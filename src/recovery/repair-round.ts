@@ -1,3 +1,4 @@
+import { isolateAtOnce } from '../db/isolation';
 import {
   countRecentRepairs,
   countUnfinished,
@@ -11,9 +12,12 @@ import {
   type OrderRunId,
 } from '../db/orders/failing-runs';
 import { beginRepair, listStoppedRuns, takeOverRepairs, type Repair } from '../db/orders/repairs';
+import type { IsolatedTask } from '../db/task-failures';
+import { orderWorkflowId, type OrderKey } from '../domain/order';
 import { FAILURES_OF_A_STOP, HELD_REASONS, REPAIR_RATE, REPAIRS_OF_A_WORKFLOW } from '../domain/repair';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
+import { TemporalUnavailableError } from '../temporal/interfaces';
 import { listRuns } from '../temporal/list-runs';
 import { isFailureOfCode } from '../temporal/run-history';
 import { findPendingTask, revealFailures, type PendingTask } from '../temporal/run-tasks';
@@ -34,13 +38,15 @@ const ROUND = { names: 100, inspections: 40, repairs: REPAIR_RATE.count };
 export async function repairStoppedRuns(parts: RoundParts): Promise<void> {
   const { pool } = parts;
   if ((await countUnfinished(pool)).size === 0) return;
-  await forEachRun(parts, await takeOverRepairs(pool, ROUND.repairs), (repair) =>
+  await forEachOrder(parts, 'repairs', await takeOverRepairs(pool, ROUND.repairs), (repair) =>
     finishAndReport(parts, repair),
   );
   await forgetOldFailures(pool);
   await findWorkflowIds(parts);
-  await forEachRun(parts, await takeRunsToInspect(pool, ROUND.inspections), (run) => inspect(parts, run));
-  await forEachRun(parts, await listStoppedRuns(pool, ROUND.repairs), async (run) => {
+  await forEachOrder(parts, 'repairs', await takeRunsToInspect(pool, ROUND.inspections), (run) =>
+    inspect(parts, run),
+  );
+  await forEachOrder(parts, 'repairs', await listStoppedRuns(pool, ROUND.repairs), async (run) => {
     // It may have gone on while it waited.
     if ((await inspect(parts, run)) !== 'stopped') return;
     const repair = await beginRepair(pool, run);
@@ -48,18 +54,23 @@ export async function repairStoppedRuns(parts: RoundParts): Promise<void> {
   });
 }
 
-/** A run that can't be handled now holds up no other. */
-async function forEachRun<T extends OrderRunId>(
-  { logger }: RoundParts,
-  runs: readonly T[],
-  work: (run: T) => Promise<unknown>,
+/** Works on orders whose workflows are stuck. A call to one of those can time out while Temporal is well, so that fails no turn. */
+export async function forEachOrder<T extends OrderKey>(
+  { pool, logger }: RoundParts,
+  task: IsolatedTask,
+  orders: readonly T[],
+  work: (order: T) => Promise<unknown>,
 ): Promise<void> {
-  const guarded = (run: T): Promise<unknown> =>
-    work(run).catch((error: unknown) => {
-      const { workflowId, runId } = run;
-      logger.warn({ err: error, workflowId, runId }, 'a step in the repair of a workflow failed; will retry');
-    });
-  await Promise.all(runs.map(guarded));
+  await isolateAtOnce(pool, task, orders, (order) =>
+    work(order).catch((error: unknown) => {
+      if (!(error instanceof TemporalUnavailableError)) throw error;
+      const workflowId = orderWorkflowId(order);
+      logger.warn(
+        { err: error, sample: task, workflowId },
+        'a stuck workflow could not be reached; will retry',
+      );
+    }),
+  );
 }
 
 async function findWorkflowIds(parts: RoundParts): Promise<void> {

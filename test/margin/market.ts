@@ -44,6 +44,8 @@ type Prices = Readonly<Record<string, string | null>>;
 /** Prices, samples and close-outs on the real database, each when the test says so. */
 export class Market {
   readonly pool: Pool;
+  /** Without it, a task that fails for one account fails the test. */
+  allowsFailures = false;
   #prices: Prices = { EURUSD: '1.1', GBPUSD: '1.25', USDJPY: '150', ES: '5000', UK100: '8000' };
   /** The gate's clock, on which samples are a second apart. */
   #gateMs = Date.now();
@@ -95,6 +97,7 @@ export class Market {
   async sample(change: Prices = {}): Promise<void> {
     await this.read(change);
     await judgeLevels(this.pool);
+    await this.#requireNoFailure();
   }
 
   /** Two samples make quotes the price, with a narrow band. Eight also make them that of a market that closes next. */
@@ -106,6 +109,13 @@ export class Market {
   async closeOut(parts = this.parts): Promise<void> {
     await this.pool.query('update margin_levels set round_at = null');
     await planCloseOuts(parts, () => undefined);
+    await this.#requireNoFailure();
+  }
+
+  async #requireNoFailure(): Promise<void> {
+    if (this.allowsFailures) return;
+    const { rows } = await this.pool.query('delete from task_failures returning task, account_id, cause');
+    if (rows.length > 0) throw new Error(JSON.stringify(rows));
   }
 
   async account(deposit: string, rule: Partial<TradingRuleChange> = {}): Promise<MarginAccount> {

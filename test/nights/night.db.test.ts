@@ -297,10 +297,11 @@ describe('a night', () => {
     expect(await broker.run()).toMatchObject({ entries: 2 });
   });
 
-  test('reaches the last account although one fails, and although it is asked for again and again', async () => {
+  test('reaches the last account although several fail, and although it is asked for again and again', async () => {
     const { pool } = database;
     const last = new Client(pool, 'zinc');
-    for (const each of [client, last]) await each.trade('EURUSD', '100000', '1.1', at(MON));
+    const others = [1, 2, 3, 4].map((number) => new Client(pool, `${client.accountId}-${number}`));
+    for (const each of [client, ...others, last]) await each.trade('EURUSD', '100000', '1.1', at(MON));
     await pool.query(`
       insert into positions (account_id, symbol, quantity) select 'idle-' || n, 'EURUSD', 0 from generate_series(1, 100) n;
       alter table movements add constraint broken check (account_id = 'zinc')`);
@@ -314,7 +315,9 @@ describe('a night', () => {
       obstacle: expect.stringContaining(client.accountId) as string,
     });
     await pool.query('alter table movements drop constraint broken');
-    expect(await broker.run()).toMatchObject({ entries: 1, waitingSince: null, obstacle: null });
+    expect((await pool.query('select from task_failures')).rowCount).toBe(5);
+    expect(await broker.run()).toMatchObject({ entries: 5, waitingSince: null, obstacle: null });
+    expect((await pool.query('select from task_failures')).rowCount).toBe(0);
   });
 
   test('takes no rate or price that is probably a mistake, unless it is allowed', async () => {

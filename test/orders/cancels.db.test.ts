@@ -228,7 +228,7 @@ test('an expired order gets one cancel, also if an earlier one was refused', asy
   await cancel(order);
   await report(order, 'CANCEL_REJECTED');
   await database.pool.query('update orders set expire_at = now() where id = $1', [order.id]);
-  expect(await listExpiredOrders(database.pool)).toEqual([order.id]);
+  expect(await listExpiredOrders(database.pool)).toMatchObject([{ id: order.id }]);
   await cancel(order);
   await report(order, 'CANCEL_REJECTED', { attempt: 2 });
   expect(await listExpiredOrders(database.pool)).toEqual([]);

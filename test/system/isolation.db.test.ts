@@ -1,7 +1,13 @@
 import { isolateAtOnce, isolateBatch } from '../../src/db/isolation';
 import { countLevels, judgeLevels } from '../../src/db/margin/levels';
+import { checkAftermath } from '../../src/db/margin/aftermath';
+import { cancelExpiredOrders, listExpiredOrders } from '../../src/db/orders/cancels';
+import { storeOperatorsCancel, sweepDueMassCancels, sweepMassCancel } from '../../src/db/orders/mass-cancels';
 import type { Pool } from '../../src/db/pool';
+import { verifyPositions } from '../../src/db/positions/verify-positions';
+import { checkTasks, countFailingAccounts } from '../../src/db/task-failures';
 import { TemporalNotReadyError, TemporalUnavailableError } from '../../src/temporal/interfaces';
+import { ClosingDesk, WHOLE } from '../margin/closing-desk';
 import { Market } from '../margin/market';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
@@ -63,6 +69,19 @@ describe('a batch', () => {
     expect(await recorded()).toEqual([]);
   });
 
+  test('names an account from its second failure on, and counts it after a minute', async () => {
+    await run('b');
+    expect(await checkTasks(pool)).toMatchObject({ isGood: true });
+    await pool.query(`update task_failures set since = since - interval '1 minute'`);
+    await run('bc');
+    expect([await checkTasks(pool), await countFailingAccounts(pool)]).toEqual([
+      { isGood: false, detail: 'night fails for b: Error: broken' },
+      1,
+    ]);
+    await pool.query('update task_failures set lapses_at = now()');
+    expect([await checkTasks(pool), await countFailingAccounts(pool)]).toMatchObject([{ isGood: true }, 0]);
+  });
+
   test('fails if one account after the other times out, but gets further the next time', async () => {
     await expect(run('abcd', withCode('57014'))).rejects.toThrow('57014');
     expect(await run('abcd', withCode('57014'))).toEqual(['e']);
@@ -72,8 +91,82 @@ describe('a batch', () => {
 describe('the others go on if one account', () => {
   async function setup() {
     const market = await Market.open(pool);
+    market.allowsFailures = true;
     return { market, bad: await market.accountA(), good: await market.accountA() };
   }
+
+  async function withStops() {
+    const { market, bad, good } = await setup();
+    for (const each of [bad, good])
+      await new ClosingDesk(market, each).rest('stop', '200000', { stopPrice: '1' });
+    return { market, bad, good };
+  }
+
+  test('cannot be closed out', async () => {
+    const { market, bad, good } = await setup();
+    await market.hold({ EURUSD: '1.04' });
+    await whileBroken('close_out_claims', bad.accountId, () => market.closeOut());
+    expect([await good.closingOrders(), await recorded()]).toEqual([
+      [WHOLE],
+      [`close_outs ${bad.accountId}`],
+    ]);
+    await market.closeOut();
+    expect([await bad.closingOrders(), await recorded()]).toEqual([[WHOLE], []]);
+  });
+
+  test('cannot be told that it has lost its stop', async () => {
+    const { market, bad, good } = await withStops();
+    const flagged = 'select client_order_id from orders where account_id = $1 and attention is not null';
+    await market.hold({ EURUSD: '1.04' });
+    await market.closeOut();
+    for (const each of [bad, good]) await each.report('stop', 'CANCELLED', { cumulativeQuantity: '0' });
+    await whileBroken('orders', bad.accountId, () => checkAftermath(pool, 0));
+    expect([await good.list(flagged), await recorded()]).toEqual([
+      ['stop'],
+      [`protection ${bad.accountId} stop`],
+    ]);
+    await checkAftermath(pool, 0);
+    expect([await bad.list(flagged), await recorded()]).toEqual([['stop'], []]);
+  });
+
+  test('has an expired order that cannot be cancelled', async () => {
+    const { bad, good } = await withStops();
+    for (const each of [bad, good])
+      await each.list(`update orders set time_in_force = 'gtd', expire_at = now() where account_id = $1`);
+    await whileBroken('order_events', bad.accountId, async () => {
+      await cancelExpiredOrders(pool);
+      await pool.query(`update task_failures set retry_at = now() + interval '30 s'`);
+      expect([await good.cancelled(), await listExpiredOrders(pool)]).toEqual([['stop'], []]);
+    });
+    await cancelExpiredOrders(pool);
+    expect([await bad.cancelled(), await recorded()]).toEqual([['stop'], []]);
+  });
+
+  test('has an order that cancel-all cannot cancel', async () => {
+    const { bad, good } = await withStops();
+    const request = await storeOperatorsCancel(pool, {}, { keyId: 'ann', requestId: 'r' });
+    await whileBroken('order_events', bad.accountId, () =>
+      expect(sweepMassCancel(pool, request)).rejects.toThrow('broken'),
+    );
+    expect([await good.cancelled(), await recorded()]).toEqual([
+      ['stop'],
+      [`mass_cancels ${bad.accountId} stop`],
+    ]);
+    await pool.query('update mass_cancels set sweep_at = now()');
+    await sweepDueMassCancels(pool, () => undefined);
+    expect([await bad.cancelled(), await recorded()]).toEqual([['stop'], []]);
+  });
+
+  test('cannot be verified', async () => {
+    const { bad, good } = await setup();
+    await bad.list(`update positions set settled = '{"fills": {"USD": "none"}}' where account_id = $1`);
+    await good.list('update positions set quantity = 1 where account_id = $1');
+    const found: string[] = [];
+    await verifyPositions(pool, undefined, ({ accountId, where }) => found.push(`${accountId} ${where}`));
+    expect(found).toEqual(
+      expect.arrayContaining([`${bad.accountId} verification`, `${good.accountId} position`]),
+    );
+  });
 
   test('cannot be judged, however many changes it has', async () => {
     const { market, bad, good } = await setup();

@@ -1,5 +1,7 @@
 import { AWAITED_TOTAL } from '../../contracts/set-aside-report';
+import { isolateInTurn } from '../isolation';
 import { allRows, type Pool } from '../pool';
+import { isUnpaused, type FailureKey } from '../task-failures';
 import { decide, DecisionRefusedError } from './operator-decisions';
 
 const MAX_NOTICES = 100;
@@ -15,26 +17,27 @@ const DECISION = {
 
 /** Discards the adapters' notices of missing fills that are booked by now, which also ends the attention of their orders. */
 export async function discardNoticesOfLateFills(pool: Pool): Promise<void> {
-  for (const { eventId } of await findOutdatedNotices(pool)) {
+  await isolateInTurn(pool, 'late_fills', await findOutdatedNotices(pool), async ({ item: eventId }) => {
     try {
       await decide(pool, { ...DECISION, eventId }, () => ({ fault: 'a notice is never applied' }));
     } catch (error) {
       // An operator was faster.
       if (!(error instanceof DecisionRefusedError)) throw error;
     }
-  }
+  });
 }
 
 /** A trade from after a notice isn't the one that was missing. */
-function findOutdatedNotices(pool: Pool): Promise<{ eventId: string }[]> {
+function findOutdatedNotices(pool: Pool): Promise<FailureKey[]> {
   return allRows(pool, {
     text: `
-      select 'q' || q.id as "eventId" from quarantined_events q
+      select 'q' || q.id as "item", q.account_id as "accountId" from quarantined_events q
       where q.decision_id is null and q.event_type = 'SET_ASIDE' and strpos(q.payload, $1::text) > 0
         and substring(q.payload from $2::text)::numeric <= (
           select sum(${TRADED_QUANTITY}) from fills f
           where (f.account_id, f.client_order_id) = (q.account_id, q.client_order_id)
             and f.source = q.source and f.executed_at <= q.quarantined_at)
+        and ${isUnpaused('late_fills', 'q.account_id', `'q' || q.id`)}
       limit ${MAX_NOTICES}`,
     values: [AWAITED_TOTAL, TOTAL_IN_PAYLOAD],
   });

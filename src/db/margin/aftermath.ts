@@ -2,10 +2,12 @@ import { CLOSE_OUT_REASONS, withoutReason, withReasons } from '../../domain/atte
 import type { OrderKey } from '../../domain/order';
 import { MAIN_VENUE } from '../../domain/venue';
 import { ARE_BOOKS_COMPLETE } from '../books';
+import { isolateInTurn } from '../isolation';
 import { storeAttention } from '../orders/attention';
 import { IS_OPEN } from '../orders/open-orders';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { allRows, type Pool } from '../pool';
+import { isUnpaused } from '../task-failures';
 import { inTransaction } from '../transaction';
 
 /** Tells operators what close-outs have left behind: a position without its stop, or one that a closing order has opened. */
@@ -55,6 +57,7 @@ const CHANGES = `
     lateral (select case closing_side when 'sell' then q.quantity else -q.quantity end as held) signed) position,
   lateral (select ${STATE} as state offset 0) judged
   where w.state <> 'settled' and judged.state <> w.state and ${ARE_BOOKS_COMPLETE}
+    and ${isUnpaused('protection', 'o.account_id', 'o.client_order_id')}
   order by judged.state = 'raised' desc limit ${MAX_CHANGES}`;
 
 /**
@@ -67,8 +70,8 @@ export async function checkAftermath(pool: Pool, graceMs: number): Promise<void>
     (connection) => allRows<Change>(connection, { text: CHANGES, values: [graceMs] }),
     { readsByKey: true },
   );
-  for (const { id, closesOut, since, state, ...key } of changes)
-    await inTransaction(pool, async (connection) => {
+  await isolateInTurn(pool, 'protection', changes, ({ id, closesOut, since, state, ...key }) =>
+    inTransaction(pool, async (connection) => {
       const { attention } = await lockAcceptedOrder(connection, key);
       const { rowCount } = await connection.query({
         text: `
@@ -79,5 +82,6 @@ export async function checkAftermath(pool: Pool, graceMs: number): Promise<void>
       const reason = CLOSE_OUT_REASONS[closesOut ? 'overclosed' : 'stop_missing'];
       const change = state === 'raised' ? withReasons : withoutReason;
       if (rowCount === 1) await storeAttention(connection, key, change(attention, reason));
-    });
+    }),
+  );
 }

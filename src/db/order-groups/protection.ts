@@ -3,12 +3,14 @@ import { REASONS, withoutReason, withReasons } from '../../domain/attention';
 import type { GroupKey } from '../../domain/order-groups/group';
 import { findGaps, type Gap, type UncoveredPosition } from '../../domain/order-groups/share-checks';
 import { BOOKS_STATE } from '../books';
+import { isolateInTurn } from '../isolation';
 import { takesTurn, TURNS } from '../locks';
 import { storeAttention } from '../orders/attention';
 import { isOfKindThat } from '../orders/group-kinds';
 import { IS_OPEN } from '../orders/open-orders';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
+import { isUnpaused } from '../task-failures';
 import { inTransaction } from '../transaction';
 import { IS_LIVE, listChildren } from './groups';
 import { HELD, LOT, POSITION, REDEFINITIONS } from './situation';
@@ -182,11 +184,15 @@ async function readPositions(connection: PoolClient): Promise<Reading> {
   return row;
 }
 
-/** Stores the present gaps. One that has closed is deleted, or keeps a quantity of 0 until its reason for attention is removed. */
+/**
+ * Stores the present gaps. One that has closed is deleted, or keeps a quantity of 0 until its reason for attention is removed.
+ * @param unjudged accounts whose gaps aren't all known, and so stay
+ */
 async function recordGaps(
   connection: PoolClient,
   gaps: readonly (Gap & GroupKey)[],
   unlisted: Reading['unlisted'],
+  unjudged: readonly string[],
 ): Promise<void> {
   await connection.query({
     text: `
@@ -194,8 +200,10 @@ async function recordGaps(
         select * from json_to_recordset($1::json) as gap ("accountId" text, "groupId" text, quantity numeric, stops numeric)
       ), unlisted as (
         delete from open_brackets where id = any ($2::bigint[]) and (account_id, group_id) not in (select account_id, group_id from found)
+          and account_id <> all ($3::text[])
       ), closed as materialized (
-        select account_id, group_id from protection_gaps except select account_id, group_id from found
+        select account_id, group_id from protection_gaps where account_id <> all ($3::text[])
+        except select account_id, group_id from found
       ), forgotten as (
         delete from protection_gaps p using closed c where (p.account_id, p.group_id) = (c.account_id, c.group_id) and not p.is_raised
       ), emptied as (
@@ -208,7 +216,7 @@ async function recordGaps(
       set quantity = excluded.quantity, covered = excluded.covered,
           since = case when excluded.covered > p.covered then excluded.since else p.since end
       where (p.quantity, p.covered) <> (excluded.quantity, excluded.covered)`,
-    values: [JSON.stringify(gaps), unlisted],
+    values: [JSON.stringify(gaps), unlisted, unjudged],
   });
 }
 
@@ -249,19 +257,23 @@ export async function checkProtection(pool: Pool, graceMs: number): Promise<void
     });
     if (turn === undefined) return [];
     const { positions, unlisted } = await readPositions(connection);
-    const gaps = positions.flatMap(({ accountId, ...position }) =>
-      findGaps(position).map((gap) => ({ ...gap, accountId })),
-    );
-    await recordGaps(connection, gaps, unlisted);
+    const gaps: (Gap & GroupKey)[] = [];
+    const items = positions.map((position) => ({ ...position, item: '(its stops)' }));
+    const failures = await isolateInTurn(connection, 'protection', items, ({ accountId, ...position }) => {
+      for (const gap of findGaps(position)) gaps.push({ ...gap, accountId });
+    });
+    const unjudged = failures.map(({ accountId }) => accountId);
+    await recordGaps(connection, gaps, unlisted, unjudged);
     return allRows<GroupKey>(connection, {
       text: `
         select account_id as "accountId", group_id as "groupId" from protection_gaps
-        where ${IS_TO_CHANGE} order by since limit ${MAX_CHANGES}`,
+        where ${IS_TO_CHANGE} and ${isUnpaused('protection', 'account_id', 'group_id')} order by since limit ${MAX_CHANGES}`,
       values: [graceMs],
     });
   });
-  for (const key of changes)
-    await inTransaction(pool, (connection) => changeAttention(connection, key, graceMs));
+  await isolateInTurn(pool, 'protection', changes, (key) =>
+    inTransaction(pool, (connection) => changeAttention(connection, key, graceMs)),
+  );
 }
 
 /** Counts the groups whose gap has lasted too long, whether or not an operator has seen it. */

@@ -9,8 +9,10 @@ import {
 import type { PositionHistory } from '../../domain/order-groups/shares';
 import { quoteText, type Quote } from '../../domain/price';
 import { ARE_BOOKS_COMPLETE } from '../books';
+import { isolateBatch, isolateInTurn } from '../isolation';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, firstRow, growingPause, type Queryable } from '../pool';
+import type { FailureKey } from '../task-failures';
 import { BLOCKED_VENUES } from '../orders/planned-commands';
 import { HAS_EXITS, IS_LIVE, IS_PLANNED } from './groups';
 import { HELD, IS_TRADING, LOT, POSITION, REDEFINITIONS } from './situation';
@@ -180,31 +182,31 @@ export async function wakeByPositions(queryable: Queryable): Promise<void> {
     select account_id, group_id from order_groups g join ${REDEFINITIONS} r using (account_id, symbol)
     where ${IS_LIVE} and ${IS_PLANNED} and r.effective_at > g.accepted_at`;
   const isOpen = `${IS_LIVE} and ${IS_PLANNED} and ${HAS_EXITS} and (${OPEN})::numeric > 0`;
-  const positions = await allRows<{ accountId: string; held: string; brackets: PlannedBracket[] }>(
-    queryable,
-    {
-      text: `
+  const positions = await allRows<FailureKey & { held: string; brackets: PlannedBracket[] }>(queryable, {
+    text: `
       with outdated as (${wakingOnce('position', outdated)}), positions as materialized (
         select ${POSITION}, sum((${OPEN})::numeric) as open, ${HELD} as held from order_groups g where ${isOpen} group by ${POSITION}
       )
-      select account_id as "accountId", trim_scale(held)::text as "held", (
+      select account_id as "accountId", symbol as "item", trim_scale(held)::text as "held", (
         select json_agg(json_build_object(
           'groupId', group_id, 'open', ${OPEN}, 'claimed', trim_scale(claimed_quantity)::text,
           'isChanged', exists (select from group_wakes w where (w.account_id, w.group_id, w.cause) = (g.account_id, g.group_id, 'order'))
         ) order by accepted_at, group_id)
         from order_groups g where (${POSITION}) = (p.account_id, p.symbol, p.side, p.venue) and ${isOpen}) as "brackets"
       from positions p where open > held`,
-    },
-  );
-  const keys = positions.flatMap(({ accountId, held, brackets }) =>
-    findTooLarge(brackets, held).map(({ groupId }) => ({ accountId, groupId })),
-  );
-  await wakeForPosition(queryable, keys);
+  });
+  await isolateBatch(queryable, 'group_markets', positions, async (some) => {
+    const keys = some.flatMap(({ accountId, held, brackets }) =>
+      findTooLarge(brackets, held).map(({ groupId }) => ({ accountId, groupId })),
+    );
+    await wakeForPosition(queryable, keys);
+  });
 }
 
 /** Wakes the brackets that have released what the books now show as kept, unless other orders have taken the place of their exits. */
 export async function wakeByCorrections(queryable: Queryable): Promise<void> {
-  for (const { brackets, history } of await listSparePositions(queryable)) {
+  const positions = await listSparePositions(queryable);
+  await isolateInTurn(queryable, 'protection', positions, async ({ brackets, history }) => {
     const grown = history === null ? [] : findTooSmall(brackets, history);
     const limited = grown.find(({ needsRoom }) => needsRoom);
     const room = limited === undefined ? '0' : await findFreeRoom(queryable, limited);
@@ -212,10 +214,10 @@ export async function wakeByCorrections(queryable: Queryable): Promise<void> {
       queryable,
       grown.filter(({ needsRoom, growth }) => !needsRoom || growth.lte(room)),
     );
-  }
+  });
 }
 
-interface SparePosition {
+interface SparePosition extends FailureKey {
   readonly brackets: readonly (ShrunkBracket & GroupKey & { readonly needsRoom: boolean })[];
   readonly history: PositionHistory | null;
 }
@@ -229,9 +231,9 @@ function listSparePositions(queryable: Queryable): Promise<SparePosition[]> {
         from watched_brackets() g where ${IS_PLANNED} and g.status <> 'CANCELLED'
         group by ${POSITION} having bool_or(${RELEASED} <> '0')
       ), spare as materialized (
-        select account_id, shrunk, ${IS_CHECKED} as is_checked, ${HISTORY} as history from positions g where ${HELD} > claimed
+        select account_id, symbol, shrunk, ${IS_CHECKED} as is_checked, ${HISTORY} as history from positions g where ${HELD} > claimed
       )
-      select history as "history", (
+      select account_id as "accountId", symbol as "item", history as "history", (
         select json_agg(json_build_object(
           'accountId', g.account_id, 'groupId', g.group_id, 'open', ${OPEN}, 'released', ${RELEASED}, 'lot', trim_scale(${LOT})::text,
           'needsRoom', p.is_checked or not g.${IS_LIVE}))

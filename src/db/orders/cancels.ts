@@ -4,7 +4,9 @@ import { MAX_CANCEL_ATTEMPTS } from '../../domain/order-progress';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import type { Routed } from '../../domain/venue';
 import { BOOKS_STATE } from '../books';
+import { isolateBatch, isolateInTurn } from '../isolation';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
+import { isUnpaused } from '../task-failures';
 import { IS_OPEN, MAY_BE_LIVE } from './open-orders';
 import { ROUTE } from './orders';
 
@@ -125,10 +127,10 @@ export function recordCancels(
  * doesn't matter which of the two answers was booked first.
  */
 export async function repeatEarlyCancels(queryable: Queryable): Promise<void> {
-  const refused = await allRows<RecordedCancel & { readonly sentBy: Sender | null }>(queryable, {
+  const refused = await allRows<RecordedCancel & OrderKey & { readonly sentBy: Sender | null }>(queryable, {
     text: `
       with early as (
-        select e.*, o.cancel_attempt, o.cancel_requested_at is null as is_answered,
+        select e.*, o.account_id, o.client_order_id, o.cancel_attempt, o.cancel_requested_at is null as is_answered,
                o.${IS_OPEN} and o.cancel_attempt - o.unanswered_cancels = e.attempt
                  and o.unanswered_cancels < ${MAX_CANCEL_ATTEMPTS} as counts,
                o.${IS_ACKNOWLEDGED} and (o.requested_quantity is null or not exists (
@@ -141,15 +143,14 @@ export async function repeatEarlyCancels(queryable: Queryable): Promise<void> {
           select order_id from early_cancels where (order_id, attempt) in (select order_id, attempt from early where not counts)
           for update skip locked))
       )
-      select order_id::text as "orderId", cancel_attempt as "attempt", nullif(sent_by, '{}') as "sentBy"
-      from early where counts and is_answered and is_ready order by requested_at limit ${CANCELS_PER_BATCH}`,
+      select order_id::text as "orderId", cancel_attempt as "attempt", nullif(sent_by, '{}') as "sentBy",
+             account_id as "accountId", client_order_id as "clientOrderId"
+      from early where counts and is_answered and is_ready and ${isUnpaused('cancel_follow_ups', 'account_id', 'client_order_id')}
+      order by requested_at limit ${CANCELS_PER_BATCH}`,
   });
-  for (const { orderId, attempt, sentBy } of refused)
-    await recordCancels(queryable, [orderId], {
-      sentBy: sentBy ?? undefined,
-      repeats: attempt,
-      skipsLocked: true,
-    });
+  await isolateInTurn(queryable, 'cancel_follow_ups', refused, ({ orderId, attempt, sentBy }) =>
+    recordCancels(queryable, [orderId], { sentBy: sentBy ?? undefined, repeats: attempt, skipsLocked: true }),
+  );
 }
 
 /** Returns true if the order's recorded cancel has to wait for a command that its group is publishing. */
@@ -174,21 +175,31 @@ export async function isBeyondReplacing(queryable: Queryable, key: OrderKey): Pr
   return row !== undefined;
 }
 
-/** Lists the ids of open good-till-date orders that have had no cancel since their expiry. A recovery ends first. */
-export async function listExpiredOrders(queryable: Queryable): Promise<string[]> {
-  const rows = await allRows<{ id: string }>(queryable, {
+/** Lists the open good-till-date orders that have had no cancel since their expiry. A recovery ends first. */
+export function listExpiredOrders(queryable: Queryable): Promise<(OrderKey & { readonly id: string })[]> {
+  return allRows(queryable, {
     name: 'list-expired-orders',
     text: `
-      select id::text as "id" from orders o
+      select id::text as "id", account_id as "accountId", client_order_id as "clientOrderId" from orders o
       where expire_at <= now() and cancel_requested_at is null and ${IS_OPEN}
         and not exists (
           select from order_events e
           where (e.account_id, e.client_order_id) = (o.account_id, o.client_order_id)
             and e.type = 'CANCEL_REQUESTED' and e.recorded_at >= o.expire_at offset 0)
         and (select recovery_from from event_publication where only_row) is null
+        and ${isUnpaused('expiries', 'account_id', 'client_order_id')}
       order by expire_at limit ${CANCELS_PER_BATCH}`,
   });
-  return rows.map(({ id }) => id);
+}
+
+/** Records the cancels of a batch of expired orders, and returns their number. */
+export async function cancelExpiredOrders(queryable: Queryable): Promise<number> {
+  let count = 0;
+  await isolateBatch(queryable, 'expiries', await listExpiredOrders(queryable), async (orders) => {
+    const ids = orders.map(({ id }) => id);
+    count += (await recordCancels(queryable, ids, { skipsLocked: true })).length;
+  });
+  return count;
 }
 
 /** A cancel with its order, which has its present terms. */

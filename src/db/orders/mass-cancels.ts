@@ -3,7 +3,9 @@ import type { Sender } from '../../contracts/order-messages';
 import type { OpenOrderScope } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
 import { OPERATOR_END } from '../../domain/execution';
+import { isolateBatch } from '../isolation';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
+import type { Failure } from '../task-failures';
 import { CANCELS_PER_BATCH, recordCancels, type RecordedCancel } from './cancels';
 import {
   cancelOpenGroups,
@@ -106,22 +108,45 @@ export function takeMassCancels(queryable: Queryable): Promise<MassCancel[]> {
   });
 }
 
-/** Records the cancels that a request still lacks. Safe to repeat, also in two processes at once. */
+/** One turn of the task. */
+export async function sweepDueMassCancels(queryable: Queryable, onRecorded: () => void): Promise<void> {
+  for (const request of await takeMassCancels(queryable)) await sweepOrders(queryable, request, onRecorded);
+}
+
+/**
+ * Records the cancels that a request still lacks. Safe to repeat, also in two processes at once.
+ * @throws after all other cancels are recorded, if one has failed. The request's progress doesn't count that order
+ */
 export async function sweepMassCancel(
   queryable: Queryable,
   request: MassCancel,
   onRecorded: () => void = () => undefined,
 ): Promise<void> {
-  if (request.hasEnded) return;
+  const [failure] = await sweepOrders(queryable, request, onRecorded);
+  if (failure !== undefined) throw failure.error;
+}
+
+async function sweepOrders(
+  queryable: Queryable,
+  request: MassCancel,
+  onRecorded: () => void,
+): Promise<Failure[]> {
+  if (request.hasEnded) return [];
   const { id, scope, sentBy, isOperators } = request;
   // Groups go first: a TWAP has no open order between two slices.
   let isDone = await cancelOpenGroups(queryable, request, scope);
-  const cancel = async (due: readonly Pick<OpenOrder, 'id'>[]): Promise<void> => {
+  const record = async (due: readonly Pick<OpenOrder, 'id'>[]): Promise<void> => {
     const orderIds = due.map((order) => order.id);
     const recorded = await recordCancels(queryable, orderIds, { sentBy, skipsLocked: true });
     onRecorded();
     if (recorded.length < due.length) isDone = false;
     await addOrders(queryable, id, recorded);
+  };
+  const failures: Failure[] = [];
+  const cancel = async (
+    due: readonly Pick<OpenOrder, 'id' | 'accountId' | 'clientOrderId'>[],
+  ): Promise<void> => {
+    failures.push(...(await isolateBatch(queryable, 'mass_cancels', due, record)));
   };
   for await (const due of pagesOfOpenOrders(queryable, scope, request)) await cancel(due);
   const inDoubt = await listOrdersInDoubt(queryable, scope, request, CANCELS_PER_BATCH);
@@ -130,7 +155,8 @@ export async function sweepMassCancel(
   isDone &&= isOperators ? inDoubt.length === 0 : uncancelled.length < CANCELS_PER_BATCH;
   if (isOperators)
     isDone &&= (await listOpenOrders(queryable, scope, { after: undefined, limit: 1 })).length === 0;
-  await endSweep(queryable, request, isDone);
+  await endSweep(queryable, request, isDone && failures.length === 0);
+  return failures;
 }
 
 /** Yields the open orders of a scope in batches. */

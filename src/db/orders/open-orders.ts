@@ -93,10 +93,10 @@ export function listOrdersInDoubt(
   scope: OpenOrderScope,
   sweep: Sweep,
   limit: number,
-): Promise<{ readonly id: string; readonly isDue: boolean }[]> {
+): Promise<(OrderKey & { readonly id: string; readonly isDue: boolean })[]> {
   return allRows(queryable, {
     text: `
-      select o.id::text as "id", is_due as "isDue"
+      select o.id::text as "id", o.account_id as "accountId", o.client_order_id as "clientOrderId", is_due as "isDue"
       from orders o, mass_cancels m, lateral (select o.id <> all (m.order_ids)) d (is_due)
       where m.id = $7::bigint and o.${MAY_BE_LIVE} and ${IN_SCOPE} and o.accepted_at < ${REACH}
         and (not o.closes_out or m.cancel_id is null)

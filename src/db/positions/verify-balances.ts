@@ -6,6 +6,7 @@ import { totalOf, type Settled } from '../../domain/settlement';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { BELONGS_AT, FOLLOWS_TRADES } from './day-money';
 import type { PositionKey } from './positions';
+import { databaseFault } from '../errors';
 import { inTransaction } from '../transaction';
 import { recomputeSettled } from './settle-position';
 import { findTerms } from '../money/terms';
@@ -48,9 +49,21 @@ export async function verifyBalances(
   let next = accountId ?? (await findNextAccount(pool, ''));
   while (next !== undefined) {
     const account = next;
-    onVerified(await inTransaction(pool, (connection) => verifyAccount(connection, account)));
+    const verified = inTransaction(pool, (connection) => verifyAccount(connection, account));
+    onVerified(await orUnverified({ accountId: account, symbol: 'balances' }, verified));
     next = accountId === undefined ? await findNextAccount(pool, account) : undefined;
   }
+}
+
+/** What can't be calculated again counts as a difference, so that the rest is still verified. */
+export function orUnverified(
+  key: Pick<PositionDifference, 'accountId' | 'symbol'>,
+  verified: Promise<PositionDifference[]>,
+): Promise<PositionDifference[]> {
+  return verified.catch((error: unknown) => {
+    if (databaseFault(error) !== 'permanent') throw error;
+    return [{ ...key, where: 'verification', stored: 'not verified', recomputed: String(error) }];
+  });
 }
 
 /** The row of a balance may be what is missing. */

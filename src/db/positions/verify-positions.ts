@@ -1,7 +1,7 @@
 import type { PositionDifference } from '../../contracts/maintenance';
 import type { Position } from '../../domain/position';
 import { BEFORE_FIRST_FILL } from '../../domain/position-steps';
-import { findMoneyDifferences, verifyBalances } from './verify-balances';
+import { findMoneyDifferences, orUnverified, verifyBalances } from './verify-balances';
 import { allRows, firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { findVenueDifferences } from './venue-positions';
@@ -56,7 +56,7 @@ export async function verifyPositionPage(
   onVerified: (differences: readonly PositionDifference[]) => void,
 ): Promise<PositionKey | undefined> {
   const keys = await listKeys(pool, page);
-  for (const key of keys) onVerified(await verifyPosition(pool, key));
+  for (const key of keys) onVerified(await orUnverified(key, verifyPosition(pool, key)));
   return keys.length < page.limit ? undefined : keys.at(-1);
 }
 

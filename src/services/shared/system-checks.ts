@@ -4,6 +4,7 @@ import type { Config } from '../../config/config';
 import type { CheckBody } from '../../contracts/operator-views';
 import { listHeldRuns } from '../../db/orders/failing-runs';
 import { listStuckOrders } from '../../db/recovery/overdue-orders';
+import { checkTasks } from '../../db/task-failures';
 import { listVenues } from '../../db/venues/venues';
 import { nounFor } from '../../domain/noun-for';
 import { orderWorkflowId } from '../../domain/order';
@@ -51,6 +52,7 @@ export async function checkSystem(
     stores: () => checkStores(config, { temporal, pool, logger }),
     workers: () => checkWorkers(temporal, config),
     workflows: () => checkWorkflows(pool),
+    tasks: () => checkTasks(pool),
     schedules: () => checkSchedules(temporal, config),
     positions: () => checkPositions(temporal, config),
   });

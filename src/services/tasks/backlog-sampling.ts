@@ -21,6 +21,7 @@ import { countUnfinished } from '../../db/orders/failing-runs';
 import { countHoldersWithoutTerms } from '../../db/plans/without-terms';
 import { countStuckOrders } from '../../db/recovery/overdue-orders';
 import type { Pool } from '../../db/pool';
+import { countFailingAccounts } from '../../db/task-failures';
 import { REASONS } from '../../domain/attention';
 import { HELD_STATES } from '../../domain/repair';
 import type { Lifecycle } from '../../platform/lifecycle';
@@ -162,7 +163,7 @@ function attentionSample(pool: Pool, { attentionOrders }: Metrics): Sample {
   };
 }
 
-function stoppedSample(pool: Pool, { stoppedWorkflows }: Metrics): Sample {
+function stoppedSample(pool: Pool, { stoppedWorkflows, failingAccounts }: Metrics): Sample {
   return {
     name: 'stopped',
     take: async () => {
@@ -170,9 +171,11 @@ function stoppedSample(pool: Pool, { stoppedWorkflows }: Metrics): Sample {
       for (const state of ['stopped', 'begun', ...HELD_STATES] as const)
         stoppedWorkflows.set({ state }, counts.get(state) ?? 0);
       stoppedWorkflows.set({ state: 'overdue' }, await countStuckOrders(pool));
+      failingAccounts.set(await countFailingAccounts(pool));
     },
     forget: () => {
       stoppedWorkflows.reset();
+      failingAccounts.remove();
     },
   };
 }

@@ -1,24 +1,23 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Config } from '../../config/config';
 import { messageOf } from '../../contracts/venue-command';
+import { isolateAtOnce } from '../../db/isolation';
 import {
+  cancelExpiredOrders,
   CANCELS_PER_BATCH,
   forgetSettledCancels,
-  listExpiredOrders,
   markCancelsPublished,
-  recordCancels,
   repeatEarlyCancels,
   takeCancelsForWorkflows,
   takeUnpublishedCancels,
   type UnpublishedCancel,
 } from '../../db/orders/cancels';
-import { sweepMassCancel, takeMassCancels } from '../../db/orders/mass-cancels';
+import { sweepDueMassCancels } from '../../db/orders/mass-cancels';
 import type { Pool } from '../../db/pool';
 import { createNameFinder } from '../../db/trading/instrument-names';
 import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
 import type { OutgoingCommand, VenueCommandProducer } from '../../kafka/venue-commands';
 import type { Lifecycle } from '../../platform/lifecycle';
-import { finishAll } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import type { OrderWorkflows } from '../../temporal/interfaces';
@@ -56,11 +55,8 @@ export function startCancelPublisher(lifecycle: Lifecycle, parts: CancelPublishe
   lifecycle.started('cancels on their way', drain);
   // The next turn tries again, and reports a failure.
   const publishMeanwhile = (): void => void publish().catch(() => undefined);
-  const sweep = async (): Promise<void> => {
-    for (const request of await takeMassCancels(pool)) await sweepMassCancel(pool, request, publishMeanwhile);
-  };
-  startTask(lifecycle, parts, 'mass_cancels', sweep);
-  startTask(lifecycle, parts, 'expiries', () => cancelExpiredOrders(pool, publishMeanwhile));
+  startTask(lifecycle, parts, 'mass_cancels', () => sweepDueMassCancels(pool, publishMeanwhile));
+  startTask(lifecycle, parts, 'expiries', () => cancelAllExpired(pool, publishMeanwhile));
   startTask(lifecycle, parts, 'cancels', turn);
   return {
     publish,
@@ -73,11 +69,9 @@ export function startCancelPublisher(lifecycle: Lifecycle, parts: CancelPublishe
   };
 }
 
-async function cancelExpiredOrders(pool: Pool, onRecorded: () => void): Promise<void> {
+async function cancelAllExpired(pool: Pool, onRecorded: () => void): Promise<void> {
   for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
-    const expired = await listExpiredOrders(pool);
-    if (expired.length === 0 || (await recordCancels(pool, expired, { skipsLocked: true })).length === 0)
-      return;
+    if ((await cancelExpiredOrders(pool)) === 0) return;
     onRecorded();
   }
 }
@@ -108,7 +102,9 @@ async function handToWorkflows(pool: Pool, workflows: Pick<OrderWorkflows, 'requ
   for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
     const cancels = await takeCancelsForWorkflows(pool, PARALLEL_WORKFLOWS);
     if (batch === 0 && cancels.length === 0) return pause(BACKLOG_PAUSE_MS);
-    await finishAll(cancels.map(({ attempt, ...key }) => workflows.requestCancel(key, attempt, undefined)));
+    await isolateAtOnce(pool, 'cancel_follow_ups', cancels, ({ attempt, ...key }) =>
+      workflows.requestCancel(key, attempt, undefined),
+    );
     if (cancels.length < PARALLEL_WORKFLOWS) return;
   }
 }

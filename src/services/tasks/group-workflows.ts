@@ -1,6 +1,7 @@
 import type { Client } from '@temporalio/client';
 import type { Config } from '../../config/config';
 import { assert } from '../../domain/assert';
+import { isolateAtOnce } from '../../db/isolation';
 import {
   endHandOvers,
   forgetSettledCommands,
@@ -73,21 +74,28 @@ export function tellWorkflows(parts: GroupWorkflowParts): () => Promise<void> {
     const shown: UnshownGroup[] = [];
     // A workflow that can't be reached holds up no other, and is told again later.
     const telling = [
-      ...commands.map(async (command) => {
-        await handOver(parts, command);
-        handedOver.push(command);
-        told(orderWorkflowId(command.order));
-      }),
-      ...groups.map(async (group) => {
-        await parts.wakeGroup(group);
-        shown.push(group);
-        told(groupWorkflowId(group.request));
-      }),
+      ...commands.map((command) => ({
+        ...command.order,
+        tell: async () => {
+          await handOver(parts, command);
+          handedOver.push(command);
+          told(orderWorkflowId(command.order));
+        },
+      })),
+      ...groups.map((group) => ({
+        ...group.request,
+        tell: async () => {
+          await parts.wakeGroup(group);
+          shown.push(group);
+          told(groupWorkflowId(group.request));
+        },
+      })),
     ];
-    await Promise.allSettled(telling);
-    await endHandOvers(pool, handedOver);
-    await forgetShownChanges(pool, shown);
-    await Promise.all(telling);
+    const forgetTold = async (): Promise<void> => {
+      await endHandOvers(pool, handedOver);
+      await forgetShownChanges(pool, shown);
+    };
+    await isolateAtOnce(pool, 'group_workflows', telling, ({ tell }) => tell(), forgetTold);
   };
 }
 

@@ -1,4 +1,5 @@
 import type { Config } from '../../config/config';
+import { isolateAtOnce } from '../../db/isolation';
 import { advanceCloseOut } from '../../db/margin/close-out';
 import { takeDueCloseOuts } from '../../db/margin/rounds';
 import { advanceDueGroup, type GroupParts } from '../../db/order-groups/advance-group';
@@ -14,7 +15,7 @@ import { createNameFinder } from '../../db/trading/instrument-names';
 import { createTermsFinder } from '../../db/trading/terms-finder';
 import { quoteOf } from '../../domain/quote-gate';
 import type { Lifecycle } from '../../platform/lifecycle';
-import { createLimiter, finishAll } from '../../platform/limiter';
+import { createLimiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import { createGateClient } from '../../quotes/client/gate-client';
 import { createQuoteReader, type QuoteReader } from '../../quotes/client/quote-reader';
@@ -71,8 +72,13 @@ export async function planDueGroups(parts: GroupParts, publishMeanwhile: () => v
     const due = await takeDueGroups(parts.pool, GROUPS_PER_BATCH);
     if (due.length === 0) return;
     const planning = { ...parts, askGate: sharedByBatch(parts.askGate) };
-    const plans = due.map((key) => limited(() => advanceDueGroup(planning, key)));
-    await finishAll(plans).finally(publishMeanwhile);
+    await isolateAtOnce(
+      parts.pool,
+      'group_wakes',
+      due,
+      (key) => limited(() => advanceDueGroup(planning, key)),
+      publishMeanwhile,
+    );
   }
 }
 
@@ -89,7 +95,7 @@ export async function planCloseOuts(parts: GroupParts, publishMeanwhile: () => v
       const symbol = await advanceCloseOut(planning, accountId, likely);
       likely = symbol === undefined ? [] : [symbol];
     };
-    await finishAll(due.map((accountId) => limited(() => round(accountId)))).finally(publishMeanwhile);
+    await isolateAtOnce(parts.pool, 'close_outs', due, (id) => limited(() => round(id)), publishMeanwhile);
   }
 }
 

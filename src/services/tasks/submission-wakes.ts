@@ -1,6 +1,7 @@
 import type { Client } from '@temporalio/client';
 import type { SubmissionDependencies } from '../../../activities';
 import type { FollowCommand } from '../../contracts/submissions';
+import { isolateAtOnce } from '../../db/isolation';
 import { listEnded } from '../../db/order-groups/ends';
 import type { Pool } from '../../db/pool';
 import { settleWithin } from '../../platform/deadline';
@@ -36,8 +37,13 @@ export function startSubmissionWakes(
     if (watched.get(workflowId) === awaited) watched.delete(workflowId);
   };
   const wakeAll = async (workflowIds: readonly string[]): Promise<void> => {
-    for (let at = 0; at < workflowIds.length; at += PARALLEL_SIGNALS)
-      await Promise.all(workflowIds.slice(at, at + PARALLEL_SIGNALS).map(wake));
+    const all = workflowIds.map((item) => ({ accountId: watched.get(item)?.accountId ?? '', item }));
+    for (let at = 0; at < all.length; at += PARALLEL_SIGNALS) {
+      const some = all.slice(at, at + PARALLEL_SIGNALS);
+      const failures = await isolateAtOnce(pool, 'submission_wakes', some, ({ item }) => wake(item));
+      // Their timers wake them.
+      for (const { item } of failures) watched.delete(item);
+    }
   };
   lifecycle.started('handover of submissions', async () => {
     // Their next look puts them on the list of another process.
