@@ -28,6 +28,7 @@ beforeAll(() =>
       anInstrument('ACME', STOPS),
       anInstrument('LOTS', { ...STOPS, lotSize: '10', minQuantity: '10' }),
       anInstrument('COIN', { ...STOPS, settlement: 'spot' }),
+      anInstrument('CFD', { ...STOPS, settlement: 'profit' }),
     ],
     TESTER,
   ),

@@ -1,8 +1,9 @@
 import { findKept } from '../../src/db/order-groups/unreserved';
 import { bookFeesInKind } from '../../src/db/positions/adjustments';
 import { inTransaction } from '../../src/db/transaction';
+import { aClosedVerdict } from '../support/quote-source';
 import { Desk } from './desk';
-import { BRACKET } from './played-venues';
+import { BRACKET, OCO, quoteAt, setGate } from './played-venues';
 
 let desk: Desk;
 const open = async (options?: Parameters<typeof Desk.open>[0]) => (desk = await Desk.open(options));
@@ -69,4 +70,23 @@ test('exits without a fill have not closed too much if the entry is corrected af
   await desk.amend(entry, 50);
   await desk.rest();
   expect(await read()).toMatchObject({ status: 'DONE', openQuantity: '0', attention: null });
+});
+
+test('exits close positions from before the cash check, and new ones need a good quote', async () => {
+  const { account, submit } = (await open({ symbol: 'CFD' })).tekil;
+  await desk.trade('held', 100);
+  await desk.submit(BRACKET);
+  await account.setRule({ funds: 'cash' });
+  await desk.fill('g:entry:1');
+  await desk.rest();
+  setGate(aClosedVerdict('CFD', 'STALE_QUOTE', 'stale'));
+  const refused = await submit({ ...OCO, groupId: 'early', symbol: 'CFD' });
+  setGate(quoteAt(100));
+  expect(refused.json).toMatchObject({ code: 'STALE_QUOTE' });
+  expect(await desk.submit({ ...OCO, groupId: 'h' })).toBe(201);
+  await desk.rest();
+  expect(desk.resting()).toEqual({ 'g:sl:1': 100, 'h:sl:1': 100 });
+  for (const id of ['g:sl:1', 'h:tp:1']) await desk.fill(id);
+  await desk.rest();
+  expect(desk.held).toBe(0);
 });

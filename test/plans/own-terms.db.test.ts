@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { applyPlanEdit } from '../../src/db/plans/plans';
 import { inTransaction } from '../../src/db/transaction';
 import { termsIn } from '../../src/domain/plans';
@@ -74,4 +75,20 @@ test('a term that version 0.7.0 has set stays while that version copies the plan
   await setCloseOut(true);
   await changePlan({ closeOut: false });
   expect(termsIn(await ruleOf(account))).toMatchObject({ closeOut: false });
+});
+
+test('the migration marks the accounts that a waiting change of version 0.7.0 spares', async () => {
+  await changePlan({ closeOut: false });
+  const [spared, other] = [await aClient('pro'), await aClient('pro')];
+  const ids = [spared.accountId];
+  await pool.query(
+    `insert into lost_actions (id, done_at, action, entry, description, can_be_applied, state)
+     values ('lost', now(), 'change plan', $1, 'change plan pro', true, 'waiting')`,
+    [{ input: { plan: 'pro', closeOut: true, spared: { closeOut: ids, marginCheck: ids } } }],
+  );
+  const migration = readFileSync('migrations/0086_own_terms.sql', 'utf8');
+  await pool.query(migration.slice(migration.indexOf('with waiting')));
+  await changePlan({ closeOut: true });
+  expect(await ruleOf(spared)).toMatchObject({ ownTerms: ['closeOut'] });
+  expect(await ruleOf(other)).toMatchObject({ closeOut: true });
 });
