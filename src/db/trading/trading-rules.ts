@@ -202,11 +202,9 @@ export function applyRuleChange(
     const earlier = await findRuleRow(connection, change);
     const current = earlier && ruleOf(earlier);
     const row = await storeRule(connection, current, change, changedBy);
-    const setsTerms = followsPlan(row) && ['plan', ...TERM_NAMES].some((name) => name in change);
-    const owned =
-      setsTerms && row.accountId !== null
-        ? { sources: await storeSources(connection, row.accountId, membershipOf(earlier), decideSources) }
-        : {};
+    const owned = setsPlanTerms(change, row)
+      ? { sources: await storeSources(connection, row.accountId, membershipOf(earlier), decideSources) }
+      : {};
     const changed = ruleOf({ ...row, ...owned });
     const joined = await storeMembership(connection, change, changed);
     // The copies become its own terms, which a recovery has to know.
@@ -228,6 +226,10 @@ export function applyRuleChange(
     );
     return changed;
   });
+}
+
+function setsPlanTerms(change: TradingRuleChange, row: RuleRow): row is RuleRow & { accountId: string } {
+  return followsPlan(row) && ['plan', ...TERM_NAMES].some((name) => name in change);
 }
 
 export function termsOfRule({ reason, changedBy, changedAt, ...terms }: TradingRule): object {
