@@ -6,11 +6,13 @@ import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adju
 import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { requirePrice, setPrice } from '../../src/db/valuation/operator-prices';
+import { countJumpedPrices } from '../../src/db/valuation/prices';
+import { samplePage } from '../../src/services/tasks/margin-prices';
 import { anInstrument, PROFIT } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { Market, SAMPLING, type MarginAccount } from './market';
-import { CLOSED, setState } from './symbol-states';
+import { ageSamples, CLOSED, setState } from './symbol-states';
 
 /** Only a price that is certain gives or takes money. */
 
@@ -262,5 +264,43 @@ describe('an account that only a doubt saves is shown, and counts for the alert:
     await market.hold({ SHARE: '9/200' });
     expect(await shown(account)).toEqual(['it is saved only by the spread of SHARE', true]);
     expect([await closingOrders(account), (await listDueAccounts(market.pool)).accountIds]).toEqual([[], []]);
+  });
+});
+
+describe('with a largest jump', () => {
+  /** Each call is a process of its own. The quote is old enough to be read twice. */
+  async function hold(symbol: string, price: string): Promise<void> {
+    market.quote({ [symbol]: price });
+    const quotes = new Map([[symbol, { ...market.verdict(symbol), sourceAgeMs: 2_500 }]]);
+    const options = { ...SAMPLING, maxJump: { percent: '5', doubtMs: 1_200_000 } };
+    for (let count = 0; count < 2; count += 1)
+      await samplePage(market.pool, [symbol], () => Promise.resolve(quotes), options);
+  }
+
+  test('a gap is reported, and closes out only when its time has passed', async () => {
+    const account = await market.accountA();
+    await hold('EURUSD', '1.04');
+    await ageSamples(market, 600);
+    await hold('EURUSD', '0.11');
+    expect([await closingOrders(account), await countJumpedPrices(market.pool)]).toEqual([[], 1]);
+    expect(await requirePrice(market.pool, 'EURUSD')).toHaveProperty('jumpedAt');
+    await ageSamples(market, 600);
+    await hold('EURUSD', '0.11');
+    expect([await closingOrders(account), await countJumpedPrices(market.pool)]).toEqual([SOLD, 0]);
+  });
+
+  test('a jump pays out no gain, and is still reported after it has returned', async () => {
+    const account = await market.accountA();
+    await hold('EURUSD', '11');
+    expect(await withdrawable(account)).toBe('5600');
+    await hold('EURUSD', '1.1');
+    expect(await countJumpedPrices(market.pool)).toBe(1);
+  });
+
+  test('a split is no jump', async () => {
+    await quoteShare('10');
+    await split(await holder('1'), '2:1');
+    await hold('SHARE', '5');
+    expect(await requirePrice(market.pool, 'SHARE')).toMatchObject({ price: '5', isDoubtful: false });
   });
 });

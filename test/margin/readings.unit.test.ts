@@ -240,3 +240,57 @@ describe('the price at the end of a trading day', () => {
     expect(found && `${found.price} ${found.source}`).toBe(expected);
   });
 });
+
+describe('with a largest jump of 5 % and a doubt of a minute', () => {
+  const limited = (tape = trading()) => Object.assign(tape, { maxJump: { percent: '5', doubtMs: 60_000 } });
+  const jumped = () => limited().read('90', '90');
+  const DOUBTFUL = { isDoubtful: true };
+  const CERTAIN = { isDoubtful: false };
+
+  test.each([
+    [['95', '95'], CERTAIN],
+    [['10', '100'], CERTAIN],
+    [['94', '94'], { ...DOUBTFUL, price: '94', low: '94', high: '100' }],
+    [['106', '106'], { ...DOUBTFUL, low: '100', high: '106' }],
+    [['10', '10', '96', '96'], { ...CERTAIN, price: '96', high: '96' }],
+  ])('the quotes %j after 100 give %j', (quotes, price) => {
+    expect(limited().read(...quotes).price).toMatchObject(price);
+  });
+
+  test.each(['90', '50', '100', null])('the minute runs from the first jump, also if %s follows', (next) => {
+    const tape = jumped().read(next, next).wait(55).read('80', '80');
+    expect(tape.price).toMatchObject(DOUBTFUL);
+    expect(tape.read('80').price).toMatchObject({ ...CERTAIN, high: '80' });
+  });
+
+  test('a market that keeps falling is certain for a minute before the next doubt', () => {
+    const tape = jumped().wait(600).read('90');
+    expect(tape.read('70', '70').price).toMatchObject(CERTAIN);
+    expect(tape.wait(60).read('50', '50').price).toMatchObject(DOUBTFUL);
+  });
+
+  test("an operator's price ends the doubt, and the feed can jump from it", () => {
+    const tape = jumped().give('70');
+    expect(tape.read(null).price).toMatchObject(CERTAIN);
+    expect(tape.wait(50).read('90', '90').wait(50).read('90').price).toMatchObject(DOUBTFUL);
+  });
+
+  test('an old quote that is repeated once after a split is no start of a jump', () => {
+    expect(limited(new Tape()).read('100', '10', '10').price).toMatchObject({ ...CERTAIN, price: '10' });
+  });
+
+  test('a close neither ends nor extends the doubt, and the next open can be a jump', () => {
+    const tape = jumped().read(...Array<string>(8).fill('90'));
+    expect(tape.set(CLOSED).read(null).price).toMatchObject({ ...DOUBTFUL, price: '90' });
+    expect(tape.wait(60).read(null).price).toMatchObject(CERTAIN);
+    expect(tape.wait(50_000).set({ isClosed: false }).read('9', '9').price).toMatchObject(DOUBTFUL);
+  });
+
+  test('a day does not end at a jump, also if the price has only just returned', () => {
+    const tape = jumped().read(...Array<string>(8).fill('90'));
+    const closing = () => priceAtDayEnd(tape.symbol, tape.symbol.nowMs + 1)?.price;
+    expect(closing()).toBeUndefined();
+    tape.read('100', '100');
+    expect(closing()).toBe('100');
+  });
+});

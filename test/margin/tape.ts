@@ -1,3 +1,4 @@
+import type { JumpLimit } from '../../src/domain/margin/jumps';
 import {
   takeSample,
   withOperatorPrice,
@@ -19,6 +20,7 @@ export class Tape {
     openMs: null,
   };
   price: Sample['price'];
+  maxJump: JumpLimit | undefined;
 
   set(change: Partial<SampledSymbol>): this {
     this.symbol = { ...this.symbol, ...change };
@@ -38,7 +40,9 @@ export class Tape {
     const [bid = 1, ask = bid] = quote?.split('/').map(Number) ?? [];
     const decidedAt = new Date(this.wait(1).symbol.nowMs).toISOString();
     const verdict = quote === null ? 'closed' : 'open';
-    return this.#keep(takeSample(this.symbol, aVerdict('X', { verdict, bid, ask, sourceAgeMs, decidedAt })));
+    return this.#keep(
+      takeSample(this.symbol, aVerdict('X', { verdict, bid, ask, sourceAgeMs, decidedAt }), this.maxJump),
+    );
   }
 
   give(price: string): this {

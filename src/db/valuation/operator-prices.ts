@@ -7,7 +7,14 @@ import { didYouMean, FieldRefusedError, listKnown, UnknownNameError, type Noted 
 import { allRows, rfc3339, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { judgePrice } from './change-checks';
-import { beginSample, storeSample, SYMBOLS_IN_USE, type SampleTerms, type StoredSymbol } from './prices';
+import {
+  beginSample,
+  JUMPED_AT,
+  storeSample,
+  SYMBOLS_IN_USE,
+  type SampleTerms,
+  type StoredSymbol,
+} from './prices';
 
 /** The prices that value accounts, as operators see and set them. */
 
@@ -18,24 +25,26 @@ interface PricePage {
 }
 
 /** Lists the symbols that are sampled. Any other instrument is listed if it is named. */
-export function listPrices(
+export async function listPrices(
   queryable: Queryable,
   { symbol, after = '', limit }: PricePage = {},
 ): Promise<PriceBody[]> {
-  return allRows<PriceBody>(queryable, {
+  const rows = await allRows<Omit<PriceBody, 'jumpedAt'> & { jumpedAt: string | null }>(queryable, {
     text: `
       with ${SYMBOLS_IN_USE}
       select symbol as "symbol", trim_scale(p.last_price)::text as "price", p.price is not null as "isGood",
              p.is_doubtful is not false as "isDoubtful", trim_scale(p.low)::text as "low", trim_scale(p.high)::text as "high",
              case when m.price is not null then coalesce(m.source, 'feed') end as "source",
              case when m.price is not null then ${rfc3339('coalesce(m.priced_at, m.kept_from, m.sampled_at)')} end as "pricedAt",
-             case when symbol in (select symbol from converting) then c.base_currency || '/' || c.quote_currency end as "converts"
+             case when symbol in (select symbol from converting) then c.base_currency || '/' || c.quote_currency end as "converts",
+             ${rfc3339(`(${JUMPED_AT})`)} as "jumpedAt"
       from (select symbol from (select symbol from sampled union select symbol from instruments where symbol = $1::text) known
             where ($1::text is null or symbol = $1::text) and symbol > $2::text order by symbol limit $3::integer) page
       left join margin_prices m using (symbol) left join currency_pairs c using (symbol) left join lateral symbol_price(symbol) p on true
       order by symbol`,
     values: [symbol, after, limit],
   });
+  return rows.map(({ jumpedAt, ...price }) => (jumpedAt === null ? price : { ...price, jumpedAt }));
 }
 
 /** @throws {UnknownNameError} */

@@ -8,7 +8,7 @@ import {
 } from '../../domain/margin/readings';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
 import { valuesOf } from '../known-names';
-import { allRows, type Queryable } from '../pool';
+import { allRows, firstRow, type Queryable } from '../pool';
 
 /** The rows of `margin_prices`, and the prices at the ends of trading days. */
 
@@ -73,6 +73,18 @@ interface StoredHistory extends Omit<PriceHistory, 'readings'> {
 
 const msOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)::float8`;
 const timeOf = (ms: string): string => `to_timestamp(${ms} / 1000)`;
+
+const historyTime = (name: keyof PriceHistory): string => timeOf(`(m.history ->> '${name}')::float8`);
+
+/** SQL for the time of the last jump of the row `m`, while it is in doubt and for at least five minutes. So an alert sees a short one, too. */
+export const JUMPED_AT = `case
+  when greatest(${historyTime('jumpedMs')}, case when m.is_doubtful then ${historyTime('doubtEndsMs')} end) > now() - interval '5 minutes'
+  then ${historyTime('jumpedMs')} end`;
+
+export async function countJumpedPrices(queryable: Queryable): Promise<number> {
+  const text = `select count(${JUMPED_AT})::integer as "count" from margin_prices m`;
+  return (await firstRow<{ count: number }>(queryable, { text }))?.count ?? 0;
+}
 
 /** The history of the row `m` without one. A price of 0.6.0 is one reading, so an upgrade keeps that of a closed market or gate. */
 const FIRST_HISTORY = `case when m.price is null then json_build_object('readings', '[]'::json, 'sampledMs', ${msOf('clock.at')})

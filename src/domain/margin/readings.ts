@@ -10,6 +10,7 @@ import {
   type Certainties,
   type Sides,
 } from './certainty';
+import { followJumps, isJumpInDoubt, type JumpLimit, type Jumps } from './jumps';
 
 /** No single quote is a price. A symbol's price is the median of its readings, and its band is what else may be true. */
 
@@ -36,7 +37,7 @@ export interface Reading {
 }
 
 /** All that is remembered of a symbol. Times are those of the database, except for `madeMs`. */
-export interface PriceHistory extends Certainties {
+export interface PriceHistory extends Certainties, Jumps {
   /** The oldest first. */
   readonly readings: readonly Reading[];
   readonly sampledMs: number;
@@ -91,7 +92,7 @@ interface TimedQuote extends Sides {
 }
 
 /** Adds what the gate says to a symbol's history, and returns the price that follows. */
-export function takeSample(symbol: SampledSymbol, verdict?: GateVerdict): Sample {
+export function takeSample(symbol: SampledSymbol, verdict?: GateVerdict, maxJump?: JumpLimit): Sample {
   const { nowMs, isClosed, isHalted } = symbol;
   const quote = timedQuoteOf(verdict);
   const awaitsOpen = symbol.awaitsOpen && !trades(symbol);
@@ -104,9 +105,21 @@ export function takeSample(symbol: SampledSymbol, verdict?: GateVerdict): Sample
     countsFromMs: isClosed ? countsFrom(symbol) : undefined,
   };
   const read = isClosed ? readClosedMarket : readOpenMarket;
-  const history = isHalted || awaitsOpen ? before : read(before, quote);
+  const after = isHalted || awaitsOpen ? before : read(before, quote);
+  const history = withJumps({ ...symbol, history: after }, maxJump);
   const price = priceOf({ ...symbol, history }, quote);
   return { history: withCertainties({ ...symbol, history }, price), awaitsOpen, price };
+}
+
+function withJumps(symbol: SampledSymbol, maxJump: JumpLimit | undefined): PriceHistory {
+  const { history, nowMs } = symbol;
+  const { middle } = decidingReadings(symbol);
+  if (middle === undefined || !isConfirmed(history.readings)) return history;
+  const limit = middle.source === 'operator' ? undefined : maxJump;
+  const jumps = followJumps(history, decimalText(midOf(middle)), nowMs, limit);
+  // The readings on the other side of a jump must not become the price of a close.
+  const hasEnded = history.hasJumped === true && jumps.hasJumped === undefined && middle.source === 'feed';
+  return { ...history, ...jumps, ...(hasEnded && { readings: history.readings.slice(-PRICE_READINGS) }) };
 }
 
 function withCertainties(symbol: SampledSymbol, price: BandedPrice | undefined): PriceHistory {
@@ -132,14 +145,18 @@ export function withOperatorPrice(symbol: SampledSymbol, price: string): Sample 
 
 /** The certain price at the end of a trading day that has ended since the last sample, if there is one. */
 export function priceAtDayEnd(symbol: SampledSymbol, endMs: number): ClosingPrice | undefined {
-  const { history, openMs } = symbol;
-  const hadClosed = history.countsFromMs !== undefined || nextMinute(history.sampledMs) < endMs;
-  const isClosed = hadClosed && (openMs ?? endMs) >= endMs;
+  const { history } = symbol;
+  const isClosed = isClosedAt(symbol, endMs);
   const { price } = takeSample({ ...symbol, nowMs: endMs, isClosed, openMs: null });
-  if (price === undefined || price.isDoubtful) return undefined;
+  if (price === undefined || price.isDoubtful || isJumpInDoubt(history, endMs)) return undefined;
   // Without samples, it isn't known if an operator's price would have lasted through a session.
   const isWatched = isClosed || endMs - history.sampledMs <= HOUR_MS;
   return isWatched && price.isGood ? keptPrice(history, price) : tradedPrice(history, endMs - HOUR_MS);
+}
+
+function isClosedAt({ history, openMs }: SampledSymbol, endMs: number): boolean {
+  const hadClosed = history.countsFromMs !== undefined || nextMinute(history.sampledMs) < endMs;
+  return hadClosed && (openMs ?? endMs) >= endMs;
 }
 
 /** A market's close and an operator's price are certain, so they also count without a narrow quote. */
@@ -228,13 +245,25 @@ function priceOf(symbol: SampledSymbol, quote: Sides | undefined): BandedPrice |
   const isFrozen = symbol.isHalted && !isGiven;
   return {
     ...last,
-    ...bandOf(symbol.history, isFrozen ? [...latest, ...unreadQuotes(symbol, quote)] : latest),
+    ...bandOf(symbol.history, [
+      ...latest,
+      ...(isFrozen ? unreadQuotes(symbol, quote) : []),
+      ...quoteBeforeJump(symbol.history),
+    ]),
     source: middle.source,
     price: decimalText(midOf(middle)),
     isGood: isGiven || isQuoted(symbol, quote),
-    isDoubtful: isFrozen || !isConfirmed(symbol.history.readings),
+    isDoubtful: isFrozen || !isSteady(symbol.history),
     isKept: !trades(symbol) || quote === undefined || latest.some(({ source }) => source !== 'feed'),
   };
+}
+
+function isSteady({ readings, hasJumped }: PriceHistory): boolean {
+  return hasJumped === undefined && isConfirmed(readings);
+}
+
+function quoteBeforeJump({ hasJumped, steadyPrice }: PriceHistory): Sides[] {
+  return hasJumped === true && steadyPrice !== undefined ? [{ bid: steadyPrice, ask: steadyPrice }] : [];
 }
 
 /** What a halt has kept out of the readings. The quote before the close keeps the price good all night, so it stays in the band. */

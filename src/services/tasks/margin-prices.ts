@@ -6,6 +6,7 @@ import {
   type SampleTerms,
 } from '../../db/valuation/prices';
 import type { Pool } from '../../db/pool';
+import type { JumpLimit } from '../../domain/margin/jumps';
 import { takeSample } from '../../domain/margin/readings';
 import { createLimiter, finishAll } from '../../platform/limiter';
 import type { QuoteReader } from '../../quotes/client/quote-reader';
@@ -21,6 +22,7 @@ const LIST_KEPT_FACTOR = 20;
 export interface SamplerOptions extends SampleTerms {
   /** The least time between two samples of a symbol, whichever process takes them. */
   readonly everyMs?: number;
+  readonly maxJump?: JumpLimit | undefined;
   readonly monotonicMs?: () => number;
 }
 
@@ -70,5 +72,10 @@ export async function samplePage(
   const due = await beginSample(pool, symbols, options.everyMs ?? EVERY_MS);
   if (due.length === 0) return;
   const verdicts = await quotesOf(due.map(({ symbol }) => symbol));
-  await storeSample(pool, due, (each) => takeSample(each, verdicts.get(each.symbol)), options);
+  await storeSample(
+    pool,
+    due,
+    (each) => takeSample(each, verdicts.get(each.symbol), options.maxJump),
+    options,
+  );
 }
