@@ -81,7 +81,7 @@ function calls<M extends Method>(method: M) {
       page: method === 'GET' ? window.location.href : undefined,
     };
     const onNotes = (notes: readonly string[]): void => {
-      recordNotes(notes, origin);
+      recordNotes(notes, origin, (input as AnyInput | undefined)?.body);
     };
     // After a click, the browser draws the page first.
     await new Promise((resolve) => setTimeout(resolve));

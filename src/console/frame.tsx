@@ -1,5 +1,6 @@
-import { useRef, type ReactElement, type ReactNode } from 'react';
-import { callSession, useRefresh, type Session } from './api';
+import { useEffect, useRef, type ReactElement, type ReactNode } from 'react';
+import { callSession, useLive, useRefresh, type Session } from './api';
+import { readOwnRules } from './books';
 import { CancelProgress } from './cancel-progress';
 import { useNow, useSilence } from './clock';
 import { HaltButton } from './halt';
@@ -8,7 +9,7 @@ import { Known, NamedFault } from './known';
 import { Lights } from './lights';
 import { useLiveUpdates } from './live';
 import { Menu, Tabs } from './menu';
-import { dismissNote, useNotes } from './notes';
+import { dismissNote, useNotes, type Halt } from './notes';
 import { Search } from './search';
 import { SignOnLink } from './sign-on';
 import { durationText } from './times';
@@ -102,8 +103,9 @@ function Silence({ outage }: { readonly outage: string }): ReactElement {
 }
 
 function Notes(): ReactElement[] {
-  return useNotes().map(({ text, page }) => (
+  return useNotes().map(({ text, page, halt }) => (
     <p key={text} role="status" className="banner note">
+      {halt === undefined ? null : <EndWithHalt text={text} halt={halt} />}
       {capitalised(text)}{' '}
       {page === undefined ? (
         <button
@@ -118,6 +120,16 @@ function Notes(): ReactElement[] {
       ) : null}
     </p>
   ));
+}
+
+/** Dismisses a note once anybody has lifted its halt. The key is its own, so no reading from before the halt counts. */
+function EndWithHalt({ text, halt }: { readonly text: string; readonly halt: Halt }): null {
+  const { data } = useLive(['rules', 'halt', halt], () => readOwnRules(halt.scope));
+  const isLifted = data !== undefined && data.rules[0]?.state !== 'HALTED';
+  useEffect(() => {
+    if (isLifted) dismissNote(text);
+  }, [isLifted, text]);
+  return null;
 }
 
 function SessionEnd({ session: { endsAt, person } }: { readonly session: Session }): ReactElement | null {

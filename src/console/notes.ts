@@ -2,12 +2,20 @@ import { useSyncExternalStore } from 'react';
 
 /** The warnings that come with the API's answers, and failures that no dialog shows. */
 
+export interface Halt {
+  readonly scope: Readonly<Partial<Record<'accountId' | 'symbol', string>>>;
+  /** Tells it from earlier halts of this scope. */
+  readonly atMs: number;
+}
+
 interface Note {
   readonly text: string;
   /** The request that it came with. The next answer to it replaces the note. */
   readonly request: string;
   /** The address of the page that has read something. The warning about a change is shown on every page. */
   readonly page: string | undefined;
+  /** The halt that it is about, and ends with. */
+  readonly halt?: Halt;
 }
 
 const MAX_NOTES = 20;
@@ -27,10 +35,16 @@ function subscribe(listener: () => void): () => void {
   };
 }
 
-export function recordNotes(texts: readonly string[], origin: Omit<Note, 'text'>): void {
+/** @param body that of the request, which names the scope of a halt */
+export function recordNotes(texts: readonly string[], origin: Omit<Note, 'text'>, body: unknown = {}): void {
+  const halt = { scope: body as Halt['scope'], atMs: performance.now() };
+  const noteOf = (text: string): Note => ({
+    text,
+    ...origin,
+    ...(text.startsWith('this halt ') && { halt }),
+  });
   const others = notes.filter(({ request }) => request !== origin.request);
-  if (texts.length > 0 || others.length < notes.length)
-    store([...others, ...texts.map((text) => ({ text, ...origin }))]);
+  if (texts.length > 0 || others.length < notes.length) store([...others, ...texts.map(noteOf)]);
 }
 
 export function dismissNote(text: string): void {

@@ -71,10 +71,13 @@ testWithBrowser(
     await see(`In a margin call: ${accountId}.`);
     await finish('Halt?');
     await market.hold({ EURUSD: '1.04' });
+    const warning = page.getByText('This halt also stops the close-out');
+    await warning.waitFor();
     await begin('Resume trading');
     await see(`Closed out at once: ${accountId}.`);
     await see('holds 200,000 EURUSD.');
     await finish();
+    await warning.waitFor({ state: 'detached' });
     await market.closeOut();
     await page.getByRole('link', { name: /^Closed out.*sell 200,000 EURUSD/ }).waitFor();
     await open('/instruments');
