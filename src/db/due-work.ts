@@ -3,6 +3,7 @@ import { BOOKS_STATE } from './books';
 import { IS_LIVE } from './order-groups/groups';
 import { IS_OPEN } from './orders/open-orders';
 import { firstRow, type Queryable } from './pool';
+import { failedAccounts } from './task-failures';
 
 /**
  * What a background task may have to work on, as SQL. Each condition reads one entry of an index, and must be true for every row that its
@@ -19,7 +20,7 @@ const CONDITIONS = {
   brackets: 'exists (select from open_brackets) or exists (select from protection_gaps)',
   closeOuts: `exists (select from margin_levels where level = 'CLOSE_OUT') or exists (select from margin_levels where has_uncovered_orders)
     or exists (select from margin_levels where obstacle is not null) or exists (select from close_out_claims)`,
-  planChanges: 'exists (select from plans where copied_to is not null)',
+  planChanges: `exists (select from plans where copied_to is not null) or exists (${failedAccounts('plan_changes')})`,
   aftermath: `exists (select from close_out_watches where state <> 'settled')`,
   events: `exists (select from order_events where number is null) or (select max(number) from order_events) > last_number`,
   actions: 'actions_end is null or exists (select from audit_log where not is_published)',

@@ -5,7 +5,7 @@ import { createLogger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
 import { connectWorker } from '../temporal/worker-connection';
 import { discardNoticesOfLateFills } from '../db/executions/late-fills';
-import { copyNextBatch } from '../db/plans/members';
+import { copyNextBatch, retryFailedMembers } from '../db/plans/members';
 import { storeDayEnd } from '../db/trading-days';
 import { storeGuardSetting } from '../db/valuation/guard';
 import { AnswerBoard } from '../http/orders/answer-board';
@@ -80,7 +80,9 @@ export async function runOrderWorker(
     startBacklogWatch(lifecycle, parts);
     startProtectionCheck(lifecycle, { ...parts, watch: commands.watch });
     startMarginWatch(lifecycle, parts);
-    startTask(lifecycle, { ...parts, watch: commands.watch }, 'plan_changes', () => copyNextBatch(pool));
+    startTask(lifecycle, { ...parts, watch: commands.watch }, 'plan_changes', async () => {
+      if (!(await copyNextBatch(pool))) await retryFailedMembers(pool);
+    });
     startTask(lifecycle, parts, 'late_fills', () => discardNoticesOfLateFills(pool));
     startVenueHealth(lifecycle, config, metrics, logger);
     startQuoteRecorder(lifecycle, config, metrics, logger);

@@ -3,6 +3,8 @@ import { countLevels, judgeLevels } from '../../src/db/margin/levels';
 import { checkAftermath } from '../../src/db/margin/aftermath';
 import { cancelExpiredOrders, listExpiredOrders } from '../../src/db/orders/cancels';
 import { storeOperatorsCancel, sweepDueMassCancels, sweepMassCancel } from '../../src/db/orders/mass-cancels';
+import { retryFailedMembers } from '../../src/db/plans/members';
+import { setPlan } from '../../src/db/plans/plans';
 import type { Pool } from '../../src/db/pool';
 import { verifyPositions } from '../../src/db/positions/verify-positions';
 import { checkTasks, countFailingAccounts } from '../../src/db/task-failures';
@@ -157,6 +159,21 @@ describe('the others go on if one account', () => {
     expect([await bad.cancelled(), await recorded()]).toEqual([['stop'], []]);
   });
 
+  test('cannot take the change of its plan', async () => {
+    const { bad, good } = await setup();
+    const plan = { plan: 'retail', reason: 'a test' };
+    const stop = 'select stop_withdrawals from trading_rules where account_id = $1';
+    await setPlan(pool, { ...plan, margin: 'USD' }, 'ann');
+    for (const each of [bad, good]) await each.setRule({ plan: 'retail' });
+    await whileBroken('trading_rules', bad.accountId, async () => {
+      const { notes } = await setPlan(pool, { ...plan, stopWithdrawals: 'always' }, 'ann');
+      expect(notes.join()).toContain(`has not reached ${bad.accountId}`);
+    });
+    expect([await bad.list(stop), await good.list(stop)]).toEqual([[null], ['always']]);
+    await retryFailedMembers(pool);
+    expect([await bad.list(stop), await recorded()]).toEqual([['always'], []]);
+  });
+
   test('cannot be verified', async () => {
     const { bad, good } = await setup();
     await bad.list(`update positions set settled = '{"fills": {"USD": "none"}}' where account_id = $1`);
@@ -180,6 +197,7 @@ describe('the others go on if one account', () => {
       await judgeLevels(pool);
       expect([await bad.levels(), await good.levels()]).toEqual([[], ['MARGIN_CALL', 'OK']]);
       expect(await recorded()).toEqual([`margin_levels ${bad.accountId}`]);
+      expect((await bad.margin()).obstacle).toContain('the task margin_levels fails');
       expect((await countLevels(pool)).troubledSeconds).toBeGreaterThan(0);
     });
     await judgeLevels(pool);

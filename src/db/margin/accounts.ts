@@ -10,13 +10,18 @@ const LEVEL = `
        when l.level = 'CLOSE_OUT' and not l.is_unknown then l.level
        when l.is_unknown or v.equity is null and not v.is_flat then 'UNKNOWN' else coalesce(l.level, 'OK') end`;
 
+const FAILURE = `(
+  select min(format('the task %s fails: %s', task, cause)) from task_failures f
+  where task in ('margin_levels', 'close_outs') and f.account_id = a.account_id and lapses_at > now())`;
+
 /** SQL for a `MarginRow` of each `account_id` in `a`. */
 const MARGINS = `
   select a.account_id as "accountId", v.currency as "currency", trim_scale(v.equity)::text as "equity",
          trim_scale(v.initial_margin)::text as "initialMargin", trim_scale(v.maintenance_margin)::text as "maintenanceMargin",
          trim_scale(v.used_margin)::text as "usedMargin", trim_scale(v.equity - v.used_margin)::text as "available",
          ${LEVEL} as "level", r.margin_currency is not null and r.close_out is true as "closeOut",
-         case when v.currency is null then 'a balance' else v.missing end as "missing", coalesce(l.doubt, l.obstacle) as "obstacle"
+         case when v.currency is null then 'a balance' else v.missing end as "missing",
+         coalesce(${FAILURE}, l.doubt, l.obstacle) as "obstacle"
   from a cross join lateral value_account(a.account_id, true) v
   left join trading_rules r on r.account_id = a.account_id and r.symbol = ''
   left join margin_levels l on l.account_id = a.account_id`;

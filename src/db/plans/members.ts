@@ -8,14 +8,17 @@ import {
   type Membership,
 } from '../../domain/plans';
 import { lockSubject, type Author } from '../audit-log';
+import { isolateBatch, isolateInTurn } from '../isolation';
 import { exclusive, LOCKS, shared } from '../locks';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
+import { accountsToRetry, failedAccounts } from '../task-failures';
 import { columnOf, RULE_COLUMNS, storedValue, upsertRules } from '../trading/rule-members';
-import { inTransaction } from '../transaction';
+import { atomically, inTransaction } from '../transaction';
 
 /** Changes the rules of many accounts. Orders don't wait for a batch, and a halt waits for at most one. */
 
 export const BATCH_ACCOUNTS = 100;
+const MAX_RETRIED = 10;
 
 /** A plan can gain its accounts faster than the statistics follow. Each batch, or each trigger in it, would then read them all. */
 export const PLAN_FOR_BATCHES =
@@ -75,6 +78,16 @@ export async function storeMembers(
   await connection.query({ text: STORE_MEMBERS, values: [plan, JSON.stringify(members), reason, by] });
 }
 
+type Copied = Author & { readonly plan: string; readonly terms: object };
+
+async function copyInto(connection: PoolClient, members: readonly Member[], copied: Copied): Promise<void> {
+  const terms: AccountTerms = termsIn(copied.terms);
+  const changed = members
+    .map((member) => ({ ...member, ...followPlan(member, terms) }))
+    .filter((member, index) => !isDeepStrictEqual(member, members[index]));
+  await storeMembers(connection, copied.plan, changed, copied);
+}
+
 /** Copies a changed plan into its next accounts. The plan's row has the place, so any process can go on. False: nothing was left. */
 export async function copyNextBatch(pool: Pool): Promise<boolean> {
   const next = {
@@ -84,19 +97,53 @@ export async function copyNextBatch(pool: Pool): Promise<boolean> {
   };
   if ((await firstRow(pool, next)) === undefined) return false;
   return inBatch(pool, async (connection) => {
-    const due = await firstRow<Author & { plan: string; terms: object; after: string }>(connection, next);
+    const due = await firstRow<Copied & { after: string }>(connection, next);
     if (due === undefined) return false;
-    const terms: AccountTerms = termsIn(due.terms);
     const members = await listMembers(connection, due.plan, due.after);
-    const changed = members
-      .map((member) => ({ ...member, ...followPlan(member, terms) }))
-      .filter((member, index) => !isDeepStrictEqual(member, members[index]));
-    await storeMembers(connection, due.plan, changed, due);
+    const items = members.map((member) => ({ ...member, item: '' }));
+    await isolateBatch(connection, 'plan_changes', items, (some) =>
+      atomically(connection, () => copyInto(connection, some, due)),
+    );
     await connection.query({
       text: 'update plans set copied_to = $2::text where name = $1::text',
       values: [due.plan, members[BATCH_ACCOUNTS - 1]?.accountId],
     });
     return true;
+  });
+}
+
+/** Copies their plans into the accounts that a batch had to leave out. */
+export async function retryFailedMembers(pool: Pool): Promise<void> {
+  const due = await allRows<{ id: string }>(pool, {
+    text: `select account_id as "id" from (${accountsToRetry('plan_changes', MAX_RETRIED)}) due`,
+  });
+  const accountIds = due.map(({ id }) => id);
+  await isolateInTurn(pool, 'plan_changes', accountIds, (accountId) =>
+    inBatch(pool, async (connection) => {
+      const row = await firstRow<{ sources: object | null; copied: Copied }>(connection, {
+        text: `
+          select ${RULE_COLUMNS}, (
+            select json_build_object('plan', p.name, 'terms', p.terms, 'reason', p.reason, 'by', p.changed_by)
+            from plans p where p.name = r.plan) as "copied"
+          from trading_rules r where account_id = $1::text and plan is not null`,
+        values: [accountId],
+      });
+      if (row !== undefined) await copyInto(connection, [{ accountId, ...membershipOf(row) }], row.copied);
+    }),
+  );
+}
+
+/** Returns a note if a plan could not be copied into all of its accounts. */
+export async function noteFailedMembers(queryable: Queryable, plan: string): Promise<string[]> {
+  const rows = await allRows<{ first: string; others: number }>(queryable, {
+    text: `
+      select min(account_id) as "first", count(*)::integer - 1 as "others" from (${failedAccounts('plan_changes')}) f
+      where exists (select from trading_rules r where r.account_id = f.account_id and r.plan = $1::text offset 0) having count(*) > 0`,
+    values: [plan],
+  });
+  return rows.map(({ first, others }) => {
+    const names = others === 0 ? first : `${first} and ${others} more`;
+    return `the change has not reached ${names}. order-worker tries again, and "tekil status" says why it fails`;
   });
 }
 

@@ -13,7 +13,14 @@ import { noteReplacedChanges } from '../replaced-changes';
 import { noteTerms } from '../trading/rule-checks';
 import { inTransaction } from '../transaction';
 import { findDecimals, noteDecimals } from './decimals';
-import { BATCH_ACCOUNTS, copyPlans, listMembers, lockPlans, PLAN_FOR_BATCHES } from './members';
+import {
+  BATCH_ACCOUNTS,
+  copyPlans,
+  listMembers,
+  lockPlans,
+  PLAN_FOR_BATCHES,
+  noteFailedMembers,
+} from './members';
 
 /** The key of the floor without a symbol. No symbol has a space. */
 const ALL_SYMBOLS = 'all symbols';
@@ -85,7 +92,8 @@ export async function setPlan(
     },
   });
   await copyPlans(pool);
-  return { ...changed, isCopying: false };
+  const notes = [...changed.notes, ...(await noteFailedMembers(pool, change.plan))];
+  return { ...changed, notes, isCopying: false };
 }
 
 /** Returns the terms after a change. @throws {FieldRefusedError} */
