@@ -1,4 +1,4 @@
--- What background work has failed to do for single accounts.
+-- What background work has failed to do for single accounts, and closing orders that have reversed a position.
 
 -- Up Migration
 
@@ -34,3 +34,21 @@ begin
   end loop;
 end
 $$;
+
+-- A bust or correction doesn't see a closing order that is being stored at the same time. But a fill of that order locks the same
+-- position, and so sees the amendment at its commit. It puts the order on the list of the check if the position is reversed.
+create or replace function watch_closing_fill() returns trigger language plpgsql as $body$
+begin
+  if (select least(sum(held), sum(held) filter (where q.venue = coalesce(new.venue, 'main'))) < 0
+      from venue_quantities(new.account_id, counted_symbol(new.account_id, new.client_order_id, new.symbol)) q,
+      lateral (select case new.side when 'sell' then q.quantity else -q.quantity end as held) signed) then
+    insert into close_out_watches (order_id, account_id)
+    select new.id, new.account_id where exists (select from fills where account_id = new.account_id and effective_quantity <> quantity)
+    on conflict on constraint close_out_watches_pkey do nothing;
+  end if;
+  return null;
+end
+$body$;
+
+create constraint trigger orders_watch_closing_fill after update of cumulative_quantity on orders deferrable initially deferred
+for each row when (new.closes_out and new.cumulative_quantity > old.cumulative_quantity) execute function watch_closing_fill();

@@ -218,6 +218,23 @@ describe.each(['before', 'after'])('a trade is amended %s the closing order fill
   });
 });
 
+test('a closing order needs attention if the trade is busted while it is being stored', async () => {
+  const { account, flagged } = await setup('overclosed');
+  const { clientOrderId, executionId } = await account.trade('EURUSD', '200000', '1.13');
+  await market.hold();
+  const { round } = await inTransaction(market.pool, async (holder) => {
+    await holder.query(`insert into close_out_claims values ($1, 'EURUSD', 'sell')`, [account.accountId]);
+    const begun = market.closeOut();
+    await waitFor('the round to wait', async () => (await countLockWaits(market.pool)) === 1);
+    await account.report(clientOrderId, 'BUST', { refExecutionId: executionId });
+    return { round: begun };
+  });
+  await round;
+  expect(await flagged()).toEqual([]);
+  await account.report(EUR, 'FILL', { quantity: '200000', price: '1.1' });
+  expect(await flagged()).toEqual([EUR]);
+});
+
 test.each(['during', 'after'])(
   'a closing order needs attention again if its repair is busted %s the check',
   async (when) => {
