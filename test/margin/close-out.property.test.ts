@@ -1,6 +1,7 @@
 import { decimal } from '../../src/domain/decimal';
 import { planCloseOut, type CloseOutSituation } from '../../src/domain/margin/close-out';
-import type { Claim, Holding, WatchedOrder } from '../../src/domain/margin/holdings';
+import { chooseHolding, type Claim, type Holding, type WatchedOrder } from '../../src/domain/margin/holdings';
+import { findWait } from '../../src/domain/margin/pending-cancels';
 import { findUncoveredOrders } from '../../src/domain/margin/uncovered-orders';
 import type { Side } from '../../src/domain/order';
 import { seeded } from '../support/seeded';
@@ -9,6 +10,7 @@ import { seeded } from '../support/seeded';
 
 const SEEDS = 300;
 const SECONDS = 60;
+const PATIENCE_MS = 20_000;
 const PLACES = ['X', 'Y'].flatMap((symbol) => ['a', 'b'].map((venue) => ({ symbol, venue })));
 type Place = (typeof PLACES)[number];
 /** `left` is what the venue can still fill. */
@@ -119,9 +121,35 @@ const valued = (equity: string) => ({
   adding: [],
 });
 
+/** What a round plans with if each holding would be enough by itself. */
+function sparing(situation: CloseOutSituation): CloseOutSituation {
+  const { next } = chooseHolding(situation);
+  const wait = next && findWait(situation, next, PATIENCE_MS);
+  if (wait === undefined) return situation;
+  for (const { symbol, netQuantity } of situation.holdings) {
+    const parts = wait.closed.filter((each) => each.symbol === symbol);
+    expect(sum(parts.map(({ quantity }) => Number(quantity)))).toBeLessThanOrEqual(Number(netQuantity));
+  }
+  return sparing({ ...situation, holdings: wait.holdings });
+}
+
+/** The open orders of held symbols that a claim may still wait for. */
+function awaitedOf({ orders, claims, holdings, nowMs }: CloseOutSituation): WatchedOrder[] {
+  const young = claims.filter(({ claimedAtMs }) => nowMs - claimedAtMs < PATIENCE_MS);
+  return orders.filter(
+    ({ symbol, side, status, kind }) =>
+      status === 'NEW' &&
+      kind !== 'closing' &&
+      [young, holdings].every((list) => list.some((each) => each.symbol === symbol && each.side === side)),
+  );
+}
+
 /** Runs a round, and returns the rules that it breaks. */
-function round(world: World, isDue: boolean): string[] {
-  const situation = world.situation();
+function round(world: World, isDue: boolean, isOneEnough: boolean): string[] {
+  const [situation, awaited] = isOneEnough
+    ? [sparing(world.situation()), awaitedOf(world.situation())]
+    : [world.situation(), []];
+  const pending = awaited.filter(({ isCancelPending }) => isCancelPending);
   const { holdings, nowMs } = situation;
   const plan = planCloseOut(situation, valued(isDue ? '0' : '1'));
   const { place, cancelled } = plan;
@@ -148,6 +176,7 @@ function round(world: World, isDue: boolean): string[] {
       'within the net position': fits(beside, world.net(place.symbol)),
       'within the holding': fits(beside.filter(isAt(place)), world.books.find(isAt(place))!.held),
       'placed only while due': isDue,
+      'no needless sale beside a pending cancel': pending.every(({ symbol }) => symbol === place.symbol),
     }),
     'cancels only while due': isDue || cancelled.length === 0,
     'a recent step, or an obstacle for each holding':
@@ -156,6 +185,7 @@ function round(world: World, isDue: boolean): string[] {
       holdings.every((each) => plan.passedOver.some(isAt(each))),
     'no obstacle without a cause': plan.passedOver.every(
       (each) =>
+        awaited.length > 0 ||
         world.books.find(isAt(each))!.isClosed ||
         world.orders.some(
           (order) =>
@@ -180,7 +210,9 @@ test('a close-out comes, never closes too much, and cancels only what it has cla
     const world = new World(seed);
     let isDue = true;
     for (let second = 0; second < SECONDS; second += 1) {
-      broken.push(...round(world, isDue).map((rule) => `seed ${seed}, second ${second}: ${rule}`));
+      broken.push(
+        ...round(world, isDue, seed % 3 === 0).map((rule) => `seed ${seed}, second ${second}: ${rule}`),
+      );
       world.nowMs += 1_000;
       for (const order of world.orders) world.answer(order);
       if (world.draw(3) === 0) world.sendAny('immediate', 3);

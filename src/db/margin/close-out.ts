@@ -10,7 +10,14 @@ import {
   type ClosingOrder,
   type Figures,
 } from '../../domain/margin/close-out';
-import { chooseHolding, countedAsClosed, isUnfinished, waitingFor } from '../../domain/margin/holdings';
+import {
+  chooseHolding,
+  countedAsClosed,
+  isUnfinished,
+  waitingFor,
+  type Holding,
+} from '../../domain/margin/holdings';
+import { findWait } from '../../domain/margin/pending-cancels';
 import type { PriceSnapshot } from '../../domain/margin/valuation';
 import { childNumber } from '../../domain/order-groups/group';
 import type { Quote } from '../../domain/price';
@@ -28,11 +35,10 @@ import { CANCELS_PER_BATCH, recordCancels } from '../orders/cancels';
 import { firstRow, type Pool } from '../pool';
 import { setSavepoint } from '../transaction';
 import { storeClaims } from '../order-groups/claims';
+import { listEarlierCancels, SENDER } from './earlier-cancels';
 import { endRound } from './rounds';
 import { readCloseOut, valueCloseOut, type StoredCloseOut, type StoredValuation } from './situation';
 
-/** What a close-out has in timelines instead of the id of an API key. */
-const SENDER = 'close-out';
 /** A round asks the gate about each holding that it tries. */
 const MAX_QUOTES = 200;
 
@@ -102,6 +108,8 @@ async function tryHoldings(planning: Planning, accountId: string, given: StoredC
   };
   if (verdict === undefined) return passOver('the quote gate does not answer');
   if (verdict.verdict !== 'open') return passOver(refusalIn(symbol, verdict.reason));
+  const spared = await spareHoldings(planning, accountId, situation, next);
+  if (spared !== undefined) return tryHoldings(planning, accountId, spared);
   const valuation = await valueCloseOut(connection, accountId, situation);
   const plan = planCloseOut(situation, valuation);
   if (plan.place === undefined) return { plan, symbol };
@@ -113,7 +121,8 @@ async function tryHoldings(planning: Planning, accountId: string, given: StoredC
     given,
   );
   if (typeof stored === 'string') return passOver(stored);
-  const evidence = evidenceOf(situation, valuation, plan);
+  const earlierCancels = await listEarlierCancels(connection, accountId, symbol);
+  const evidence = evidenceOf(situation, valuation, plan, earlierCancels);
   const { equity, maintenanceMargin, currency } = evidence;
   await recordAction(connection, {
     action: 'close out',
@@ -123,6 +132,20 @@ async function tryHoldings(planning: Planning, accountId: string, given: StoredC
     after: { ...stored, ...evidence },
   });
   return { plan: { ...plan, obstacles: plan.obstacles.concat(waitingFor([stored]) ?? []) }, symbol };
+}
+
+/** If the holdings that wait for a cancel would be enough, returns the situation in which the others have an obstacle. */
+async function spareHoldings(
+  { connection, rules }: Planning,
+  accountId: string,
+  situation: StoredCloseOut,
+  next: Holding,
+): Promise<StoredCloseOut | undefined> {
+  const wait = findWait(situation, next, rules.answerTimeoutMs);
+  if (wait === undefined) return undefined;
+  const { bestCase } = await valueCloseOut(connection, accountId, situation, wait.closed);
+  const isEnough = bestCase !== null && decimal(bestCase.equity).gte(bestCase.maintenanceMargin);
+  return isEnough ? { ...situation, holdings: wait.holdings } : undefined;
 }
 
 async function planWithoutQuote(
@@ -157,10 +180,11 @@ function evidenceOf(
   situation: StoredCloseOut,
   { currency, figures, bestCase }: StoredValuation,
   { passedOver, cancelled }: CloseOutPlan,
+  earlierCancels: readonly string[],
 ): Figures & { readonly currency: string } & Readonly<Record<string, unknown>> {
   assert(bestCase !== null, 'a closing order has a best case');
   const prices = Object.entries(situation.prices);
-  const earlier = situation.claims.flatMap((claim) => claim.cancelled);
+  const earlier = [...earlierCancels, ...situation.claims.flatMap((claim) => claim.cancelled)];
   const closed = countedAsClosed(situation);
   return {
     currency,

@@ -1,6 +1,6 @@
 import { assert } from '../../domain/assert';
 import type { CloseOutSituation, Figures, Valuation } from '../../domain/margin/close-out';
-import { countedAsClosed } from '../../domain/margin/holdings';
+import { countedAsClosed, type Closed } from '../../domain/margin/holdings';
 import type { PriceSnapshot } from '../../domain/margin/valuation';
 import { MAIN_VENUE } from '../../domain/venue';
 import { subjectOfScope } from '../audit-log';
@@ -148,6 +148,7 @@ export async function valueCloseOut(
   queryable: Queryable,
   accountId: string,
   situation: StoredCloseOut,
+  closed: readonly Closed[] = countedAsClosed(situation),
 ): Promise<StoredValuation> {
   const { prices, orders } = situation;
   const row = await firstRow<StoredValuation>(queryable, {
@@ -157,7 +158,7 @@ export async function valueCloseOut(
              ${listOf(ADDING)} as "adding"
       from value_account($1::text, false, null, 'price', $2::jsonb) v,
            value_account($1::text, false, null, 'best', $2::jsonb, $3::jsonb) best`,
-    values: [accountId, prices, JSON.stringify(countedAsClosed(situation)), orders.length > 0],
+    values: [accountId, prices, JSON.stringify(closed), orders.length > 0],
   });
   assert(row !== undefined, 'every account has a value');
   return row;

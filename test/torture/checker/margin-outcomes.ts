@@ -71,6 +71,9 @@ function couldClose(books: Books, run: MarginRun): boolean {
       positions.some(({ symbol }) => symbol === halt.symbol),
   );
   if (level !== 'CLOSE_OUT' || isHalted || obstacle.includes('refused')) return false;
+  // A holding that waits for a cancel spares the same symbol at the other venue, which `dueHoldings` doesn't tell apart.
+  const hasPendingCancel = books.orders.some(({ hasCancel, status }) => hasCancel && OPEN.has(status));
+  if (hasPendingCancel && obstacle.includes('would be enough')) return false;
   return dueHoldings(books, run, (symbol) => recentQuotes(run, symbol, { fromMs: toMs, toMs })).some(
     ({ symbol }) =>
       run.trace.samples.some(
@@ -183,6 +186,8 @@ const RESTING_RULES: Readonly<Record<string, (books: Books, run: MarginRun) => s
     const levels = possibleLevels(books, run);
     return levels.includes(books.level) ? undefined : `${books.level}, not ${levels.join(' or ')}`;
   },
+
+  'no task keeps failing for an account': ({ failures }) => failures?.[0],
 
   'no claim is left': ({ claimed, level, positions, orders }) =>
     claimed.find((symbol) => {

@@ -43,6 +43,7 @@ export interface Books {
   readonly balance: string;
   readonly positions: readonly BookedPosition[];
   readonly orders: readonly BookedOrder[];
+  readonly failures?: readonly string[];
   readonly claimed: readonly string[];
 }
 
@@ -97,6 +98,7 @@ const BOOKS = `
         'isFinished', coalesce(missing_quantity, 0) = 0 and (
           status in ('FILLED', 'REJECTED') or status in ('CANCELLED', 'EXPIRED') and venue_reports ? 'filledQuantity'))
       from orders where account_id = $1 and status <> 'REFUSED' order by id),
+    'failures', array(select task || ': ' || cause from task_failures where account_id = $1 and tries > 2),
     'claimed', array(select symbol from close_out_claims where account_id = $1))`;
 
 /** For each list: the change that adds an entry, its condition, and the entry. */
