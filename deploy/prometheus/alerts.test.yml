@@ -611,6 +611,28 @@ tests:
         eval_time: 5m
         exp_samples: []
 
+  - name: PriceJumped fires at once
+    interval: 1m
+    input_series:
+      - series: 'tekil_jumped_prices'
+        values: '0 1x4 0x5'
+    promql_expr_test:
+      - expr: ALERTS{alertname="PriceJumped", alertstate="firing"}
+        eval_time: 1m
+        exp_samples:
+          - labels: 'ALERTS{alertname="PriceJumped", alertstate="firing", severity="page"}'
+            value: 1
+
+  - name: PriceJumped is quiet once the jump is over
+    interval: 1m
+    input_series:
+      - series: 'tekil_jumped_prices'
+        values: '0 1x4 0x5'
+    promql_expr_test:
+      - expr: ALERTS{alertname="PriceJumped", alertstate="firing"}
+        eval_time: 10m
+        exp_samples: []
+
   - name: TermsMissing fires while an account holds positions without terms
     interval: 1m
     input_series:

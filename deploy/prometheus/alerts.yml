@@ -285,6 +285,14 @@ groups:
           action: See what it waits for with `tekil margin`, and restore the price or close the position.
           runbook: docs/margin.md#an-account-stays-at-close_out-or-unknown
 
+      - alert: PriceJumped
+        expr: max(tekil_jumped_prices) > 0
+        labels: { severity: page }
+        annotations:
+          summary: 'The prices of {{ $value }} symbols have jumped, and close accounts out unless they return'
+          action: Find them with `tekil price list`, and halt each symbol whose price is wrong.
+          runbook: docs/margin.md#a-price-has-jumped
+
       - alert: TermsMissing
         expr: max(tekil_accounts_without_terms) > 0
         for: 1m

@@ -96,11 +96,13 @@ function describePrice({
   source,
   pricedAt,
   converts,
+  jumpedAt,
 }: PriceBody): string {
   const doubt = isGood ? 'doubtful' : 'not good';
   const figures =
     price === null
       ? 'no price'
       : `${price}  ${isDoubtful ? doubt : 'good'}  band ${low} to ${high}  (${source}, ${pricedAt})`;
-  return `${symbol}  ${figures}${converts === null ? '' : `  converts ${converts}`}`;
+  const jump = jumpedAt === undefined ? '' : `  jumped ${jumpedAt}`;
+  return `${symbol}  ${figures}${jump}${converts === null ? '' : `  converts ${converts}`}`;
 }

@@ -1,5 +1,6 @@
 import type { Config } from '../../config/config';
 import { countLevels } from '../../db/margin/levels';
+import { countJumpedPrices } from '../../db/valuation/prices';
 import { countNegativeBalances } from '../../db/money/balances';
 import { findWaitingSince } from '../../db/nights/night-state';
 import {
@@ -222,7 +223,7 @@ function termsSample(pool: Pool, { accountsWithoutTerms }: Metrics): Sample {
 
 function marginSample(
   pool: Pool,
-  { marginAccounts, marginTroubleSeconds, negativeEquities }: Metrics,
+  { marginAccounts, marginTroubleSeconds, negativeEquities, jumpedPrices }: Metrics,
 ): Sample {
   return {
     name: 'margin',
@@ -231,11 +232,13 @@ function marginSample(
       for (const [level, count] of Object.entries(byLevel)) marginAccounts.set({ level }, count);
       marginTroubleSeconds.set(troubledSeconds);
       negativeEquities.set(negative);
+      jumpedPrices.set(await countJumpedPrices(pool));
     },
     forget: () => {
       marginAccounts.reset();
       marginTroubleSeconds.remove();
       negativeEquities.remove();
+      jumpedPrices.remove();
     },
   };
 }

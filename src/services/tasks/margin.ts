@@ -18,7 +18,12 @@ export function startMarginWatch(lifecycle: Lifecycle, parts: TaskParts & { read
   const { config, logger } = parts;
   const pool = openPool(lifecycle, config, logger, 'tekil margin', { size: 2 });
   const gate = { url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS };
-  const sample = samplePrices(pool, createQuoteReader(gate), { tradingDayEnd: config.TRADING_DAY_END });
+  const { MARGIN_MAX_JUMP_PERCENT: percent, MARGIN_JUMP_DOUBT_MS: doubtMs } = config;
+  const maxJump = percent === undefined ? undefined : { percent, doubtMs };
+  const sample = samplePrices(pool, createQuoteReader(gate), {
+    tradingDayEnd: config.TRADING_DAY_END,
+    maxJump,
+  });
   startMarginTasks(lifecycle, parts, pool, sample);
 }
 
