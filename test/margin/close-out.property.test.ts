@@ -144,11 +144,15 @@ function awaitedOf({ orders, claims, holdings, nowMs }: CloseOutSituation): Watc
   );
 }
 
+function startOf(situation: CloseOutSituation, isOneEnough: boolean) {
+  return isOneEnough
+    ? { situation: sparing(situation), awaited: awaitedOf(situation) }
+    : { situation, awaited: [] };
+}
+
 /** Runs a round, and returns the rules that it breaks. */
 function round(world: World, isDue: boolean, isOneEnough: boolean): string[] {
-  const [situation, awaited] = isOneEnough
-    ? [sparing(world.situation()), awaitedOf(world.situation())]
-    : [world.situation(), []];
+  const { situation, awaited } = startOf(world.situation(), isOneEnough);
   const pending = awaited.filter(({ isCancelPending }) => isCancelPending);
   const { holdings, nowMs } = situation;
   const plan = planCloseOut(situation, valued(isDue ? '0' : '1'));

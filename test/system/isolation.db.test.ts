@@ -35,7 +35,11 @@ async function whileBroken(table: string, accountId: string, work: () => Promise
   await pool.query(
     `alter table ${table} add constraint broken check (account_id <> '${accountId}') not valid`,
   );
-  await work().finally(() => pool.query(`alter table ${table} drop constraint broken`));
+  try {
+    await work();
+  } finally {
+    await pool.query(`alter table ${table} drop constraint broken`);
+  }
   await endPauses();
 }
 
@@ -60,7 +64,7 @@ describe('a batch', () => {
     expect([await run(''), await recorded()]).toEqual([['abcde'], []]);
   });
 
-  test.each([
+  test.each<Error>([
     withCode('ECONNREFUSED'),
     withCode('53100'),
     new TemporalUnavailableError('no answer'),

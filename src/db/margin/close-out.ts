@@ -96,7 +96,7 @@ async function storeRound(planning: Planning, accountId: string): Promise<Round>
 /** Plans with the fresh quote of the next holding. If the gate or a rule refuses that one, it gets an obstacle, and the next is tried. */
 async function tryHoldings(planning: Planning, accountId: string, given: StoredCloseOut): Promise<Round> {
   const { connection, verdictOf } = planning;
-  const next = mayAct(given) && given.isAtLevel ? chooseHolding(given).next : undefined;
+  const next = nextHolding(given);
   if (next === undefined)
     return { plan: await planWithoutQuote(planning, accountId, given), symbol: undefined };
   const { symbol } = next;
@@ -132,6 +132,10 @@ async function tryHoldings(planning: Planning, accountId: string, given: StoredC
     after: { ...stored, ...evidence },
   });
   return { plan: { ...plan, obstacles: plan.obstacles.concat(waitingFor([stored]) ?? []) }, symbol };
+}
+
+function nextHolding(situation: StoredCloseOut): Holding | undefined {
+  return mayAct(situation) && situation.isAtLevel ? chooseHolding(situation).next : undefined;
 }
 
 /** If the holdings that wait for a cancel would be enough, returns the situation in which the others have an obstacle. */
