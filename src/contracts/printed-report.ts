@@ -47,6 +47,7 @@ export function printedReport(report: ShownReport, { nameOf, tickSizeOf }: Print
         '#Price': ({ price }) => figure(price),
       }),
       balanceTable(balances),
+      changeTable(balances),
       ...tradeTables(report, prices),
       entryTable(balances),
       orderTable(report, prices),
@@ -208,17 +209,10 @@ function totalOf({ entries }: DayBalance, ...kinds: ReturnType<typeof shownKind>
   );
 }
 
-/**
- * Fees are shown without the commissions, as they are beside the trades. The opening balance, the net P&L and the columns after it
- * add up to the closing balance.
- */
+/** Fees are shown without the commissions, as they are beside the trades. */
 function balanceTable(balances: readonly DayBalance[]): PrintedTable {
   const hasCommissions = balances.some(({ commissions }) => commissions !== undefined);
   const hasSwaps = balances.some(({ swaps }) => swaps !== undefined);
-  const unlessZero = (amountOf: (balance: DayBalance) => Decimal): ((balance: DayBalance) => string) => {
-    const isShown = balances.some((balance) => !amountOf(balance).eq(ZERO));
-    return (balance) => (isShown ? booked(decimalText(amountOf(balance)), balance.currency) : '');
-  };
   return table('Balances', balances, {
     Currency: ({ currency }) => currency,
     '#Opening': ({ opening, currency }) => booked(opening, currency),
@@ -232,6 +226,20 @@ function balanceTable(balances: readonly DayBalance[]): PrintedTable {
     '#Other income': ({ income, swaps = '0', currency }) =>
       booked(decimalText(decimal(income).minus(swaps)), currency),
     '#Net P&L': (balance) => withThousands(netMoney(balance)),
+  });
+}
+
+/** Each row adds up to the closing balance. As further columns of the balances, these wouldn't fit on the paper. */
+function changeTable(balances: readonly DayBalance[]): PrintedTable {
+  const unlessZero = (amountOf: (balance: DayBalance) => Decimal): ((balance: DayBalance) => string) => {
+    const isShown = balances.some((balance) => !amountOf(balance).eq(ZERO));
+    return (balance) => (isShown ? booked(decimalText(amountOf(balance)), balance.currency) : '');
+  };
+  const isAllProfit = balances.every((each) => decimal(each.opening).plus(netMoney(each)).eq(each.closing));
+  return table('From opening to closing', isAllProfit ? [] : balances, {
+    Currency: ({ currency }) => currency,
+    '#Opening': ({ opening, currency }) => booked(opening, currency),
+    '#Net P&L': (balance) => withThousands(netMoney(balance)),
     '#Deposits': unlessZero((balance) => totalOf(balance, 'DEPOSIT')),
     '#Withdrawals': unlessZero((balance) => totalOf(balance, 'WITHDRAWAL')),
     '#Transfers': unlessZero((balance) => totalOf(balance, 'TRANSFER')),
@@ -241,6 +249,7 @@ function balanceTable(balances: readonly DayBalance[]): PrintedTable {
     '#Positions and rounding': unlessZero((balance) =>
       totalOf(balance, ...TRADE_KINDS).minus(roundedMoney(balance.realisedProfit, balance.currency)),
     ),
+    '#Closing': ({ closing, currency }) => booked(closing, currency),
   });
 }
 

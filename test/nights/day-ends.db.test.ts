@@ -214,7 +214,7 @@ test('the printed balances add up, and the client and the firm see a write-off',
   await client.trade('BTCUSD', '2', '1000', at(MON));
   await client.trade('BTCUSD', '-1', '900', at(MON));
   const report = await read(`days/${today()}`);
-  expect(rowsOf(report, 'Balances').at(-1)).toMatchObject({
+  expect(rowsOf(report, 'From opening to closing').at(-1)).toMatchObject({
     Opening: '0.00',
     'Net P&L': '-100.00',
     Deposits: '10,000.00',

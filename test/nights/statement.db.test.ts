@@ -100,9 +100,14 @@ describe('after a night with two swaps and a conversion', () => {
       'UK100|0|10|8,100|8,000|-1,000.00|0.00|GBP|-7 % a year, 1 day',
     ]);
     expect(table(report, 'Balances')).toEqual([
-      'Currency|Opening|Closing|Gross P&L|Fees|Swaps|Other income|Net P&L|Conversions',
-      'GBP|0.00|0.00|0.00|0.00|-15.34|0.00|-15.34|15.34',
-      'USD|10,000.00|9,973.52|0.00|-0.10|-7.20|0.00|-7.30|-19.18',
+      'Currency|Opening|Closing|Gross P&L|Fees|Swaps|Other income|Net P&L',
+      'GBP|0.00|0.00|0.00|0.00|-15.34|0.00|-15.34',
+      'USD|10,000.00|9,973.52|0.00|-0.10|-7.20|0.00|-7.30',
+    ]);
+    expect(table(report, 'From opening to closing')).toEqual([
+      'Currency|Opening|Net P&L|Conversions|Closing',
+      'GBP|0.00|-15.34|15.34|0.00',
+      'USD|10,000.00|-7.30|-19.18|9,973.52',
     ]);
     expect(table(report, 'Entries').slice(3)).toEqual([
       `${TUE} 21:59:59|Swap|EURUSD|-7.20|9,992.80|USD`,

@@ -177,7 +177,7 @@ test('only rows that cancel count towards the limit of 20,000', async () => {
     return openStatement(fileOf([`${OWN},${column}`, ...rows].join('\n')));
   };
   const { trades } = await readStatement(await open('Original Trade ID', (index) => `X${index}`));
-  expect(trades.filter(({ busted }) => busted !== true)).toHaveLength(20_001);
+  expect(trades.filter(({ busted }) => !busted)).toHaveLength(20_001);
   await expect(open('cancels,kind', (index) => `X${index},Cancel`)).rejects.toThrow('20000 cancelling rows');
 }, 120_000);
 
