@@ -1,4 +1,6 @@
 import { randomUUID } from 'node:crypto';
+import { listSetAside } from '../../src/db/executions/set-aside-events';
+import { decideDifference, listDifferences } from '../../src/db/reconciliation/differences';
 import { todayOf } from '../../src/db/nights/nights';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { storeGuardSetting } from '../../src/db/valuation/guard';
@@ -148,6 +150,41 @@ describe('the guard names the account that is endangered by', () => {
     expect(
       await expectGuarded('instruments import', file('1000'), account.accountId, 'cancel open orders of'),
     ).toContain('CFD (1000 % of the price)');
+  });
+});
+
+describe('what a venue has reported is noted, and never refused:', () => {
+  /** A fill of its order at 9 loses 7,900. */
+  async function aBuyer() {
+    const account = await market.accountA();
+    const { accountId, clientOrderId } = (await account.accepted({ quantity: '1000' })).request;
+    await storeGuardSetting(market.pool, true);
+    return { account, accountId, clientOrderId };
+  }
+
+  test('a parked fill', async () => {
+    const { account, ...order } = await aBuyer();
+    await account.report('other', 'FILL', { quantity: '1000', price: '9' });
+    const [parked] = await listSetAside(market.pool, {
+      accountId: order.accountId,
+      decided: false,
+      limit: 1,
+    });
+    expect(await run('adoptExecution', { executionRef: parked!.id, order })).toEqual(
+      noting(`due for ${order.accountId}`),
+    );
+  });
+
+  test("a statement's trade, which is left to its workflow", async () => {
+    const { account, accountId, clientOrderId } = await aBuyer();
+    const content = `executionId,accountId,clientOrderId,symbol,side,quantity,price,executedAt
+E-1,${accountId},${clientOrderId},EURUSD,buy,1000,9,${new Date().toISOString()}`;
+    expect((await run('importStatement', { source: 'LP', name: 'a.csv', content })).refusal).toBeUndefined();
+    const { id } = (await listDifferences(market.pool, { source: 'LP', closed: false, limit: 1 }))[0]!;
+    await decideDifference(market.pool, { id, decision: 'adopt', reason: 'a test', by: 'ann' });
+    jest.spyOn(desk.api.deps.executions, 'deliver').mockResolvedValueOnce(undefined as never);
+    expect(await run('adoptDifference', { differenceId: id })).toEqual(noting(`due for ${accountId}`));
+    expect((await account.margin()).equity).toBe('10000');
   });
 });
 
