@@ -247,6 +247,7 @@ describe.each([1, 2])('with the random accounts of seed %d,', (seed) => {
   const SYMBOLS = Object.keys(START) as (keyof typeof START)[];
   const STATES =
     'select account_id, level, is_unknown, is_negative, has_uncovered_orders from margin_levels order by 1';
+  const DOUBTS = 'select account_id, doubt from margin_levels order by 1';
   let draws: number[];
   const random = () => draws.pop()! / 1e6;
   beforeEach(async () => {
@@ -319,7 +320,8 @@ describe.each([1, 2])('with the random accounts of seed %d,', (seed) => {
       if (step % 4 > 0) continue;
       await judgeLevels(pool);
       const stored = await rows(STATES);
-      expect(await fromScratch()).toEqual(stored);
+      const doubts = await rows(DOUBTS);
+      expect([await fromScratch(), await rows(DOUBTS)]).toEqual([stored, doubts]);
       for (const [, ...state] of stored) seen.add(state.join());
     }
     expect(seen.size).toBeGreaterThan(6);
