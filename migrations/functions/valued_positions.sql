@@ -22,9 +22,9 @@ language sql stable as $body$
            case when valued = 'price' then m.price
                 when m.low is null and (valued <> 'best' or own.bound is null) then null
                 when valued <> 'best' and p.quantity > 0
-                  then least(m.low, greatest(p.average_price, least(coalesce(m.gain_low, p.average_price), own.bound)))
+                  then least(m.low, own.bound, greatest(p.average_price, m.gain_low))
                 when valued <> 'best'
-                  then greatest(m.high, least(p.average_price, greatest(coalesce(m.gain_high, p.average_price), own.bound)))
+                  then greatest(m.high, own.bound, least(p.average_price, m.gain_high))
                 when m.drift is null then case when p.quantity > 0 then greatest(m.high, own.bound) else least(m.low, own.bound) end
                 when p.quantity > 0 then greatest(m.high + abs(m.high) * m.drift, own.bound, p.average_price)
                 else least(m.low - abs(m.low) * m.drift, own.bound, p.average_price) end as price,

@@ -89,6 +89,8 @@ describe('a position', () => {
     ['-200000', '1.1', '1/1.1', '5600'],
     ['200000', '1.1', '1.2/1.26', '25200'],
     ['200000', '1.08', '1.08/1.2', '1680'],
+    ['200000', '1.1', '1.08/1.2', '1680'],
+    ['-200000', '1.1', '1/1.12', '1520'],
   ])('of %s gets nothing from the spread when %s becomes %s', async (held, before, quote, amount) => {
     const account = await market.account('10000');
     await account.trade('EURUSD', held, '1.1');
@@ -155,6 +157,16 @@ describe('a foreign balance', () => {
     },
   );
 
+  test('halted at 0.125 sells nothing if the halt ends before the feed is back', async () => {
+    const account = await inPounds();
+    await market.hold({ GBPUSD: '0.125' });
+    await halt('GBPUSD');
+    await market.hold({ GBPUSD: null });
+    await setState(market, { symbol: 'GBPUSD' }, 'ACTIVE');
+    await market.hold();
+    expect([await bestEquity(account), await closingOrders(account)]).toEqual(['10400', []]);
+  });
+
   test('that is owed in a currency without any quote prevents no close-out', async () => {
     const pair = anInstrument('USDNOK', { ...PROFIT, baseCurrency: 'USD', quoteCurrency: 'NOK' });
     await importInstruments(market.pool, [pair], TESTER);
@@ -189,6 +201,16 @@ describe('a fill after the close at 100', () => {
     expect((await account.margin()).obstacle).toContain('newer than its price');
     await give('100');
     expect(await closingOrders(account)).toEqual(['close-out:EURUSD:1 sell 100000']);
+  });
+
+  test('hides no earlier loss', async () => {
+    await quoteShare('100');
+    const account = await market.account('20000');
+    await account.trade('SHARE', '100', '140');
+    const { request } = await account.accepted({ symbol: 'SHARE', quantity: '100' });
+    await quoteShare('60', CLOSED);
+    await account.report(request.clientOrderId, 'FILL', { quantity: '100', price: '60' });
+    expect(await withdrawable(account)).toBe('10800');
   });
 
   test('pays out no gain', async () => {

@@ -10,6 +10,8 @@ const GROWTH = '1.001';
 const LIMIT_DIGITS = 6;
 /** A spread beyond this share of the price is wide even if it is usual. */
 const WIDE_SHARE = '0.01';
+/** A side within this share of an unusual spread from the last narrow price may be the one that follows the market. */
+const NEAR_SIDE_SHARE = '0.3';
 const DAY_MS = 86_400_000;
 
 export type Sides = Readonly<Record<'bid' | 'ask', string>>;
@@ -69,7 +71,10 @@ export function possibleMids(known: Certainties, quote: Sides): Decimal[] {
   if (known.narrowPrice === undefined || !isUnusual(known, quote)) return [midOf(quote)];
   const nearest = smallest(largest(decimal(known.narrowPrice), decimal(quote.bid)), decimal(quote.ask));
   const hasStayed = nearest.minus(known.narrowPrice).abs().lt(spreadOf(quote));
-  return hasStayed ? [midOf(quote), nearest] : [midOf(quote)];
+  if (!hasStayed) return [midOf(quote)];
+  const sides = [decimal(quote.bid), decimal(quote.ask)];
+  const live = sides.filter((side) => side.minus(nearest).abs().lt(spreadOf(quote).times(NEAR_SIDE_SHARE)));
+  return [midOf(quote), nearest, ...live];
 }
 
 function withPrice(recent: RecentPrices | undefined, price: Decimal, day: number): RecentPrices {

@@ -253,9 +253,14 @@ function priceOf(symbol: SampledSymbol, quote: Sides | undefined): BandedPrice |
     source: middle.source,
     price: decimalText(midOf(middle)),
     isGood: isGiven || isQuoted(symbol, quote),
-    isDoubtful: isFrozen || !isSteady(symbol.history),
+    isDoubtful: isFrozen || !isSteady(symbol.history) || isLeftByHalt(symbol.history, last),
     isKept: !trades(symbol) || quote === undefined || latest.some(({ source }) => source !== 'feed'),
   };
+}
+
+/** A price that may have caused a halt stays doubtful until the feed is read again. */
+function isLeftByHalt(history: PriceHistory, last: Reading): boolean {
+  return last.source === 'feed' && operatorReading(history) === undefined && !followsHalt(history, last);
 }
 
 function isSteady({ readings, hasJumped }: PriceHistory): boolean {

@@ -32,8 +32,15 @@ async function setHalt(world: World, listing: Listing, isHalted: boolean): Promi
   await setState(world.market, { symbol: listing.symbol }, isHalted ? 'HALTED' : 'ACTIVE');
 }
 
+/** After a larger move, nobody could tell which side of a one-sided quote is true. */
+const ONE_SIDED_MOVE = 0.05;
+
 /** It stays within the margin rate, which is how far the manual lets an unseen price move in a day. */
-const move: Step = (world, listing) => moveBy(listing, world.pick([-0.9, -0.7, -0.3, 0.3, 0.8]));
+const move: Step = (world, listing) => {
+  const isOneSided = listing.feed === 'high ask' || listing.feed === 'low bid';
+  const scale = isOneSided ? Math.min(ONE_SIDED_MOVE / listing.marginRate, 1) : 1;
+  moveBy(listing, scale * world.pick([-0.9, -0.7, -0.3, 0.3, 0.8]));
+};
 
 const loseQuotes: Step = (world, listing) => {
   listing.feed = 'missing';
