@@ -80,11 +80,18 @@ declare
   short record;
 begin
   select * into t from instrument_terms where symbol = traded and settlement in ('full', 'spot');
-  if not found then
-    -- The account may hold the symbol from before it had the cash check.
+  -- The account may hold what this check would have refused: another kind of symbol, or a short position. Reducing that needs no money.
+  if t.symbol is null or t.settlement = 'full' and traded_side = 'buy' and exists (
+    select from positions p where p.account_id = account and p.symbol = traded and p.quantity < 0)
+  then
     select least(greatest(case traded_side when 'sell' then e.held - e.selling else -e.held - e.buying end + filled, 0), closable)
     into reducible from exposure(account, traded, replaced_order) e;
-    if new_quantity <= reducible or replaced_order is not null and keeps_closing(account, replaced_order, new_quantity - filled) then
+    if new_quantity <= reducible then
+      return null;
+    end if;
+  end if;
+  if t.symbol is null then
+    if replaced_order is not null and keeps_closing(account, replaced_order, new_quantity - filled) then
       return null;
     end if;
     return jsonb_build_object('code', 'INVALID_FOR_SYMBOL', 'rule', 'settlement', 'expected', 'full or spot',
@@ -138,7 +145,9 @@ begin
   return jsonb_build_object(
     'code', 'INSUFFICIENT_FUNDS', 'currency', short.currency, 'required', trim_scale(short.required)::text,
     'available', trim_scale(short.available)::text,
-    'allowedQuantity', trim_scale(case when short.room >= old_quantity then tradable_quantity(traded, filled + short.room) else 0 end)::text);
+    'allowedQuantity', trim_scale(greatest(
+      case when short.room >= old_quantity then tradable_quantity(traded, filled + short.room) else 0 end,
+      case when reducible > filled then reducible end))::text);
 end
 $body$;
 

@@ -1,4 +1,6 @@
-import { aClient, desk, succeed } from './plan-desk';
+import { storeGuardSetting } from '../../src/db/valuation/guard';
+import { FundedAccount, openMarket } from '../money/funded-account';
+import { aClient, desk, pool, refusalOf, succeed } from './plan-desk';
 
 const SELL = { side: 'sell', quantity: '200000' } as const;
 
@@ -24,15 +26,43 @@ test.each(['trading set', 'api-key create', 'plan default'])(
   },
 );
 
-test.each(['trading set', 'api-key create'])('%s says what an account loses with its plan', async (way) => {
-  const account = await aHolder('retail');
-  const { accountId } = account;
-  await account.setRule({ closeOut: false });
-  const notes = await succeed(way, { accountId, plan: 'pro' });
-  expect(notes).toContain('EURUSD from 0.0333 to 0.005');
-  expect(notes).toContain(`replaces the own closeOut of ${accountId}`);
-  expect(await succeed(way, { accountId, plan: 'shares' })).toContain('still holds 200000 EURUSD');
+test.each(['trading set', 'api-key create', 'plan default'])(
+  '%s also judges an account without a position',
+  async (way) => {
+    const account = await aClient(undefined, '1');
+    const { accountId } = account;
+    await account.accepted({ quantity: '9000000', type: 'limit', limitPrice: '1' });
+    const join = { plan: 'pro', ...(way === 'plan default' ? { existing: 'pro' } : { accountId }) };
+    await storeGuardSetting(pool, true);
+    const refusal = await refusalOf(way, join);
+    await storeGuardSetting(pool, false);
+    expect(refusal).toMatch(new RegExp(`would cancel open orders of .*${accountId}`));
+    expect(await succeed(way, join)).toContain('Tekil cancels open orders of');
+  },
+);
+
+test("joining names a debt that the plan's currency cannot value", async () => {
+  const debtor = await FundedAccount.open(pool);
+  const { accountId } = debtor;
+  await debtor.report('-15', { currency: 'CHF' });
+  expect(await succeed('trading set', { accountId, plan: 'pro' })).toContain(
+    `the equity of ${accountId} is unknown`,
+  );
 });
+
+test.each(['trading set', 'api-key create', 'createApiKey'])(
+  '%s says what an account loses with its plan',
+  async (way) => {
+    const account = await aHolder('retail');
+    const { accountId } = account;
+    const whom = { accountId, ...(way === 'createApiKey' && { scope: 'trade' }) };
+    await account.setRule({ closeOut: false });
+    const notes = await succeed(way, { ...whom, plan: 'pro' });
+    expect(notes).toContain('EURUSD from 0.0333 to 0.005');
+    expect(notes).toContain(`replaces the own closeOut of ${accountId}`);
+    expect(await succeed(way, { ...whom, plan: 'shares' })).toContain('still holds 200000 EURUSD');
+  },
+);
 
 test.each([
   ['sell', '200000', '1.2'],
@@ -56,6 +86,25 @@ test.each([
     await account.accepted({ side, quantity: '50000', reduceOnly: true });
   },
 );
+
+test.each([
+  ['shares', 'ES'],
+  ['shares', 'ACME'],
+  ['pro', 'ACME'],
+  ['francs', 'UK100'],
+])('on the plan %s, a short in %s is closed without money, and only once', async (plan, symbol) => {
+  await openMarket(pool);
+  await succeed('setPlan', { plan: 'francs', margin: 'CHF' });
+  const account = await FundedAccount.open(pool);
+  await account.trade(symbol, '-10', '1');
+  await account.setRule({ plan });
+  account.quoteAt(100);
+  expect(await account.refused({ symbol, quantity: '11' })).toMatchObject({ allowedQuantity: '10' });
+  const closings = await Promise.allSettled(
+    [1, 2, 3].map(() => account.accepted({ symbol, quantity: '10' })),
+  );
+  expect(closings.filter(({ status }) => status === 'fulfilled')).toHaveLength(1);
+});
 
 test('on a cash plan, one of two exits for the same position can be moved', async () => {
   const account = await aHolder('unchecked');

@@ -42,13 +42,18 @@ test("an operator's stop of withdrawals outlasts that of the plan, also if it wa
   expect(await member.transfer('WITHDRAWAL', '1')).toBe('refused');
   expect(await ruleOf(joiner)).toMatchObject({ stopWithdrawals: 'always' });
   expect(await ruleOf(debtor)).toMatchObject({ stopWithdrawals: 'while_negative' });
+  expect(await changePlan({ stopWithdrawals: 'always' })).toContain(
+    `does not reach ${debtor.accountId}, whose`,
+  );
 });
 
 test("a lifted stop lasts until the plan's stop changes, also if that change is interrupted", async () => {
   await changePlan({ stopWithdrawals: 'always' });
   const account = await aClient('pro');
   await account.setRule({ stopWithdrawals: null });
-  await changePlan({ stopWithdrawals: 'always', marginCheck: 'strict' });
+  expect(await changePlan({ stopWithdrawals: 'always', marginCheck: 'strict' })).toContain(
+    `does not reach ${account.accountId}`,
+  );
   expect(await ruleOf(account)).not.toHaveProperty('stopWithdrawals');
   await inTransaction(pool, (connection) =>
     applyPlanEdit(connection, { plan: 'pro', stopWithdrawals: null }, TESTER),

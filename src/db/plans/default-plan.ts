@@ -170,7 +170,7 @@ export async function joinWithKey(
     if (!(error instanceof FieldRefusedError)) throw error;
     throw new FieldRefusedError(
       'plan',
-      `${plan} would close out ${accountId}; first book its money, or set the plan in its rule`,
+      `${plan} ${error.message.replace('is needed, because this ', '')}; first book its money, or set the plan in its rule`,
     );
   });
   await connection.query(`select ${exclusive(LOCKS.rules)}`);

@@ -14,10 +14,12 @@ import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '.
 import { accountsToRetry, failedAccounts } from '../task-failures';
 import { columnOf, RULE_COLUMNS, storedValue, upsertRules } from '../trading/rule-members';
 import { atomically, inTransaction } from '../transaction';
+import { namesOf } from '../valuation/guard';
 
 /** Changes the rules of many accounts. Orders don't wait for a batch, and a halt waits for at most one. */
 
 export const BATCH_ACCOUNTS = 100;
+const MAX_NAMED = 10;
 const MAX_RETRIED = 10;
 
 /** A plan can gain its accounts faster than the statistics follow. Each batch, or each trigger in it, would then read them all. */
@@ -151,4 +153,20 @@ export async function noteFailedMembers(queryable: Queryable, plan: string): Pro
 export async function copyPlans(pool: Pool): Promise<void> {
   for (let hasMore = true; hasMore;) hasMore = await copyNextBatch(pool);
   await pool.query(`select ${exclusive(LOCKS.rules)}`);
+}
+
+/** Names the accounts that can withdraw although their plan's stop would refuse it. Call it once the plan is copied. */
+export async function noteWeakerStops(queryable: Queryable, plan: string): Promise<string[]> {
+  const rows = await allRows<{ id: string }>(queryable, {
+    text: `
+      select r.account_id as "id" from plans p join trading_rules r on r.plan = p.name
+      where p.name = $1::text and coalesce(r.stop_withdrawals, 'none') not in ('always', p.terms ->> 'stopWithdrawals')
+      order by r.account_id`,
+    values: [plan],
+  });
+  const ids = rows.map(({ id }) => id);
+  if (ids.length === 0) return [];
+  return [
+    `this stop of withdrawals does not reach ${namesOf(ids, MAX_NAMED)}, whose own is weaker or was lifted. Change that with "tekil trading set"`,
+  ];
 }

@@ -18,6 +18,7 @@ import {
   copyPlans,
   listMembers,
   lockPlans,
+  noteWeakerStops,
   PLAN_FOR_BATCHES,
   noteFailedMembers,
 } from './members';
@@ -93,6 +94,7 @@ export async function setPlan(
   });
   await copyPlans(pool);
   const notes = [...changed.notes, ...(await noteFailedMembers(pool, change.plan))];
+  if (change.stopWithdrawals != null) notes.push(...(await noteWeakerStops(pool, change.plan)));
   return { ...changed, notes, isCopying: false };
 }
 

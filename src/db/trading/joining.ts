@@ -25,8 +25,11 @@ export async function judgeJoining(
 ): Promise<string[]> {
   if (accounts.length === 0) return [];
   const isChecked = (change.margin ?? change.funds) != null;
-  const traders = isChecked ? await listTraders(database, accounts) : [];
-  const valued = traders.filter(({ hasPositions }) => hasPositions && change.margin != null);
+  const traders = isChecked ? await listTraders(database, accounts, change) : [];
+  const valued =
+    change.margin == null
+      ? []
+      : traders.filter((each) => each.hasPositions || each.hasOrders || each.hasOtherCurrency);
   const changes = new Map(valued.map(({ accountId }) => [accountId, change]));
   return [
     ...(await noteTerms(database, change)),
@@ -41,22 +44,30 @@ interface Trader {
   readonly accountId: string;
   readonly hasOrders: boolean;
   readonly hasPositions: boolean;
+  /** True if it has a balance outside the plan's margin currency. */
+  readonly hasOtherCurrency: boolean;
   /** True if it holds a symbol that the cash check can't trade. */
   readonly hasUnpaid: boolean;
 }
 
-async function listTraders(queryable: Queryable, accounts: readonly string[]): Promise<Trader[]> {
+async function listTraders(
+  queryable: Queryable,
+  accounts: readonly string[],
+  { margin }: TradingRuleChange,
+): Promise<Trader[]> {
   const traders: Trader[] = [];
   for (let start = 0; start < accounts.length; start += PAGE_SIZE) {
     const page = await allRows<Trader>(queryable, {
       text: `
         select account as "accountId", held.symbols > 0 as "hasPositions", held.symbols > held.paid as "hasUnpaid",
-               exists (select from orders where account_id = account and ${IS_OPEN} offset 0) as "hasOrders"
+               exists (select from orders where account_id = account and ${IS_OPEN} offset 0) as "hasOrders",
+               exists (select from balances where account_id = account and balance <> 0 and currency <> $2::text offset 0)
+                 as "hasOtherCurrency"
         from unnest($1::text[]) account, lateral (
           select count(*) as symbols, count(*) filter (where t.settlement in ('full', 'spot')) as paid
           from positions p left join instrument_terms t using (symbol)
           where p.account_id = account and p.quantity <> 0) held`,
-      values: [accounts.slice(start, start + PAGE_SIZE)],
+      values: [accounts.slice(start, start + PAGE_SIZE), margin],
     });
     traders.push(...page);
   }

@@ -36,13 +36,16 @@ export interface Troubled {
 
 const HAS_ORDERS = `exists (select from orders o where o.account_id = given.id and ${IS_OPEN_ORDER} offset 0)`;
 
-/** The accounts $1 that have a position or an order, each with the draft for its change in $3. It keeps the rates that it leaves out. */
+/** The accounts $1 that have anything to value, each with the draft for its change in $3. It keeps the rates that it leaves out. */
 const OWN_DRAFTS = `(
   select id, jsonb_build_object('accountId', id, 'symbol', '', 'marginRate', margin_rate, 'minMarginRate', min_margin_rate)
              || ($3::jsonb -> (place::integer - 1)) as own_draft
   from unnest($1::text[]) with ordinality given (id, place)
   left join lateral (select margin_rate, min_margin_rate from trading_rules where account_id = id and symbol = '' offset 0) r on true
-  where exists (select from positions where account_id = id and quantity <> 0 offset 0) or ${HAS_ORDERS} offset 0) given`;
+  where exists (select from positions where account_id = id and quantity <> 0 offset 0) or ${HAS_ORDERS} or exists (
+    select from balances
+    where account_id = id and balance <> 0 and currency <> $3::jsonb -> (place::integer - 1) ->> 'margin' offset 0)
+  offset 0) given`;
 
 /** The sum of an account's amounts in $4, in its margin currency. */
 const DUE = `

@@ -37,8 +37,9 @@ function isAllowed(world: World, wish: Wish, venue: Venue, orders = world.books.
   const net = books.closable(asset, sign, undefined, orders);
   const onlyReduces = quantity <= Math.min(net, books.closable(asset, sign, venue, orders));
   if (!isChecked) return onlyReduces || quantity - net <= MAX_POSITION;
+  if (onlyReduces && asset.base === undefined) return true;
   if (sign > 0) return quantity * price * asset.multiplier <= books.available(asset.currency, orders);
-  return asset.base === undefined ? onlyReduces : quantity * 1_000 <= books.available(asset.base, orders);
+  return asset.base !== undefined && quantity * 1_000 <= books.available(asset.base, orders);
 }
 
 /** The venues to which an order without a venue may go. */
@@ -111,6 +112,8 @@ function mayReplace(world: World, order: Order, terms: Terms): boolean {
   const others = world.books.orders.filter((each) => each !== order);
   if (!world.isChecked)
     return isAllowed(world, { ...order, ...terms, quantity: terms.quantity - filled }, venue, others);
+  const unpayable = { asset, sign, quantity: terms.quantity - filled, price: Infinity };
+  if (sign > 0 && isAllowed(world, unpayable, venue, others)) return true;
   // Until the venue answers, the larger quantity and the higher price count. An order may keep what it has reserved.
   if (addsNoQuantity && (sign < 0 || terms.price < order.terms.price)) return !world.books.halted.has(venue);
   const quantity = Math.max(terms.quantity - filled, unfilled(order));
