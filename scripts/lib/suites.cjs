@@ -21,6 +21,7 @@ const SLOW = [
   'executions/hostile-topics.kafka',
   'executions/record-batches.unit',
   'executions/topic-recreated.kafka',
+  'margin/price-model.db',
   'positions/long-positions.db',
   'positions/verify-positions.workflow',
   'reconciliation/many-differences.db',
