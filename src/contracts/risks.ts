@@ -39,6 +39,7 @@ const riskBody = z
     kind: z.enum(RISK_KINDS).meta({
       description:
         '`CLOSING` and `UNCOVERED`: below the maintenance margin, with and without the close-out. `UNKNOWN` and `MARGIN_CALL`: that level. ' +
+        '`UNKNOWN` also has the accounts that only a doubt about a price keeps at `OK`. ' +
         '`DEBT`: a negative equity. `UNVALUED`: an account without margin may be in debt, but lacks a price, or there are too many. ' +
         '`NO_TERMS`: positions without a plan, margin or the cash check. ' +
         '`NO_STOP`: a stop loss does not protect its position. `CLOSED_OUT`: a closing order of this trading day.',

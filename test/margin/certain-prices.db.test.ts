@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { adjustmentRequestBody } from '../../src/contracts/adjustments';
 import { listDueAccounts } from '../../src/db/margin/due-accounts';
 import { countLevels, judgeLevels } from '../../src/db/margin/levels';
+import { listRisks } from '../../src/db/operators/risks';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
@@ -274,6 +275,9 @@ describe('an account that only a doubt saves is shown, and counts for the alert:
     await halt('SHARE');
     await market.hold({ EURUSD: '1.005' });
     expect(await shown(account)).toEqual(['it is saved only by the doubtful price of SHARE', true]);
+    expect(await listRisks(market.pool, { accountId: account.accountId }, new Date())).toMatchObject([
+      { kind: 'UNKNOWN', first: [{ detail: 'it is saved only by the doubtful price of SHARE' }] },
+    ]);
     await market.hold({ EURUSD: '1.1' });
     expect(await shown(account)).toEqual([undefined, false]);
   });

@@ -59,7 +59,7 @@ describe('the documentation', () => {
 
   test.each([
     { part: 'README.md', maxLines: 110 },
-    { part: 'ARCHITECTURE.md', maxLines: 300 },
+    { part: 'ARCHITECTURE.md', maxWords: 4_000 },
     { part: 'docs/', maxWords: 63_000 },
   ])('$part stays short enough to be read', ({ part, maxLines = Infinity, maxWords = Infinity }) => {
     const text = pages

@@ -143,6 +143,14 @@ create table close_out_claims (
 comment on table close_out_claims is 'Positions that are being closed out. Their closing side takes no order that could rest';
 comment on column close_out_claims.cancelled is 'The orders that were cancelled since, for the audit entry of the closing order';
 
+create table close_out_guard (
+  is_only_row boolean not null default true,
+  is_strict boolean not null,
+  constraint close_out_guard_pkey PRIMARY KEY (is_only_row),
+  constraint close_out_guard_is_only_row_check CHECK (is_only_row)
+);
+comment on table close_out_guard is 'STRICT_CLOSE_OUT_GUARD of the order-worker that has started last, for all processes and commands';
+
 create table close_out_watches (
   order_id bigint not null,
   account_id text not null,
@@ -620,9 +628,11 @@ create table margin_levels (
   has_uncovered_orders boolean not null default false,
   slack numeric,
   due_at timestamp with time zone,
+  doubt text,
   constraint margin_levels_pkey PRIMARY KEY (account_id),
   constraint margin_levels_level_check CHECK ((level = ANY (ARRAY['OK'::text, 'MARGIN_CALL'::text, 'CLOSE_OUT'::text])))
 );
+CREATE INDEX margin_levels_doubted ON public.margin_levels USING btree (account_id) WHERE (doubt IS NOT NULL);
 CREATE INDEX margin_levels_due ON public.margin_levels USING btree (due_at) WHERE (slack > (0)::numeric);
 CREATE INDEX margin_levels_level ON public.margin_levels USING btree (level);
 CREATE INDEX margin_levels_obstacle ON public.margin_levels USING btree (account_id) WHERE (obstacle IS NOT NULL);
@@ -640,6 +650,7 @@ comment on column margin_levels.obstacle is 'What its close-out waits for, for o
 comment on column margin_levels.has_uncovered_orders is 'Its best case does not cover the maintenance margin with its open orders';
 comment on column margin_levels.slack is 'The share by which all its prices can move without changing this row. 0: valued after each sample';
 comment on column margin_levels.due_at is 'When it is valued again, even if nothing has changed';
+comment on column margin_levels.doubt is 'What saves an account that fails where its positions can be closed';
 
 create table margin_marks (
   id bigint not null generated always as identity,
@@ -667,6 +678,11 @@ create table margin_prices (
   priced_at timestamp with time zone,
   source text,
   history json,
+  unsplit_low numeric,
+  unsplit_high numeric,
+  unsplit_at timestamp with time zone,
+  split_ratio text,
+  split_at timestamp with time zone,
   constraint margin_prices_pkey PRIMARY KEY (symbol)
 );
 CREATE TRIGGER margin_prices_guard_readings BEFORE UPDATE ON public.margin_prices FOR EACH ROW WHEN (((new.band_until = old.band_until) AND (NOT ((new.history)::text IS DISTINCT FROM (old.history)::text)))) EXECUTE FUNCTION guard_readings();
@@ -683,6 +699,9 @@ comment on column margin_prices.is_doubtful is 'The price may be good, but nothi
 comment on column margin_prices.priced_at is 'The time of the last reading';
 comment on column margin_prices.source is 'Where the price is from: feed, close, afterHours or operator';
 comment on column margin_prices.history is 'The readings, from which the sampler derives the other columns';
+comment on column margin_prices.unsplit_low is 'With unsplit_high: the quote that a split has cleared. It bounds gains until there is a price';
+comment on column margin_prices.unsplit_at is 'The time of that quote';
+comment on column margin_prices.split_ratio is 'With split_at: the last split that has cleared the price';
 
 create table mass_cancels (
   id bigint not null generated always as identity,
@@ -773,6 +792,7 @@ create table night_marks (
   waits jsonb,
   missed_from date,
   missed_on date,
+  spent_from date,
   constraint night_marks_pkey PRIMARY KEY (account_id)
 );
 CREATE INDEX night_marks_missed ON public.night_marks USING btree (missed_on) WHERE (missed_on IS NOT NULL);
@@ -783,6 +803,7 @@ comment on column night_marks.entries is 'The entry_count of each balance';
 comment on column night_marks.waits is 'The days and symbols whose closing prices an amount lacks';
 comment on column night_marks.missed_from is 'The earliest night that has changed when it was too old to be revised';
 comment on column night_marks.missed_on is 'The last night that has found such a change';
+comment on column night_marks.spent_from is 'The first night whose conversion has left out money that was paid out after its end';
 
 create table night_revisions (
   number bigint not null generated always as identity,
@@ -826,9 +847,11 @@ comment on table night_totals is 'The sums of a night''s entries, negated: posit
 create table nights (
   day date not null,
   ends_at timestamp with time zone not null,
+  currency_decimals jsonb,
   constraint nights_pkey PRIMARY KEY (day)
 );
 CREATE INDEX nights_ends_at ON public.nights USING btree (ends_at);
+comment on column nights.currency_decimals is 'The decimals that a plan needs to convert into each currency. Null if 0.7.0 has opened the night';
 
 create table open_brackets (
   id bigint not null generated always as identity,
@@ -1041,6 +1064,7 @@ create table orders (
   reduce_only boolean not null default false,
   commission jsonb,
   closes_out boolean not null default false,
+  constraint orders_watch_closing_fill TRIGGER DEFERRABLE INITIALLY DEFERRED,
   constraint orders_pkey PRIMARY KEY (id),
   constraint orders_key_unique UNIQUE (account_id, client_order_id),
   constraint orders_account_id_check CHECK ((account_id ~ '^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$'::text)),
@@ -1079,6 +1103,7 @@ CREATE INDEX orders_without_total ON public.orders USING btree (account_id, upda
 CREATE TRIGGER orders_list_open_bracket AFTER UPDATE OF cumulative_quantity ON public.orders FOR EACH ROW WHEN ((((new.group_role = 'entry'::text) AND (new.cumulative_quantity > old.cumulative_quantity)) OR ((new.group_role = ANY (ARRAY['stopLoss'::text, 'takeProfit'::text])) AND (new.cumulative_quantity < old.cumulative_quantity)))) EXECUTE FUNCTION list_open_bracket();
 CREATE TRIGGER orders_mark_margin AFTER INSERT OR UPDATE OF status, quantity, cumulative_quantity, requested_quantity, missing_quantity, limit_price, stop_price ON public.orders FOR EACH ROW WHEN ((new.status <> 'REFUSED'::text)) EXECUTE FUNCTION mark_margin_account();
 CREATE TRIGGER orders_wake_group AFTER UPDATE ON public.orders FOR EACH ROW WHEN (((new.group_id IS NOT NULL) AND ((((old.last_event_sequence IS DISTINCT FROM new.last_event_sequence) OR (old.status IS DISTINCT FROM new.status)) OR (old.venue_reports IS DISTINCT FROM new.venue_reports)) OR (old.requested_quantity IS DISTINCT FROM new.requested_quantity)))) EXECUTE FUNCTION wake_group();
+CREATE CONSTRAINT TRIGGER orders_watch_closing_fill AFTER UPDATE OF cumulative_quantity ON public.orders DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.closes_out AND (new.cumulative_quantity > old.cumulative_quantity))) EXECUTE FUNCTION watch_closing_fill();
 comment on table orders is 'All orders, accepted or refused. orders_key_unique still detects a retry after its idempotency key was deleted';
 comment on column orders.id is 'Used only for paging; an order is identified by account_id and client_order_id';
 comment on column orders.quantity is 'The ordered quantity, after the replacements that the venue has confirmed';
@@ -1573,6 +1598,34 @@ CREATE INDEX swap_rates_from_day ON public.swap_rates USING btree (from_day);
 CREATE INDEX swap_rates_symbol ON public.swap_rates USING btree (symbol, from_day);
 comment on table swap_rates is 'An empty plan or symbol means all';
 
+create table task_failures (
+  task text not null,
+  account_id text not null,
+  item text not null,
+  cause text not null,
+  tries integer not null default 1,
+  since timestamp with time zone not null default now(),
+  failed_at timestamp with time zone not null default now(),
+  retry_at timestamp with time zone not null,
+  lapses_at timestamp with time zone not null,
+  constraint task_failures_pkey PRIMARY KEY (task, account_id, item)
+);
+CREATE INDEX task_failures_lapse ON public.task_failures USING btree (lapses_at);
+comment on table task_failures is 'Work that has failed for one account while the others went on. A success deletes the row';
+comment on column task_failures.item is 'The order, group or step. Empty if the work is for the whole account';
+comment on column task_failures.retry_at is 'The end of the pause, for tasks whose own rows have none';
+comment on column task_failures.lapses_at is 'Without a further failure, the work counts as no longer due from then on';
+
+create table trading_day_end (
+  is_only_row boolean not null default true,
+  minute_of_day integer not null,
+  time_zone text not null,
+  constraint trading_day_end_pkey PRIMARY KEY (is_only_row),
+  constraint trading_day_end_is_only_row_check CHECK (is_only_row),
+  constraint trading_day_end_minute_of_day_check CHECK (((minute_of_day >= 0) AND (minute_of_day <= 1439)))
+);
+comment on table trading_day_end is 'TRADING_DAY_END of order-worker, which stores it again after a restore';
+
 create table trading_rule_changes (
   id bigint not null generated always as identity,
   account_id text not null,
@@ -1651,6 +1704,7 @@ CREATE INDEX trading_rules_plans ON public.trading_rules USING btree (plan, acco
 CREATE INDEX trading_rules_states ON public.trading_rules USING btree (account_id, symbol) WHERE ((state <> 'ACTIVE'::text) OR ('state'::text = ANY (exceptions)) OR ((account_id = ''::text) AND (symbol = ''::text)));
 CREATE INDEX trading_rules_with_cash ON public.trading_rules USING btree (account_id) WHERE (funds = 'cash'::text);
 CREATE INDEX trading_rules_with_close_out ON public.trading_rules USING btree (account_id) WHERE close_out;
+CREATE TRIGGER trading_rules_keep_own_terms BEFORE UPDATE OF plan_terms ON public.trading_rules FOR EACH ROW WHEN (((old.plan = new.plan) AND (old.changed_at <> new.changed_at))) EXECUTE FUNCTION keep_own_terms();
 CREATE TRIGGER trading_rules_limit_mass_cancels AFTER INSERT OR UPDATE ON public.trading_rules FOR EACH ROW EXECUTE FUNCTION limit_mass_cancels();
 CREATE TRIGGER trading_rules_mark_former_margin AFTER DELETE OR UPDATE ON public.trading_rules FOR EACH ROW WHEN ((old.margin_currency IS NOT NULL)) EXECUTE FUNCTION mark_margin_account('former');
 CREATE TRIGGER trading_rules_mark_margin AFTER INSERT OR DELETE OR UPDATE ON public.trading_rules FOR EACH ROW EXECUTE FUNCTION mark_margin_account();
@@ -1673,7 +1727,7 @@ comment on column trading_rules.stop_withdrawals is 'When no money may leave the
 comment on column trading_rules.margin_currency is 'Makes it a margin account. A restore can leave it beside funds, and then both checks apply';
 comment on column trading_rules.margin_rate is 'Replaces the rate of instruments that have one. The most specific rule counts';
 comment on column trading_rules.min_margin_rate is 'No rule and no instrument undercuts it';
-comment on column trading_rules.plan_terms is 'The terms of the plan when they were last copied. A term that differs is the account''s own';
+comment on column trading_rules.plan_terms is 'For each term, "own" or the value of the plan when it was last copied. See Sources in src/domain/plans.ts';
 
 create table transfers (
   account_id text not null,
@@ -1690,6 +1744,7 @@ create table transfers (
   constraint transfers_kind_check CHECK ((kind = ANY (ARRAY['DEPOSIT'::text, 'WITHDRAWAL'::text, 'TRANSFER'::text, 'CORRECTION'::text]))),
   constraint transfers_receiver_check CHECK ((((kind = 'TRANSFER'::text) = (to_account_id IS NOT NULL)) AND (to_account_id <> account_id)))
 );
+CREATE INDEX transfers_corrections ON public.transfers USING btree (audit_id) WHERE (kind = 'CORRECTION'::text);
 CREATE INDEX transfers_receiver ON public.transfers USING btree (to_account_id) WHERE (to_account_id IS NOT NULL);
 comment on table transfers is 'The decision about each transfer id. Rows are only ever inserted';
 comment on column transfers.refused_available is 'What was available when it was refused. Null if it was booked';

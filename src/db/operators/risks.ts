@@ -21,13 +21,13 @@ const CLOSES_OUT = `exists (select from trading_rules r where r.account_id = l.a
 const DEBTORS = `json_to_recordset($7::json) d ("accountId" text, equity numeric)`;
 
 const levels = (condition: string): string =>
-  `select account_id, null::text, obstacle, troubled_since, cover from margin_levels l where ${condition}`;
+  `select account_id, null::text, coalesce(doubt, obstacle), troubled_since, cover from margin_levels l where ${condition}`;
 
 /** SQL for the cases of each kind: the account, the order, a detail, since when, and a rank with the worst first. */
 const CASES: Readonly<Record<Risk['kind'], string>> = {
   CLOSING: levels(`level = 'CLOSE_OUT' and not is_unknown and ${CLOSES_OUT}`),
   UNCOVERED: levels(`level = 'CLOSE_OUT' and not is_unknown and not ${CLOSES_OUT}`),
-  UNKNOWN: levels('is_unknown'),
+  UNKNOWN: levels(`is_unknown or level = 'OK' and doubt is not null`),
   MARGIN_CALL: levels(`level = 'MARGIN_CALL' and not is_unknown`),
   DEBT: `
     ${levels('is_negative')} and not $5::boolean
