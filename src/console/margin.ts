@@ -2,7 +2,7 @@ import { decimal, decimalText, largest, ZERO } from '../domain/decimal';
 import { amountText, availableText, isNegative, requiredText } from './figures';
 import type { Schemas } from './schemas';
 import type { Fact, Kind } from './tickets';
-import { plainWords, type Label } from './words';
+import { capitalised, plainWords, type Label } from './words';
 
 /** Margin levels and the cost of an order, in words. */
 
@@ -21,9 +21,10 @@ export function levelLabel(level: string, equity: string | null = null): Label {
 
 /** What an operator should know beside the figures. */
 export function remarkOf({ level, closeOut, missing, obstacle }: Schemas['AccountMargin']): string {
+  const prefix = level === 'CLOSE_OUT' && closeOut ? 'the close-out waits: ' : '';
   return [
     missing !== undefined && `Lacks ${missing}.`,
-    obstacle !== undefined && `The close-out waits: ${obstacle}.`,
+    obstacle !== undefined && capitalised(`${prefix}${obstacle}.`),
     level === 'CLOSE_OUT' && !closeOut && 'Close-out is off, so Tekil closes nothing.',
   ]
     .filter((text) => typeof text === 'string')

@@ -51,7 +51,10 @@ const accountMarginBody = z
   .strictObject({
     accountId: accountIdField,
     ...marginFields,
-    obstacle: z.string().optional().meta({ description: 'Only while a close-out waits: the reason.' }),
+    obstacle: z.string().optional().meta({
+      description:
+        'Why its close-out waits. At any level, it can instead name a task that fails for the account, or the doubtful price or spread that alone saves it.',
+    }),
   })
   .meta({ id: 'AccountMargin' });
 

@@ -4,6 +4,7 @@ import { isDue, nextTry, type Reminder } from '../domain/reminder';
 import { FAILURES_OF_A_STOP } from '../domain/repair';
 import { createLimiter } from '../platform/limiter';
 import { isInvalidArgument } from '../temporal/connection';
+import { TemporalUnavailableError } from '../temporal/interfaces';
 import { listRuns } from '../temporal/list-runs';
 import { hasSeveralBuilds } from '../temporal/pollers';
 import type { RunId } from '../temporal/run-history';
@@ -84,8 +85,15 @@ async function forEachRun<T extends RunId>(
     accountId: withOrderKeys([run])[0]?.accountId ?? '',
     item: run.workflowId,
   }));
-  const failures = await isolateAtOnce(pool, 'long_stops', items, ({ run }) => limited(() => work(run)));
+  const failures = await isolateAtOnce(pool, 'long_stops', items, ({ run }) =>
+    limited(() => work(run)).catch(blameRun),
+  );
   return new Set(failures.map(({ item }) => item));
+}
+
+/** A call about one run can time out, as for a long history. Temporal has just listed the runs, and an outage fails the next list. */
+function blameRun(error: unknown): never {
+  throw error instanceof TemporalUnavailableError ? new Error(error.message, { cause: error }) : error;
 }
 
 function listRunsWithProblems(parts: RepairParts): Promise<RunId[]> {

@@ -14,6 +14,7 @@ import {
   sumByCurrency,
 } from '../../src/console/figures';
 import { stepsOf, type Story } from '../../src/console/life';
+import { remarkOf } from '../../src/console/margin';
 import { marketText, withUnquoted } from '../../src/console/market';
 import { limitOf, ruleText } from '../../src/console/rules';
 import { stepText } from '../../src/console/times';
@@ -378,4 +379,12 @@ test('a statement whose source is probably wrong raises a question', () => {
     'None of these trades is booked under “LMAX”. They are booked under SIM.',
   );
   expect(doubt('Sim', [])).toContain('Known are SIM, LMAX.');
+});
+
+test.each([
+  ['OK', 'A task fails.'],
+  ['CLOSE_OUT', 'The close-out waits: a task fails.'],
+])('the remark on an obstacle at the level %s is "%s"', (level, remark) => {
+  const account = { level, closeOut: true, obstacle: 'a task fails' };
+  expect(remarkOf(account as Parameters<typeof remarkOf>[0])).toBe(remark);
 });

@@ -1,13 +1,22 @@
+import { randomUUID } from 'node:crypto';
 import { isolateAtOnce, isolateBatch } from '../../src/db/isolation';
 import { countLevels, judgeLevels } from '../../src/db/margin/levels';
 import { checkAftermath } from '../../src/db/margin/aftermath';
 import { cancelExpiredOrders, listExpiredOrders } from '../../src/db/orders/cancels';
-import { storeOperatorsCancel, sweepDueMassCancels, sweepMassCancel } from '../../src/db/orders/mass-cancels';
+import {
+  storeClientsCancel,
+  storeOperatorsCancel,
+  sweepDueMassCancels,
+  sweepMassCancel,
+} from '../../src/db/orders/mass-cancels';
 import { retryFailedMembers } from '../../src/db/plans/members';
 import { setPlan } from '../../src/db/plans/plans';
 import type { Pool } from '../../src/db/pool';
 import { verifyPositions } from '../../src/db/positions/verify-positions';
-import { checkTasks, countFailingAccounts } from '../../src/db/task-failures';
+import { checkTasks, countFailingAccounts, recordFailure } from '../../src/db/task-failures';
+import { orderWorkflowId } from '../../src/domain/order';
+import { watchLongStops } from '../../src/recovery/long-stops';
+import type { RepairParts } from '../../src/recovery/repair-run';
 import { TemporalNotReadyError, TemporalUnavailableError } from '../../src/temporal/interfaces';
 import { ClosingDesk, WHOLE } from '../margin/closing-desk';
 import { Market } from '../margin/market';
@@ -161,6 +170,63 @@ describe('the others go on if one account', () => {
     await pool.query('update mass_cancels set sweep_at = now()');
     await sweepDueMassCancels(pool, () => undefined);
     expect([await bad.cancelled(), await recorded()]).toEqual([['stop'], []]);
+  });
+
+  test('has a request to cancel all whose orders cannot be listed', async () => {
+    const { bad, good } = await withStops();
+    await pool.query('delete from mass_cancels');
+    for (const { accountId } of [bad, good])
+      await storeClientsCancel(pool, 'all', { accountId }, { keyId: 'k', requestId: 'r' });
+    await bad.list(
+      `update mass_cancels set scope = scope || '{"keepReducing": "?"}' where scope ->> 'accountId' = $1`,
+    );
+    await pool.query('update mass_cancels set sweep_at = requested_at');
+    await sweepDueMassCancels(pool, () => undefined);
+    expect([await good.cancelled(), await recorded()]).toEqual([
+      ['stop'],
+      [expect.stringContaining(`mass_cancels ${bad.accountId} (request`)],
+    ]);
+  });
+
+  test('has a stopped workflow whose history is too slow to read', async () => {
+    const [bad, good] = ['bad', 'good'].map((accountId) =>
+      orderWorkflowId({ accountId, clientOrderId: 'o' }),
+    );
+    const executions = [bad, good].map((workflowId) => ({ execution: { workflowId, runId: randomUUID() } }));
+    const getHandle = (id: string) => ({
+      describe: () => ({ status: { name: 'RUNNING' }, raw: { pendingWorkflowTask: {} } }),
+      fetchHistory: () => (id === bad ? Promise.reject(new TemporalUnavailableError('too slow')) : {}),
+    });
+    const temporal = {
+      options: {},
+      withDeadline: (_atMs: number, call: () => unknown) => call(),
+      workflow: { getHandle },
+      workflowService: {
+        listWorkflowExecutions: () => ({ executions, nextPageToken: [] }),
+        describeTaskQueue: () => ({ pollers: [] }),
+      },
+    };
+    const replay = jest.fn(() => Promise.resolve([]));
+    await watchLongStops({ pool, temporal } as unknown as RepairParts, replay, () =>
+      Promise.resolve(false),
+    )();
+    expect(replay.mock.calls).toMatchObject([[[{ workflowId: good }]]]);
+    expect(await recorded()).toEqual([`long_stops bad ${bad}`]);
+  });
+
+  test('keeps meeting a time limit: a turn waits for only one such account', async () => {
+    const { bad, good } = await setup();
+    for (const { accountId } of [bad, good])
+      await recordFailure(pool, 'margin_levels', { accountId, item: '' }, withCode('57014'));
+    await endPauses();
+    await pool.query(`
+      create function be_slow() returns trigger language plpgsql as 'begin raise query_canceled; end';
+      create trigger slow before insert or update on margin_levels for each row
+      when (new.account_id in ('${bad.accountId}', '${good.accountId}')) execute function be_slow()`);
+    await judgeLevels(pool, 1);
+    await pool.query('drop function be_slow cascade');
+    const { rows } = await pool.query('select tries from task_failures order by tries');
+    expect(rows).toEqual([{ tries: 1 }, { tries: 2 }]);
   });
 
   test('cannot take the change of its plan', async () => {

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { assert } from '../../domain/assert';
 import { decimal, decimalText } from '../../domain/decimal';
 import { corridorOf, doubtOf, judgeAccount, levelChanges, slackOf } from '../../domain/margin/level';
+import { databaseFault } from '../errors';
 import { isolateBatch, isolateInTurn } from '../isolation';
 import { firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
@@ -61,7 +62,13 @@ async function judgeTurn(pool: Pool, turn: string, pageSize: number): Promise<Ou
     const page = accountIds.slice(start, start + pageSize);
     await isolateBatch(pool, 'margin_levels', page, (ids) => judge(ids, pageSize === 1));
   }
-  await isolateInTurn(pool, 'margin_levels', retried, (accountId) => judge([accountId], true));
+  await isolateInTurn(pool, 'margin_levels', retried, (accountId) =>
+    judge([accountId], true).catch((error: unknown) => {
+      // The sound accounts wait for one time limit, and not for that of each slow account.
+      if (databaseFault(error) === 'retryable') cutShort = 'more';
+      throw error;
+    }),
+  );
   return cutShort ?? (hasMore && stored > 0 ? 'more' : 'done');
 }
 

@@ -3,7 +3,7 @@ import type { Sender } from '../../contracts/order-messages';
 import type { OpenOrderScope } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
 import { OPERATOR_END } from '../../domain/execution';
-import { isolateBatch } from '../isolation';
+import { isolateBatch, isolateInTurn } from '../isolation';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import type { Failure } from '../task-failures';
 import { CANCELS_PER_BATCH, recordCancels, type RecordedCancel } from './cancels';
@@ -110,7 +110,14 @@ export function takeMassCancels(queryable: Queryable): Promise<MassCancel[]> {
 
 /** One turn of the task. */
 export async function sweepDueMassCancels(queryable: Queryable, onRecorded: () => void): Promise<void> {
-  for (const request of await takeMassCancels(queryable)) await sweepOrders(queryable, request, onRecorded);
+  const due = (await takeMassCancels(queryable)).map((request) => ({
+    request,
+    accountId: request.scope.accountId ?? '',
+    item: `(request ${request.id})`,
+  }));
+  await isolateInTurn(queryable, 'mass_cancels', due, ({ request }) =>
+    sweepOrders(queryable, request, onRecorded),
+  );
 }
 
 /**
