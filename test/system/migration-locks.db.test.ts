@@ -150,32 +150,38 @@ describe('a migration', () => {
   });
 });
 
-test('the upgrade from 0.6.0 holds no table that an order needs while it waits for that order', async () => {
-  const released = await createEmptyDatabase();
-  const { runner } = await import('node-pg-migrate');
-  await runner({
-    databaseUrl: released.url,
-    dir: MIGRATIONS_DIRECTORY,
-    migrationsTable: 'pgmigrations',
-    direction: 'up',
-    count: readdirSync(MIGRATIONS_DIRECTORY).filter((name) => name < '0071').length,
-    log: () => undefined,
-  });
-  const order = await released.pool.connect();
-  await order.query('begin; lock table orders in row exclusive mode');
-  const migrating = migrateTekil({ connectionString: released.url }, silentLogger());
-  let tables: string[] = [];
-  await waitFor('the migration to wait', async () => {
-    const { rows } = await released.pool.query<{ name: string }>(`
+test.each([
+  ['0.6.0', '0071'],
+  ['0.7.0', '0086'],
+])(
+  'the upgrade from %s holds no table that an order needs while it waits for that order',
+  async (_, next) => {
+    const released = await createEmptyDatabase();
+    const { runner } = await import('node-pg-migrate');
+    await runner({
+      databaseUrl: released.url,
+      dir: MIGRATIONS_DIRECTORY,
+      migrationsTable: 'pgmigrations',
+      direction: 'up',
+      count: readdirSync(MIGRATIONS_DIRECTORY).filter((name) => name < next).length,
+      log: () => undefined,
+    });
+    const order = await released.pool.connect();
+    await order.query('begin; lock table orders in row exclusive mode');
+    const migrating = migrateTekil({ connectionString: released.url }, silentLogger());
+    let tables: string[] = [];
+    await waitFor('the migration to wait', async () => {
+      const { rows } = await released.pool.query<{ name: string }>(`
       select relname as name from pg_locks join pg_class c on c.oid = relation
       where mode <> 'AccessShareLock' and relname not like 'pg%' and pid in (
         select pid from pg_stat_activity where datname = current_database() and wait_event = 'relation')`);
-    tables = rows.map(({ name }) => name);
-    return tables.includes('orders');
-  });
-  await order.query('commit');
-  order.release();
-  await migrating;
-  await released.drop();
-  expect(tables).toEqual(['orders']);
-});
+      tables = rows.map(({ name }) => name);
+      return tables.includes('orders');
+    });
+    await order.query('commit');
+    order.release();
+    await migrating;
+    await released.drop();
+    expect(tables).toEqual(['orders']);
+  },
+);
