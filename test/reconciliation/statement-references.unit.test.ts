@@ -1,4 +1,5 @@
 import { openStatement } from '../../src/files/statements/statement-file';
+import { StatementSurvey } from '../../src/files/statements/statement-survey';
 import { permutations } from '../support/permutations';
 import { fileOf, readExport, readStatement, type Reading } from './read-exports';
 
@@ -168,18 +169,19 @@ test('a row without terms cancels despite an unknown type', async () => {
   expect(await readExport(table(`${FOREIGN},ExecRefID,Type`, FIRST, ',,,T1,CXL'))).toEqual([BUSTED]);
 });
 
-test('only rows that cancel count towards the limit of 20,000', async () => {
-  const open = (column: string, cell: (index: number) => string) => {
-    const rows = Array.from(
-      { length: 20_001 },
-      (_, index) => `${index}${row(1, `buy,1,2.5,${cell(index)}`)}`,
-    );
+test('trades that name an id are not held, and only rows that cancel count towards the limit', async () => {
+  const open = (survey: StatementSurvey, column: string, type = '') => {
+    const look = survey.look.bind(survey);
+    jest.spyOn(StatementSurvey.prototype, 'look').mockImplementationOnce(look);
+    const rows = Array.from({ length: 9 }, (_, index) => `${index}${row(1, `buy,1,2.5,X${index}${type}`)}`);
     return openStatement(fileOf([`${OWN},${column}`, ...rows].join('\n')));
   };
-  const { trades } = await readStatement(await open('Original Trade ID', (index) => `X${index}`));
-  expect(trades.filter(({ busted }) => !busted)).toHaveLength(20_001);
-  await expect(open('cancels,kind', (index) => `X${index},Cancel`)).rejects.toThrow('20000 cancelling rows');
-}, 120_000);
+  const survey = new StatementSurvey(8);
+  const { trades } = await readStatement(await open(survey, 'Original Trade ID'));
+  expect(trades.filter(({ busted }) => busted !== true)).toHaveLength(9);
+  expect(survey.referringRows).toHaveLength(0);
+  await expect(open(new StatementSurvey(8), 'cancels,kind', ',Cancel')).rejects.toThrow('8 cancelling rows');
+});
 
 test('a trade can name one of another account', async () => {
   const file = table(`${OWN},cancels,kind`, FIRST, 'buy,30,2.5,T1,Trade').replace('T2,west', 'T2,east');

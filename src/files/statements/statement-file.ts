@@ -8,6 +8,7 @@ import { knowledgeOf, type Background, type Knowledge } from './statement-answer
 import { linesOf, readJsonLines } from './statement-events';
 import { readRows, type PlacedLine, type StatementLine } from './statement-lines';
 import { concludeSurvey, type Conclusion } from './statement-questions';
+import { findLinkedTrades } from './linked-trades';
 import { References } from './statement-references';
 import { Sections } from './statement-sections';
 import { StatementSurvey } from './statement-survey';
@@ -96,7 +97,8 @@ async function openStatementTable(file: FileBytes, known: Knowledge): Promise<Op
         warnings: [],
         questions: tables.flatMap((table) => missingColumns(table, known)),
       };
-  const references = new References(survey.referringRows, conclusion.format);
+  const linked = await findLinkedTrades(survey, () => sections.place(rows()), format);
+  const references = new References([...survey.referringRows, ...linked], conclusion.format);
   await references.follow(() => sections.place(rows()));
   const lines = (tally = new RowTally()): AsyncGenerator<ReadLine> =>
     withoutMistakes(readRows(sections.place(rows()), conclusion.format, references, tally));

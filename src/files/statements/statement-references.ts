@@ -32,7 +32,7 @@ interface Origin {
 
 type Correction = Amendment & { readonly link: Link };
 
-const MAX_NOTES = 5;
+export const MAX_NOTES = 5;
 
 /** Follows the rows that name other rows from each trade to its last correction or its cancellation. */
 export class References {

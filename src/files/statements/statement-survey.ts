@@ -7,6 +7,7 @@ import type { WrittenTime } from '../tables/written-times';
 import { omitsMultiplier } from './row-arithmetic';
 import { isExact, type Column } from './column-rules';
 import { LaterDates, type PossibleStatus } from './later-dates';
+import { isPlainTrade } from './linked-trades';
 import { OrderLog } from './order-log';
 import {
   doubtfulWord,
@@ -92,10 +93,17 @@ export class StatementSurvey {
   /** Words for orders, which are no trades if their column also has a word for trades. */
   readonly orderWords = new Map<string, UnclearWord>();
   readonly columnsWithTrades = new Set<string | undefined>();
-  /** The rows that cancel or name a trade. */
+  /** The rows that may cancel or correct a trade. */
   readonly referringRows: CancellingRow[] = [];
+  /** The ids that further trades name. Every row of a file can have one, so those rows aren't held. */
+  readonly namedByTrades = new Set<string>();
   private cancellations = 0;
+  private readonly maxCancellations: number;
   private readonly freeColumns = new Map<StatementTable, readonly Column[]>();
+
+  constructor(maxCancellations = MAX_CANCELLATIONS) {
+    this.maxCancellations = maxCancellations;
+  }
 
   /** @throws {TableError} */
   async look(rows: AsyncIterable<PlacedRow>, format: StatementFormat): Promise<this> {
@@ -180,9 +188,10 @@ export class StatementSurvey {
   private seeReference(row: StatementRow, kind: TradeKind): void {
     if (kind.is === 'cancellation') this.cancellations += 1;
     else if (referenceOf(row) === '') return;
-    this.referringRows.push({ row, kind });
-    if (this.cancellations <= MAX_CANCELLATIONS) return;
-    throw new TableError(`has more than ${MAX_CANCELLATIONS} cancelling rows. Split the file`);
+    if (isPlainTrade(kind)) this.namedByTrades.add(referenceOf(row));
+    else this.referringRows.push({ row, kind });
+    if (this.cancellations <= this.maxCancellations) return;
+    throw new TableError(`has more than ${this.maxCancellations} cancelling rows. Split the file`);
   }
 
   private seeValidTrade(row: StatementRow, { side }: TradeKind, place: string): void {
