@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { dayIncomeBody, incomeQuery } from '../contracts/firm';
 import { findExposure, listIncome } from '../db/money/firm-reports';
 import { readDayEnd } from './day-end';
-import { jsonOption, printCsv, printOne, tableOption, type ReadOptions } from './output';
+import { jsonOption, printCsv, printOne, tableOption, wantsTable, type ReadOptions } from './output';
 import { databaseUrlOption, parseFlags, printNotes, withPool } from './shared';
 import { tableLines } from './table';
 
@@ -26,10 +26,15 @@ function income({ databaseUrl, json, table, ...options }: ReadOptions): Promise<
   return withPool('firm', databaseUrl, async (pool) => {
     const rows = await listIncome(pool, period, await readDayEnd(pool));
     const hasWriteOffs = rows.some(({ writeOffs }) => writeOffs !== undefined);
+    // Programs read the CSV, so it keeps its columns.
+    const isCsv = json !== true && !wantsTable({ table });
     await printCsv({ json, table }, rows, {
-      columns: Object.keys(dayIncomeBody.shape).filter((name) => hasWriteOffs || name !== 'writeOffs'),
+      columns: Object.keys(dayIncomeBody.shape).filter(
+        (name) => (hasWriteOffs && !isCsv) || name !== 'writeOffs',
+      ),
       alwaysHasHeader: true,
     });
+    if (hasWriteOffs && isCsv) printNotes(['this period has write-offs; --table and --json show them']);
   });
 }
 

@@ -121,9 +121,7 @@ export const dayReportBody = z
     from: utcField,
     to: utcField,
     closed: closedBody,
-    coveredBy: dayField
-      .optional()
-      .meta({ description: 'The later day that was closed instead. Its report has the final figures.' }),
+    coveredBy: dayField.optional().meta({ description: 'The later day that was closed instead.' }),
     replaces: z
       .array(z.strictObject({ day: dayField, closedAt: utcField }))
       .optional()

@@ -58,7 +58,7 @@ export function printedReport(report: ShownReport, { nameOf, tickSizeOf }: Print
 
 function stateOf({ closed, coveredBy }: ShownReport, nameOf: PrintContext['nameOf']): string {
   if (coveredBy !== undefined)
-    return `Not closed separately: the statement of ${coveredBy} has the final figures.`;
+    return `Not closed separately: the next closed statement is that of ${coveredBy}.`;
   if (closed === null) return 'Not closed yet: this can still change.';
   const by = closed.by === undefined ? '' : ` by ${nameOf(closed.by)}`;
   return `Closed${by} at ${clock(closed.at)}.`;

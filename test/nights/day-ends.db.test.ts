@@ -131,9 +131,30 @@ test('a skipped month has no entry of the report that covers it, and names that 
   });
   expect(december.balances).toMatchObject([{ opening: '0', closing: '100' }]);
   for (const path of ['months/2025-11', 'days/2025-11-10'])
-    expect(await text(path)).toContain('the statement of 2025-12-01 has the final figures');
+    expect(await text(path)).toContain('the next closed statement is that of 2025-12-01');
   expect(await text('days/2025-12-02')).toContain('Not closed yet');
 });
+
+test.each(['US500', 'BTCUSD'])(
+  'what arrives in %s after the first closing changes no month up to it',
+  async (symbol) => {
+    await setup();
+    await client.trade(symbol, '9', '50', at('2025-09-10'));
+    const sale = await client.trade(symbol, '-1', '60', at('2025-10-10'));
+    await client.trade(symbol, '-2', '70', at('2025-11-10'));
+    await client.trade(symbol, '1', '40', at('2025-09-11'));
+    await client.close('2025-11-30');
+    const months = () => Promise.all(['09', '10', '11'].map((month) => text(`months/2025-${month}`, 'csv')));
+    const before = await months();
+    await client.trade(symbol, '-3', '80', at('2025-09-20'));
+    await client.trade('UK100', '1', '80', at('2025-10-20'));
+    await sale.bust(at('2025-12-02'));
+    await client.deposit('7', 'USD', at('2025-10-11'));
+    await client.adjust({ kind: 'OTHER', symbol, quantity: '1', price: '30', at: at('2025-10-12') });
+    expect(await months()).toEqual(before);
+    expect(await read('months/2025-12')).toMatchObject({ trades: { length: 2 }, changes: { length: 2 } });
+  },
+);
 
 describe('a report that a restore has lost', () => {
   async function lose(change: Partial<PublishedAction> = {}) {
@@ -226,6 +247,10 @@ test('the printed balances add up, and the client and the firm see a write-off',
     Closing: '10,664.20',
   });
   expect(rowsOf(report, 'Entries').slice(-2)).toMatchObject([{ Kind: 'Correction' }, { Kind: 'Write-off' }]);
-  const { out } = await tekil(registerFirm, `firm income --from ${from} --to ${today()}`);
-  expect(out).toMatch(/,total,writeOffs\n[\d-]+,USD,0,0,0,0,0,-2099\.2$/);
+  const income = `firm income --from ${from} --to ${today()}`;
+  const { out, err } = await tekil(registerFirm, income);
+  expect(out).toMatch(/,total\n[\d-]+,USD,0,0,0,0,0$/);
+  expect(err).toContain('has write-offs');
+  for (const flag of ['--table', '--json'])
+    expect((await tekil(registerFirm, `${income} ${flag}`)).out).toMatch(/-2,?099\.2/);
 });

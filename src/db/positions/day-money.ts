@@ -19,19 +19,22 @@ export const FOLLOWS_TRADES = `(r.places @? '$.*.carried')`;
 /** The sums of an account's entries that belong to a time or later: by position, and under null those of no position. */
 export type LaterEntries = ReadonlyMap<string | null, Amounts>;
 
+/** @param lastKnown by currency. Entries after these count as later, whatever their time. */
 export async function sumLaterEntries(
   queryable: Queryable,
   accountId: string,
   sinceMs: number,
+  lastKnown?: Readonly<Record<string, number>>,
 ): Promise<LaterEntries> {
   const rows = await allRows<{ symbol: string | null; currency: string; amount: string }>(queryable, {
     text: `
       select case when e.kind = any ($3::text[]) then e.symbol end as "symbol", e.currency as "currency",
              sum(e.amount)::text as "amount"
       from balances b join money_entries e on e.account_id = b.account_id and e.currency = b.currency
-      where b.account_id = $1::text and e.occurred_at >= $2::timestamptz and ${BELONGS_AT} >= $2::timestamptz
+      where b.account_id = $1::text and (e.occurred_at >= $2::timestamptz and ${BELONGS_AT} >= $2::timestamptz
+        or $4::jsonb is not null and e.sequence > coalesce(($4::jsonb ->> e.currency)::bigint, 0))
       group by 1, 2`,
-    values: [accountId, new Date(sinceMs), TRADE_KINDS],
+    values: [accountId, new Date(sinceMs), TRADE_KINDS, lastKnown],
   });
   const sums = new Map<string | null, Amounts>();
   for (const { symbol, currency, amount } of rows)

@@ -1,6 +1,6 @@
 import { fixedPoint } from '../../domain/decimal';
 import type { Position } from '../../domain/position';
-import { BEFORE_FIRST_FILL } from '../../domain/position-steps';
+import { BEFORE_FIRST_FILL, type Step } from '../../domain/position-steps';
 import { positionsAtEnds, type TimedStep } from '../../domain/trading-day';
 import { allRows, firstRow, type Queryable } from '../pool';
 import { findStepsBetweenFills } from './position-adjustments';
@@ -20,16 +20,17 @@ const AFTER_ALL = 2n ** 63n - 1n;
  * Calculates a position at the end of several days, by the time of its trades and not of their booking. It begins at the last
  * checkpoint that contains nothing later than the first of these days, so recent days cost little.
  * @param endsMs in ascending order
+ * @param revise changes or leaves out steps. No checkpoint is used then.
  */
 export async function findPositionsByTrade(
   queryable: Queryable,
   key: PositionKey,
   endsMs: readonly number[],
+  revise?: (step: Step) => Step | undefined,
 ): Promise<Position[]> {
   const [first = 0] = endsMs;
   const last = endsMs.at(-1) ?? first;
-  const firstLater = (await findFirstStepSince(queryable, key, first)) ?? AFTER_ALL;
-  const start = (await findLastCheckpoint(queryable, key, firstLater)) ?? BEFORE_FIRST_FILL;
+  const start = revise === undefined ? await findStart(queryable, key, first) : BEFORE_FIRST_FILL;
   let positions = endsMs.map(() => start.position);
   const between = await findStepsBetweenFills(queryable, key, { after: start.sequence, end: AFTER_ALL });
   let after = start.sequence;
@@ -42,9 +43,26 @@ export async function findPositionsByTrade(
     const own = between.splice(0, between.findLastIndex(({ step }) => step.sequence <= until) + 1);
     // What counts between two fills follows the fill with the same number. The sort is stable.
     const steps = [...page, ...own].toSorted((a, b) => Number(a.step.sequence - b.step.sequence));
-    positions = positionsAtEnds(positions, steps, endsMs);
+    positions = positionsAtEnds(positions, counting(steps, revise), endsMs);
   } while (page.length === PAGE_FILLS);
   return positions;
+}
+
+async function findStart(
+  queryable: Queryable,
+  key: PositionKey,
+  beforeMs: number,
+): Promise<typeof BEFORE_FIRST_FILL> {
+  const firstLater = (await findFirstStepSince(queryable, key, beforeMs)) ?? AFTER_ALL;
+  return (await findLastCheckpoint(queryable, key, firstLater)) ?? BEFORE_FIRST_FILL;
+}
+
+/** A busted fill has no quantity. */
+function counting(steps: readonly TimedStep[], revise = (step: Step): Step | undefined => step): TimedStep[] {
+  return steps.flatMap(({ step: booked, atMs }) => {
+    const step = revise(booked);
+    return step !== undefined && ('adjustment' in step || step.quantity !== 0n) ? { step, atMs } : [];
+  });
 }
 
 /** Lists an account's positions by symbol at the end of a day, by the time of the trades. */
@@ -91,7 +109,7 @@ async function findTimedTrades(
              trim_scale(effective_price)::text as "price", position_sequence::text as "sequence", executed_at as "at"
       from fills
       where account_id = $1::text and symbol = $2::text and position_sequence > $3::bigint
-        and executed_at < $4::timestamptz and effective_quantity > 0 and counts_after is null
+        and executed_at < $4::timestamptz and counts_after is null
       order by position_sequence limit ${PAGE_FILLS}`,
     values: [accountId, symbol, after.toString(), new Date(beforeMs)],
   });

@@ -17,7 +17,9 @@ export async function findDayBalances(
 ): Promise<DayBalance[]> {
   const balances: DayBalance[] = [];
   const currencies = [laterMoney, ...restated.values()].flatMap((amounts) => Object.keys(amounts));
-  for (const { currency, balance, lastSequence } of await listCurrent(queryable, span, currencies)) {
+  for (const { currency, balance, ...current } of await listCurrent(queryable, span, currencies)) {
+    const lastSequence = span.knownBy === undefined ? current.lastSequence : span.knownBy.entries[currency];
+    if (lastSequence === undefined) continue;
     const posted = await listDayEntries(queryable, span, currency, lastSequence);
     const entries = withRestatements(posted, restated, { currency, lastSequence, toMs: span.toMs });
     const closing = decimalText(decimal(balance).minus(laterMoney[currency] ?? '0'));
@@ -108,7 +110,7 @@ function listDayEntries(
   return allRows(queryable, {
     text: `
       select ${ENTRY_COLUMNS} from money_entries e
-      where e.account_id = $1::text and e.currency = $2::text and ${BELONGS_AT} < $4::timestamptz
+      where e.account_id = $1::text and e.currency = $2::text and ${BELONGS_AT} < $4::timestamptz and e.sequence <= $7::bigint
         and (e.sequence > $5::bigint
              or e.occurred_at >= $3::timestamptz and (not $6::boolean or ${BELONGS_AT} >= $3::timestamptz))
       order by e.occurred_at, e.sequence`,
@@ -119,6 +121,7 @@ function listDayEntries(
       new Date(toMs),
       lateAfter,
       previous?.followsTrades ?? true,
+      lastSequence,
     ],
   });
 }

@@ -11,6 +11,7 @@ import { findPositionsByTrade } from '../positions/day-positions';
 import { FEES, FILL_COLUMNS, withCharges, type ChargedRow } from '../positions/fill-list';
 import { positionOf, positionText, type PositionText } from '../positions/positions';
 import { findMoneySince } from '../positions/settle-position';
+import { stepAsKnown, type LateArrivals } from './late-arrivals';
 
 /** The terms at which a report shows a position's P&L. */
 interface Valuation {
@@ -51,6 +52,8 @@ export interface Span {
   readonly toMs: number;
   /** The report before; undefined if there is none. */
   readonly previous: ClosedDay | undefined;
+  /** The account's first closed day, if the span is before it and only has what was known at its closing. */
+  readonly knownBy?: (ClosedDay & LateArrivals) | undefined;
 }
 
 export interface DayPositions extends Pick<DayReport, 'positions' | 'realisedProfits'> {
@@ -63,29 +66,21 @@ export interface DayPositions extends Pick<DayReport, 'positions' | 'realisedPro
 
 /** The positions at the beginning and the end, with their P&L and their money. They begin where the report before has ended. */
 export async function findDayPositions(queryable: Queryable, span: Span): Promise<DayPositions> {
-  const { accountId, fromMs, toMs, previous } = span;
+  const { fromMs, toMs, previous } = span;
   const statements = await listBrokerPositions(queryable, span);
-  const laterEntries = await sumLaterEntries(queryable, accountId, toMs);
-  const entriesSince =
-    previous === undefined ? await sumLaterEntries(queryable, accountId, fromMs) : undefined;
+  const end = await findBoundary(queryable, span, toMs);
+  const start = previous === undefined ? await findBoundary(queryable, span, fromMs) : undefined;
   const positions: DayReport['positions'] = [];
   const places: Record<string, Place> = {};
   const restated = new Map<string, Amounts>();
   const profits: Profit[] = [];
   for (const { symbol, settled, closedWith, ...booked } of await listBooked(queryable, span)) {
-    const key = { accountId, symbol };
-    const [before = EMPTY_POSITION, after = EMPTY_POSITION] = await findPositionsByTrade(queryable, key, [
-      fromMs,
-      toMs,
-    ]);
-    const carriedAt = async (atMs: number, position: Position, entries: LaterEntries): Promise<Amounts> =>
-      sumOf([entries.get(symbol) ?? {}], await findMoneySince(queryable, key, settled, { atMs, position }));
+    const [before, after] = await findEnds(queryable, span, symbol);
     const known = previous?.places[symbol];
     const opening =
       previous === undefined ? before : known === undefined ? EMPTY_POSITION : positionOf(known);
-    const carried = await carriedAt(toMs, after, laterEntries);
-    const carriedIn =
-      entriesSince === undefined ? known?.carried : await carriedAt(fromMs, before, entriesSince);
+    const carried = await end.carried(symbol, settled, after);
+    const carriedIn = start === undefined ? known?.carried : await start.carried(symbol, settled, before);
     places[symbol] = { ...positionText(after), ...booked, carried };
     restated.set(symbol, sumOf([carried], carriedIn));
     const own = profitsBetween({ ...booked, ...closedWith, ...known, ...opening }, { ...booked, ...after });
@@ -100,8 +95,50 @@ export async function findDayPositions(queryable: Queryable, span: Span): Promis
     });
   }
   const allCarried = sumOf(Object.values(places).map(({ carried = {} }) => carried));
-  const laterMoney = sumOf([...laterEntries.values()], allCarried);
+  const laterMoney = sumOf([...end.laterEntries.values()], allCarried);
   return { positions, places, realisedProfits: profitsByCurrency(profits), laterMoney, restated };
+}
+
+async function findEnds(
+  queryable: Queryable,
+  { accountId, fromMs, toMs, knownBy }: Span,
+  symbol: string,
+): Promise<[Position, Position]> {
+  const [before = EMPTY_POSITION, after = EMPTY_POSITION] = await findPositionsByTrade(
+    queryable,
+    { accountId, symbol },
+    [fromMs, toMs],
+    knownBy && ((step) => stepAsKnown(knownBy, symbol, step)),
+  );
+  return [before, after];
+}
+
+/** The money at the beginning or the end of a span. */
+interface Boundary {
+  readonly laterEntries: LaterEntries;
+  /** See `Place`. */
+  readonly carried: (symbol: string, settled: Settled | null, position: Position) => Promise<Amounts>;
+}
+
+async function findBoundary(
+  queryable: Queryable,
+  { accountId, knownBy }: Span,
+  atMs: number,
+): Promise<Boundary> {
+  const byTime = await sumLaterEntries(queryable, accountId, atMs);
+  const laterEntries =
+    knownBy === undefined ? byTime : await sumLaterEntries(queryable, accountId, atMs, knownBy.entries);
+  return {
+    laterEntries,
+    async carried(symbol, settled, position) {
+      // Today's terms say nothing about the money that the closed report knows.
+      if (knownBy?.restatedSymbols.includes(symbol) === true) return knownBy.places[symbol]?.carried ?? {};
+      // Profit is counted from the position as it was known, other money from the time.
+      const entries = settled?.terms.settlement === 'profit' ? laterEntries : byTime;
+      const since = await findMoneySince(queryable, { accountId, symbol }, settled, { atMs, position });
+      return sumOf([entries.get(symbol) ?? {}], since);
+    },
+  };
 }
 
 type Profit = Pick<DayReport['positions'][number], 'currency' | 'realisedProfit'>;
@@ -143,19 +180,20 @@ interface Booked extends Valuation, Pick<Place, 'sequence' | 'change'> {
   readonly closedWith: Valuation | null;
 }
 
-function listBooked(queryable: Queryable, { accountId, previous }: Span): Promise<Booked[]> {
+function listBooked(queryable: Queryable, { accountId, previous, knownBy }: Span): Promise<Booked[]> {
   return allRows(queryable, {
     text: `
       with changes as materialized (
         select number, old_value, new_value from audit_log where done_at > $2::timestamptz and action = 'set instrument terms'
       )
       select p.symbol as "symbol", ${currencyOf('p.symbol')} as "currency", p.last_sequence::text as "sequence",
-             p.change_count::text as "change", ${multiplierOf('p.symbol')}::text as "multiplier", p.settled as "settled",
+             p.change_count::text as "change", p.settled as "settled",
+             coalesce($3::jsonb -> p.symbol ->> 'multiplier', ${multiplierOf('p.symbol')}::text) as "multiplier",
              (select jsonb_build_object('multiplier', coalesce(c.old_value -> p.symbol ->> 'multiplier', '1'),
                                         'currency', c.old_value -> p.symbol -> 'quoteCurrency')
               from changes c where c.new_value ? p.symbol order by c.number limit 1) as "closedWith"
-      from positions p where p.account_id = $1::text order by p.symbol`,
-    values: [accountId, previous?.followsTrades === false ? previous.closedAt : null],
+      from positions p where p.account_id = $1::text and coalesce($3::jsonb ? p.symbol, true) order by p.symbol`,
+    values: [accountId, previous?.followsTrades === false ? previous.closedAt : null, knownBy?.places],
   });
 }
 
@@ -200,6 +238,7 @@ export async function listDayTrades(
       from (
         select * from fills
         where account_id = $1::text and executed_at >= $2::timestamptz and executed_at < $3::timestamptz
+          and ($7::jsonb is null or position_sequence <= ($7::jsonb -> symbol ->> 'sequence')::bigint)
         union all
         select f.* from positions p
         left join unnest($4::text[], $5::bigint[]) as known (symbol, sequence) on known.symbol = p.symbol
@@ -211,13 +250,27 @@ export async function listDayTrades(
     values: [
       ...[span.accountId, new Date(span.fromMs), new Date(span.toMs), symbols, sequences],
       span.previous !== undefined,
+      span.knownBy?.places,
     ],
   });
   return rows.map(({ closeOut, ...row }) => ({
     ...withCharges<FillBody>(row),
+    ...termsAsKnown(span, row),
     ...(closeOut ? { closeOut } : {}),
     day: days.dayOf(Date.parse(row.executedAt)),
   }));
+}
+
+function termsAsKnown(
+  { knownBy }: Span,
+  { source, executionId }: Pick<FillBody, 'source' | 'executionId'>,
+): Pick<FillBody, 'effectiveQuantity' | 'effectivePrice' | 'amendedBy'> | undefined {
+  const fill = knownBy?.amendedFills.find(
+    (each) => each.source === source && each.executionId === executionId,
+  );
+  if (fill === undefined) return undefined;
+  const { quantity, price, amendedBy } = fill;
+  return { effectiveQuantity: decimalText(quantity), effectivePrice: decimalText(price), amendedBy };
 }
 
 type Change = DayReport['changes'][number];
@@ -245,6 +298,7 @@ export async function listDayChanges(
              ${rfc3339('a.effective_at')} as "at", a.effective_at as "belongsTo"
       from adjustments a
       where a.account_id = $1::text and (a.decision ->> 'isBooked')::boolean and a.effective_at < $3::timestamptz
+        and a.id <> all ($8::text[])
         and (a.effective_at >= $2::timestamptz
              or exists (select from late l where l.source = '' and l.execution_id = a.id))
       union all
@@ -258,6 +312,7 @@ export async function listDayChanges(
     values: [
       ...[span.accountId, new Date(span.fromMs), new Date(span.toMs), ...knownColumns(span)],
       span.previous !== undefined,
+      span.knownBy?.adjustmentSteps.map(({ id }) => id) ?? [],
     ],
   });
   return rows.map(({ belongsTo, ...row }) => ({ ...row, day: days.dayOf(belongsTo.getTime()) }));

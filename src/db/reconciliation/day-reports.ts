@@ -225,7 +225,13 @@ async function makeDay(connection: PoolClient, key: DayKey, days: TradingDays): 
 /** Makes a report that ends with `day`. It begins where the previous one has ended or, without one, with `firstDay`. */
 export async function makeReport(
   connection: PoolClient,
-  { accountId, day, firstDay, previous }: DayKey & Pick<Span, 'previous'> & { readonly firstDay: string },
+  {
+    accountId,
+    day,
+    firstDay,
+    previous,
+    knownBy,
+  }: DayKey & Pick<Span, 'previous' | 'knownBy'> & { readonly firstDay: string },
   days: TradingDays,
 ): Promise<MadeReport> {
   const span: Span = {
@@ -233,6 +239,7 @@ export async function makeReport(
     fromMs: previous === undefined ? days.startOf(firstDay) : Date.parse(previous.to),
     toMs: days.endOf(day),
     previous,
+    knownBy,
   };
   const held = await findDayPositions(connection, span);
   const { positions, places, realisedProfits } = held;

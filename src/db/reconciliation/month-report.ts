@@ -7,7 +7,7 @@ import { listEnds } from '../nights/nights';
 import type { Pool, PoolClient } from '../pool';
 import { findTradingDays } from '../trading-days';
 import { balanceOf, commissionsOf } from './day-balances';
-import { profitsByCurrency, type ClosedDay, type Place } from './day-entries';
+import { profitsByCurrency, type ClosedDay, type Place, type Span } from './day-entries';
 import {
   findCover,
   findLastClosed,
@@ -18,6 +18,7 @@ import {
   type MadeReport,
 } from './day-reports';
 import { itemised } from './day-valuation';
+import { findLateArrivals } from './late-arrivals';
 
 export interface MonthKey {
   readonly accountId: string;
@@ -57,16 +58,17 @@ async function findParts(
 ): Promise<DayReport[]> {
   const [firstDay, lastDay] = [`${month}-01`, lastDayOf(month)];
   const closedBefore = (before: string) => findLastClosed(connection, { accountId, before });
-  const make = (day: string, previous?: ClosedDay): Promise<MadeReport> =>
-    makeReport(connection, { accountId, day, firstDay, previous }, days);
+  const make = (day: string, previous?: ClosedDay, knownBy?: Span['knownBy']): Promise<MadeReport> =>
+    makeReport(connection, { accountId, day, firstDay, previous, knownBy }, days);
   const parts = await listStored(connection, { accountId, firstDay, lastDay });
   const earlier = await closedBefore(firstDay);
   const [first] = parts;
   if (first === undefined) return [await makeUnclosed(connection, { accountId, month }, earlier, days)];
   if (earlier === undefined && first.day > firstDay) {
     // An account's first closed report has only its own day.
-    const places = (await closedBefore(nextDay(first.day)))?.places ?? {};
-    parts.unshift(asKnownAt({ report: first, places }, await make(nextDay(first.day, -1))));
+    const knownBy = await findKnownBy(connection, accountId, first.day);
+    const before = await make(nextDay(first.day, -1), undefined, knownBy);
+    parts.unshift(endingAt({ report: first, places: knownBy?.places ?? {} }, before));
   }
   // If a day of a later month is closed, its report has the days that were skipped.
   const latest = await closedBefore('9999-12-31');
@@ -86,8 +88,18 @@ async function makeUnclosed(
   if (earlier !== undefined && cover !== undefined)
     return { ...emptyAfter(await readDay(connection, { accountId, day: earlier.day }, days), day), ...cover };
   const previous = earlier?.day === nextDay(firstDay, -1) ? earlier : undefined;
-  const { report } = await makeReport(connection, { accountId, day, firstDay, previous }, days);
+  const knownBy = cover && (await findKnownBy(connection, accountId, cover.coveredBy));
+  const { report } = await makeReport(connection, { accountId, day, firstDay, previous, knownBy }, days);
   return { ...report, ...cover };
+}
+
+async function findKnownBy(
+  connection: PoolClient,
+  accountId: string,
+  closedDay: string,
+): Promise<Span['knownBy']> {
+  const closed = await findLastClosed(connection, { accountId, before: nextDay(closedDay) });
+  return closed && { ...closed, ...(await findLateArrivals(connection, accountId, closed)) };
 }
 
 /** A report that begins and ends where another one has ended. */
@@ -123,9 +135,8 @@ function emptyAfter(
 
 const FLAT = { quantity: '0', averagePrice: null };
 
-/** Takes out of the days before a closed one what has arrived since it was closed, because later reports have that. */
-function asKnownAt(closed: MadeReport, { report, places }: MadeReport): DayReport {
-  const closedAtMs = Date.parse(closed.report.closed?.at ?? '');
+/** Lets the days before a closed one end exactly as its stored report begins. */
+function endingAt(closed: MadeReport, { report, places }: MadeReport): DayReport {
   const total = ({ realisedProfit = '0', multiplier = '1' }: Partial<Place>): Decimal =>
     decimal(realisedProfit).times(multiplier);
   const positions = report.positions.map((position) => {
@@ -145,13 +156,11 @@ function asKnownAt(closed: MadeReport, { report, places }: MadeReport): DayRepor
     ...report,
     positions,
     realisedProfits,
-    trades: report.trades.filter(({ bookedAt }) => Date.parse(bookedAt) <= closedAtMs),
     balances: (report.balances ?? []).flatMap(({ currency, entries }) => {
       const next = closed.report.balances?.find((each) => each.currency === currency);
       if (next === undefined) return [];
       const { opening: closing, lastSequence } = next;
-      const known = entries.filter(({ sequence }) => sequence <= lastSequence);
-      return balanceOf({ currency, closing, entries: known, lastSequence }, realisedProfits);
+      return balanceOf({ currency, closing, entries, lastSequence }, realisedProfits);
     }),
   };
 }
