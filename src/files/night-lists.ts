@@ -9,7 +9,15 @@ import { readTime } from './tables/written-times';
 
 /** The files of swap rates and closing prices. A row is refused if its plan, day or unit contradicts what would be stored. */
 
-const SYMBOL_NAMES = ['instrument', 'ticker', 'pair', 'currencypair'];
+const SYMBOL_NAMES = [
+  'instrument',
+  'ticker',
+  'pair',
+  'currencypair',
+  'currencypairs',
+  'tradingpair',
+  'tradingpairs',
+];
 /** What a table has in the place of a plan. */
 const NO_PLAN = /^(?:|-|all(?: plans)?)$/i;
 const FRIDAY = 5;
@@ -88,7 +96,7 @@ export function swapList(
 
 const SWAP_SHAPE: Omit<ListKind<SwapTerms>, 'line'> = {
   fields: [...SWAP_COLUMNS, 'unit', 'plan', 'from'],
-  headings: ['long', 'short'],
+  headings: ['long', 'short', 'pointSize'],
   needed: ['symbol', 'long', 'short'],
   identifying: ['symbol', 'long', 'short'],
   numbers: ['long', 'short', 'pointSize', 'daysPerYear'],

@@ -1,4 +1,5 @@
 import { decimalField } from '../contracts/fields';
+import { decimal } from '../domain/decimal';
 import { TRIPLE_DAYS, type SwapTerms } from '../domain/nights/swap';
 import {
   isNationalCurrency,
@@ -20,6 +21,7 @@ export interface RowOptions {
 }
 
 const BANK_YEAR_DAYS = 360;
+const CODES = /\b[A-Z]{3}\b/g;
 
 /** The first that fits counts. Points are mode 0 in MetaTrader 4 and mode 1 in MetaTrader 5, so those numbers say nothing. */
 const UNIT_WORDS = [
@@ -32,15 +34,27 @@ const UNIT_WORDS = [
 
 function unitIn(text: string): SwapUnit | 'other' | undefined {
   const named = UNIT_WORDS.find(([, words]) => words.test(text))?.[0];
-  return named ?? (text.match(/\b[A-Z]{3}\b/g)?.some(isNationalCurrency) === true ? 'other' : undefined);
+  return named ?? (text.match(CODES)?.some(isNationalCurrency) === true ? 'other' : undefined);
 }
 
 /** A heading such as "Long (points or %)" leaves the unit to each row. */
 const namesSeveralUnits = (heading: string): boolean =>
   /point|pip/i.test(heading) && /%|percent/i.test(heading);
 
+/** An amount of the quote currency is a number of points, if a column `pointSize` scales it. MetaTrader's `point` doesn't. */
+function isScaledMoney(text: string, cells: Cells, instrument: QuotedInstrument | undefined): boolean {
+  const isScaled = cells['pointSize'] !== undefined && /size/i.test(cells['pointSizeHeading'] ?? '');
+  const currency = text.match(CODES)?.find(isNationalCurrency) ?? (text.includes('$') ? 'USD' : '');
+  return isScaled && unitIn(text) === 'other' && currency === instrument?.quoteCurrency;
+}
+
 /** All that name a row's unit must agree. */
-function statedUnit(cells: Cells, option: SwapUnit | undefined, refuse: Refuse): SwapUnit | undefined {
+function statedUnit(
+  cells: Cells,
+  instrument: QuotedInstrument | undefined,
+  option: SwapUnit | undefined,
+  refuse: Refuse,
+): SwapUnit | undefined {
   const { unit = '', long = '', short = '', longHeading = '', shortHeading = '' } = cells;
   const texts = [
     unit,
@@ -48,7 +62,9 @@ function statedUnit(cells: Cells, option: SwapUnit | undefined, refuse: Refuse):
     ...[long, short].filter((rate) => rate.includes('%')),
     option === undefined ? '' : `--unit ${option}`,
   ];
-  const [first = '', ...others] = texts.filter((text) => unitIn(text) !== undefined);
+  const [first = '', ...others] = texts.filter(
+    (text) => unitIn(text) !== undefined && !isScaledMoney(text, cells, instrument),
+  );
   const stated = unitIn(first);
   const rival = others.find((text) => unitIn(text) !== stated);
   if (rival !== undefined) refuse('unit', `is not clear: "${first}" contradicts "${rival}"`);
@@ -78,9 +94,14 @@ function inSteps(
   const pointSize = given.pointSize ?? size;
   if (given.daysPerYear !== undefined) refuse('daysPerYear', `must be empty for a rate in ${unit}`);
   else if (pointSize === undefined) refuse(...missingSize(instrument));
-  else if (unit === 'pips' && size !== undefined && decimalField.safeParse(pointSize).data !== size)
+  else if (unit === 'pips' && isBelowPip(pointSize, size))
     refuse('pointSize', `must be ${size} or empty for a rate in pips`);
   return { pointSize };
+}
+
+/** A larger size can be right, because brokers don't agree on the pip of every currency. */
+function isBelowPip(pointSize: string, pip: string | undefined): boolean {
+  return pip !== undefined && decimal(decimalField.safeParse(pointSize).data ?? pip).lt(pip);
 }
 
 function missingSize(instrument: QuotedInstrument | undefined): Parameters<Refuse> {
@@ -99,7 +120,7 @@ function scaleOf(
   const given = { pointSize, daysPerYear: daysPerYear === undefined ? undefined : Number(daysPerYear) };
   // Zero is the same in every unit.
   if (!/[1-9]/.test(`${long}${short}`)) return given;
-  const unit = statedUnit(cells, options.unit, refuse);
+  const unit = statedUnit(cells, instrument, options.unit, refuse);
   if (unit === 'percent') return inPercent(given, cells, options, refuse);
   if (unit !== undefined) return inSteps(given, unit, instrument, refuse);
   if ((pointSize ?? daysPerYear) === undefined)

@@ -7,6 +7,7 @@ const bytes = (text: string) => () => Readable.from([Buffer.from(text)]);
 const INSTRUMENTS = [
   { symbol: 'EURUSD', baseCurrency: 'EUR', quoteCurrency: 'USD', tickSize: '0.00001' },
   { symbol: 'USDJPY', baseCurrency: 'USD', quoteCurrency: 'JPY', tickSize: '0.001' },
+  { symbol: 'USDHUF', baseCurrency: 'USD', quoteCurrency: 'HUF', tickSize: '0.00001' },
   { symbol: 'US500', baseCurrency: 'US500', quoteCurrency: 'USD', tickSize: '0.25' },
 ];
 const SWAP_LIST = swapList({ from: '2026-03-02' }, INSTRUMENTS);
@@ -73,6 +74,18 @@ describe('a table of swap rates', () => {
     ],
     [withColumn('plan,from', 'fx,02/03/2026'), { plan: 'fx', tripleDay: 'Wed' }, [POINTS]],
     [withColumn('unit', 'lot'), { tripleDay: 'Wed' }, [POINTS]],
+    ['Trading Pairs,Swap Short*,Swap Long*\nEURUSD,2.1,-7.2', { unit: 'points', tripleDay: 'Wed' }, [POINTS]],
+    [
+      'symbol,long (USD),short (USD),pointSize\nUS500,-0.9,0.1,1',
+      {},
+      [{ symbol: 'US500', long: '-0.9', short: '0.1', pointSize: '1' }],
+    ],
+    ['symbol,long,short,pointSize,unit\nEURUSD,-7.2,2.1,0.00001,USD per lot', { tripleDay: 'Wed' }, [POINTS]],
+    [
+      'symbol,long (pips),short (pips),pointSize\nUSDHUF,-3,1,0.01',
+      {},
+      [{ symbol: 'USDHUF', long: '-3', short: '1', pointSize: '0.01' }],
+    ],
   ])('is obeyed: %j', async (text, options, rates) => {
     expect((await read(text, options)).items).toEqual(rates);
   });
@@ -91,6 +104,7 @@ describe('a table of swap rates', () => {
     ['symbol,long (points),short,daysPerYear\nUS500,-7,1,360', {}, 'daysPerYear must be empty'],
     ['symbol,long,short\nUS500,-7,1', { unit: 'pips' }, 'US500 is no currency pair'],
     ['symbol,long,short\nEURNOK,-7,1', { unit: 'pips' }, '--skip-unknown'],
+    ['symbol,long (USD),short (USD),pointSize\nUSDJPY,-7,1,0.001', {}, 'unit must be'],
   ])('is refused: %j with %j', async (text, options, message) => {
     await expect(read(text, options)).rejects.toThrow(message);
   });
