@@ -4,7 +4,7 @@ create table close_out_guard (
   constraint close_out_guard_pkey primary key (is_only_row)
 );
 
-comment on table close_out_guard is 'STRICT_CLOSE_OUT_GUARD of the order-worker that has started last, for all processes and commands';
+comment on table close_out_guard is 'STRICT_CLOSE_OUT_GUARD of order-worker, which stores it again after a restore';
 
 do $$
 declare

@@ -57,8 +57,10 @@ export async function runOrderWorker(
       logger,
       fail,
     );
-    startTask(lifecycle, { metrics, logger }, 'day_end', () => storeDayEnd(pool, config.TRADING_DAY_END));
-    await storeGuardSetting(pool, config.STRICT_CLOSE_OUT_GUARD);
+    startTask(lifecycle, { metrics, logger }, 'settings', async () => {
+      await storeDayEnd(pool, config.TRADING_DAY_END);
+      await storeGuardSetting(pool, config.STRICT_CLOSE_OUT_GUARD);
+    });
     const commands = startVenueCommands(lifecycle, { config, logger, metrics });
     const temporal = await connectWorker(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());

@@ -174,9 +174,9 @@ export const TASKS = {
     maxPauseMs: 8_000,
     alert: 'ticket',
   },
-  day_end: {
+  settings: {
     process: 'order-worker',
-    work: 'store the end of the trading day',
+    work: 'store the settings that commands and the API follow',
     pauseMs: 10_000,
     alert: 'ticket',
   },
