@@ -5,9 +5,11 @@ import type { Once } from '../db/once';
 import { noteMassCancels } from '../db/orders/mass-cancels';
 import { changeVenue, listVenues } from '../db/venues/venues';
 import { TRADING_STATES } from '../domain/trading-rules';
+import { dryRunOption } from './dry-runs';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import { keyed, keyOption } from './retries';
 import {
+  allowCloseOutOption,
   databaseUrlOption,
   operatorOption,
   printNotes,
@@ -38,6 +40,8 @@ export function registerVenues(program: Command): void {
     .addOption(new Option('--state <state>', 'which new orders it gets').choices(TRADING_STATES))
     .option('--stop-orders', 'send it the stop orders that instruments allow')
     .option('--no-stop-orders', 'send it no stop orders')
+    .addOption(allowCloseOutOption())
+    .addOption(dryRunOption())
     .addOption(reasonOption())
     .option('--note <text>', 'an internal note, which no client sees')
     .addOption(operatorOption())
@@ -57,8 +61,9 @@ async function setVenue(
   }
   await withPool('venues', databaseUrl, async (pool) => {
     try {
-      const changed = await changeVenue(pool, venue, change, by, once);
+      const { notes, ...changed } = await changeVenue(pool, venue, change, by, once);
       printOne({ json }, changed, describeVenue);
+      printNotes(notes);
       if (changed.state !== 'HALTED') printNotes(await noteMassCancels(pool, { venue }));
     } catch (error) {
       if (!(error instanceof UnknownNameError)) throw error;

@@ -88,6 +88,7 @@ export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'PATCH /v1/operator/trading-rules 200': ['accountId', 'symbol'],
   'PATCH /v1/operator/trading-rules/dry-run 200': ['notes'],
   'PATCH /v1/operator/venues/{venue} 200': ['name', 'state'],
+  'PATCH /v1/operator/venues/{venue}/dry-run 200': ['notes'],
   'POST /v1/cancel-all 202': ['requested', 'confirmed'],
   'POST /v1/operator/adjustments 200': ['id', 'accountId'],
   'POST /v1/operator/adjustments/{adjustmentId}/book 200': ['id', 'accountId'],

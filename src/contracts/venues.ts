@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { TRADING_STATES } from '../domain/trading-rules';
 import { ROUTING_REASONS, VENUE_NAME } from '../domain/venue';
-import { amountField, choiceField, internalNoteField, reasonField } from './fields';
+import { allowCloseOutField, amountField, choiceField, internalNoteField, reasonField } from './fields';
 
 const NAME_MESSAGE =
   'must be 1 to 32 lower-case letters, digits or hyphens, starting with a letter, such as "main"';
@@ -50,6 +50,7 @@ export const venueChangeBody = z
   .strictObject({
     state: choiceField(TRADING_STATES).exactOptional(),
     stopOrders: z.boolean({ error: 'must be true or false' }).exactOptional(),
+    allowCloseOut: allowCloseOutField,
     reason: reasonField,
     note: internalNoteField.exactOptional(),
   })

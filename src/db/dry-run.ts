@@ -1,6 +1,14 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { Once, type Steps } from './once';
 import type { Pool } from './pool';
 import { inTransaction, withoutDeferring } from './transaction';
+
+const running = new AsyncLocalStorage<true>();
+
+/** For code that an action calls without its `Once`. */
+export function isInDryRun(): boolean {
+  return running.getStore() === true;
+}
 
 /** Rolls the transaction back, and skips all that would follow the change. */
 class DryRunEnd extends Error {
@@ -44,7 +52,7 @@ function notesOf(result: unknown): readonly string[] {
 /** Runs an action up to the commit of its change, and returns its notes. A refusal throws, as it would otherwise. */
 export async function dryRun(action: (once: Once) => Promise<unknown>): Promise<readonly string[]> {
   try {
-    await action(new DryRun());
+    await running.run(true, () => action(new DryRun()));
   } catch (error) {
     if (error instanceof DryRunEnd) return error.notes;
     throw error;

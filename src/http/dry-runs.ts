@@ -13,6 +13,7 @@ import { sendJson } from './responses';
 import { INSTRUMENT_OPERATIONS } from './trading/instrument-routes';
 import { PLAN_OPERATIONS } from './trading/plan-routes';
 import { TRADING_OPERATIONS } from './trading/trading-routes';
+import { VENUE_OPERATIONS } from './trading/venue-routes';
 
 /** A dry run has a path of its own, so an earlier release answers 404 instead of making the change. */
 
@@ -45,6 +46,7 @@ function dryRunOf({ otherAnswer, ...change }: Operation<Deps>): Operation<Deps> 
 
 export const DRY_RUN_OPERATIONS = {
   ...dryRunsOf(TRADING_OPERATIONS, 'changeTradingRule'),
+  ...dryRunsOf(VENUE_OPERATIONS, 'changeVenue'),
   ...dryRunsOf(PLAN_OPERATIONS, 'setPlan', 'setDefaultPlan'),
   ...dryRunsOf(INSTRUMENT_OPERATIONS, 'defineInstrument'),
   ...dryRunsOf(PRICE_OPERATIONS, 'setPrice', 'setConvertingInstrument'),

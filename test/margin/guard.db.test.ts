@@ -1,9 +1,14 @@
 import { randomUUID } from 'node:crypto';
+import { dryRun } from '../../src/db/dry-run';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { decideDifference, listDifferences } from '../../src/db/reconciliation/differences';
 import { todayOf } from '../../src/db/nights/nights';
+import { Once } from '../../src/db/once';
 import { importInstruments } from '../../src/db/trading/instruments';
-import { storeGuardSetting } from '../../src/db/valuation/guard';
+import { applyRuleChange } from '../../src/db/trading/trading-rules';
+import { inTransaction } from '../../src/db/transaction';
+import { readLastKnown } from '../../src/db/valuation/change-checks';
+import { judge, storeGuardSetting } from '../../src/db/valuation/guard';
 import { nextDay } from '../../src/domain/trading-day';
 import { anInstrument, PROFIT } from '../money/funded-account';
 import { Client } from '../nights/broker';
@@ -11,6 +16,7 @@ import { hashTables } from '../operators/all-cases';
 import { COMMANDS, openDesk, type Desk, type Fields } from '../operators/desk';
 import { TESTER } from '../support/author';
 import { publishAtOnce } from '../support/transfers';
+import { waitFor } from '../support/wait-for';
 import { Market, SAMPLING } from './market';
 
 let desk: Desk;
@@ -22,6 +28,7 @@ beforeAll(async () => {
 });
 beforeEach(async () => {
   await storeGuardSetting(desk.api.pool, false);
+  await desk.api.pool.query(`update venues set state = 'ACTIVE'`);
   market = await Market.open(desk.api.pool);
 });
 afterAll(() => desk.stop());
@@ -75,6 +82,16 @@ describe('the guard names the account that is endangered by', () => {
       (await run('trading set', { accountId: halted.accountId, state: 'REDUCE_ONLY' })).refusal,
     ).toContain(halted.accountId);
     expect((await run('trading set', { state: 'HALTED' })).refusal).toBeUndefined();
+  });
+
+  test.each(['changeVenue', 'venues set'])("the end of a venue's halt by %s", async (way) => {
+    const [{ accountId }, halted] = [await market.accountA(), await market.accountA()];
+    await halted.setRule({ state: 'HALTED' });
+    await market.hold({ EURUSD: '1.06' });
+    await run(way, { venue: 'main', state: 'HALTED' });
+    const resume = { venue: 'main', state: 'ACTIVE' };
+    expect(await expectGuarded(way, resume, accountId)).not.toContain(halted.accountId);
+    expect(await run(way, resume)).toEqual({ notes: '' });
   });
 
   test('a split that it has missed', async () => {
@@ -186,6 +203,43 @@ E-1,${accountId},${clientOrderId},EURUSD,buy,1000,9,${new Date().toISOString()}`
     expect(await run('adoptDifference', { differenceId: id })).toEqual(noting(`due for ${accountId}`));
     expect((await account.margin()).equity).toBe('10000');
   });
+});
+
+test('a halt does not wait while a correction is judged', async () => {
+  const { pool } = market;
+  const { accountId } = await market.accountA();
+  const correction = { accountId, transferId: 't', kind: 'CORRECTION', currency: 'USD', amount: '-1' };
+  const { judged } = await inTransaction(pool, async (connection) => {
+    await connection.query(`lock table close_out_guard; set local lock_timeout = '2s'`);
+    const running = runDry('transferMoney', correction);
+    const text = `select from pg_locks where relation = 'close_out_guard'::regclass and not granted`;
+    await waitFor('the guard', async () => (await connection.query(text)).rowCount === 1);
+    await applyRuleChange(connection, { state: 'HALTED', reason: 'a test' }, 'ann');
+    return { judged: running };
+  });
+  expect(await judged).toEqual({ notes: '' });
+});
+
+test('a slow check stops early, unless it can refuse or is a dry run', async () => {
+  const { pool } = market;
+  const ids = [(await market.accountA()).accountId, (await market.accountA()).accountId];
+  await market.hold({ EURUSD: '1.06' });
+  const prices = await readLastKnown(pool);
+  const clock = jest.spyOn(performance, 'now').mockReturnValue(0);
+  const findDue = () => {
+    clock.mockReturnValue(performance.now() + 3_001);
+    return Promise.resolve([]);
+  };
+  const comparison = { before: () => Promise.resolve([]), after: { prices, findDue }, pageSize: 1 };
+  const check = (once: Once) => once.run(pool, (connection) => judge(connection, ids, {}, comparison));
+  try {
+    expect(String(await check(new Once()))).toContain('no time to check 1 more');
+    expect(String(await dryRun(check))).toContain(ids.join(', '));
+    await storeGuardSetting(pool, true);
+    await expect(check(new Once())).rejects.toThrow(ids.join(', '));
+  } finally {
+    clock.mockRestore();
+  }
 });
 
 describe('a dry run', () => {

@@ -41,6 +41,18 @@ test("a restore brings back a pair at once if it has the instrument, and an oper
   expect(await read()).toEqual(['EURUSD', 'GBPUSD', '1.25']);
 });
 
+test('a restore brings back a pair that has replaced a future', async () => {
+  const add = (symbol: string, multiplier: string) =>
+    importInstruments(pool, [anInstrument(symbol, { ...PROFIT, baseCurrency: 'AUD', multiplier })], TESTER);
+  await add('6A', '100000');
+  await lose(async () => {
+    await add('AUDUSD', '1');
+  });
+  await confirmAll();
+  const { rows } = await pool.query(`select symbol from currency_pairs where base_currency = 'AUD'`);
+  expect(rows).toEqual([{ symbol: 'AUDUSD' }]);
+});
+
 test('a restore brings back the last display name at once, also of an account that it has lost', async () => {
   const name = (accountId: string, displayName: string | null) =>
     nameAccount(pool, { accountId, displayName }, TESTER);

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { Action, filledIn, textIn } from '../action';
 import { api } from '../api';
 import { useVenues, type Position } from '../books';
-import { Options } from '../fields';
+import { closeOutConsent, Options } from '../fields';
 import { isZero } from '../figures';
 import { Badge, Card, Data, SignedQuantity } from '../parts';
 import type { Schemas } from '../schemas';
@@ -82,7 +82,7 @@ function ChangeState({ venue: { name, state, openOrders } }: { readonly venue: V
       run={(reason, form) =>
         api.PATCH('/v1/operator/venues/{venue}', {
           params: { path: { venue: name } },
-          body: { state: stateIn(form), reason, ...filledIn(form, ['note']) },
+          body: { state: stateIn(form), reason, ...closeOutConsent(form), ...filledIn(form, ['note']) },
         })
       }
     >

@@ -36,6 +36,8 @@ export async function chargeAccount(
 > {
   const { chargeId, accountId, reason, ...terms } = request;
   const { step, notes } = await once.run(pool, async (connection) => {
+    // Before the account's lock, for which its orders wait.
+    const judge = await watchAccount(connection, accountId);
     if (!(await claimCharge(connection, request)))
       return { step: 'repeated', notes: noteDryRun(once, 'repeated') };
     const { books } = await findPublicationState(connection);
@@ -54,7 +56,6 @@ export async function chargeAccount(
       after: { ...terms, balance: decimalText(changeOf(request).plus(balance)) },
       input: { request },
     });
-    const judge = await watchAccount(connection, accountId);
     await storeCharge(connection, request, id);
     return { step: 'booked', notes: await judge({ allowCloseOut }) };
   });

@@ -85,8 +85,9 @@ export function decideTransfer(
 ): Promise<'booked' | 'refused' | 'repeated' | Exclude<BooksState, 'complete'> | Unvalued> {
   const { transferId, accountId, currency, amount, reason } = request;
   return atomically(database, async (connection) => {
-    // As for an order, a change of the rules either waits for this transfer or applies to it.
-    await connection.query(`select ${shared(LOCKS.rules)}`);
+    // As for an order, a change of the rules either waits for this transfer or applies to it. No rule applies to an unchecked debit,
+    // and a halt must not wait for its guard.
+    if (!isUncheckedDebit(request)) await connection.query(`select ${shared(LOCKS.rules)}`);
     if (!(await claimTransfer(connection, request))) return 'repeated';
     const { books } = await findPublicationState(connection);
     if (books !== 'complete') return books;

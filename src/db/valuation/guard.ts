@@ -1,3 +1,4 @@
+import { isInDryRun } from '../dry-run';
 import { FieldRefusedError } from '../known-names';
 import { firstRow, type PoolClient, type Queryable } from '../pool';
 import { listTroubled, PAGE_SIZE, type Assumed, type Troubled } from './dangers';
@@ -45,11 +46,11 @@ const UNKNOWN: Danger = {
   effect: (names, { missing }) => `make the equity of ${names} unknown, without ${missing}`,
 };
 
-/** Commands and the API read the setting here, so that no shell can forget it. */
+/** Commands and the API read the setting here, so that no shell can forget it. It writes nothing if that is unchanged. */
 export async function storeGuardSetting(queryable: Queryable, isStrict: boolean): Promise<void> {
   await queryable.query({
     text: `
-      insert into close_out_guard (is_strict) values ($1::boolean)
+      insert into close_out_guard (is_strict) select $1::boolean except select is_strict from close_out_guard
       on conflict on constraint close_out_guard_pkey do update set is_strict = excluded.is_strict`,
     values: [isStrict],
   });
@@ -71,7 +72,7 @@ export async function judge(
 ): Promise<string[]> {
   if (accounts.length === 0) return [];
   const refused = await findRefused(connection, policy);
-  const untilMs = refused.length > 0 ? Infinity : performance.now() + MAX_NOTING_MS;
+  const untilMs = refused.length > 0 || isInDryRun() ? Infinity : performance.now() + MAX_NOTING_MS;
   const { troubled, left } = await valuePages(connection, accounts, after, { pageSize, untilMs });
   const dangers = [CLOSE_OUT, CANCELS, ...refused];
   const suspects = troubled.filter((each) => dangers.some(({ has }) => has(each)));

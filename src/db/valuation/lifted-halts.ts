@@ -4,7 +4,7 @@ import type { PriceSnapshot } from '../../domain/margin/valuation';
 import { allRows, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { certain, draftOf, listTouched, readLastKnown, valuing } from './change-checks';
-import { judge, namesOf } from './guard';
+import { judge, namesOf, type Consent } from './guard';
 import { beginSample } from './prices';
 
 /** A halt stops close-outs, so lifting it can start them. */
@@ -48,6 +48,30 @@ export async function judgeLiftedHalt(
   });
 }
 
+/** Judges the end of a venue's halt, which has only stopped the sale of what is held there. Returns notes. @throws {FieldRefusedError} */
+export function judgeResumedVenue(pool: Pool, venue: string, consent: Consent): Promise<string[]> {
+  return inTransaction(pool, async (connection) => {
+    const holders = await allRows<{ id: string }>(connection, {
+      text: `
+        select id as "id" from unnest($1::text[]) id
+        where exists (select from positions p, venue_quantities(id, p.symbol) q
+                      where p.account_id = id and p.quantity <> 0 and q.venue = $2::text and sign(q.quantity) = sign(p.quantity) offset 0)`,
+      values: [await listTouched(connection, null), venue],
+    });
+    if (holders.length === 0) return [];
+    const after = { prices: await readLastKnown(connection) };
+    const released = await listReleased(
+      connection,
+      holders.map(({ id }) => id),
+    );
+    return judge(connection, released, consent, {
+      after,
+      before: async (ids) =>
+        (await valuing(connection, after)(ids)).map((each) => ({ ...each, fails: false })),
+    });
+  });
+}
+
 async function findPairs(queryable: Queryable, symbol: string | undefined): Promise<string[]> {
   const rows = await allRows<{ pair: string }>(queryable, {
     text: `select base_currency || ' ' || quote_currency as "pair" from currency_pairs where symbol = $1::text`,
@@ -73,20 +97,21 @@ async function findQuoted(
 async function listReleased(
   queryable: Queryable,
   accounts: readonly string[],
-  { accountId = '', symbol = '', exception = false }: TradingRuleChange,
+  lifted?: TradingRuleChange,
 ): Promise<readonly string[]> {
-  if (exception) return accounts;
+  if (lifted?.exception === true) return accounts;
+  const scope = lifted === undefined ? [null, null] : [lifted.accountId ?? '', lifted.symbol ?? ''];
   const rows = await allRows<{ id: string }>(queryable, {
     text: `
       select id as "id" from unnest($1::text[]) id
       where not exists (
         select from trading_rules h
-        where h.state = 'HALTED' and h.account_id in ('', id) and (h.account_id, h.symbol) <> ($2::text, $3::text)
+        where h.state = 'HALTED' and h.account_id in ('', id) and (h.account_id, h.symbol) is distinct from ($2::text, $3::text)
           and (h.symbol = '' or exists (select from positions p where p.account_id = id and p.symbol = h.symbol and p.quantity <> 0))
           and (h.account_id = id or not exists (select from margin_prices m where m.symbol = h.symbol and m.source = 'operator'))
           and not exists (select from trading_rules e where e.account_id = id and 'state' = any (e.exceptions)
                             and (e.account_id, e.symbol) > (h.account_id, h.symbol)) offset 0)`,
-    values: [accounts, accountId, symbol],
+    values: [accounts, ...scope],
   });
   return rows.map(({ id }) => id);
 }

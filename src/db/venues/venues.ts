@@ -3,11 +3,12 @@ import { assert } from '../../domain/assert';
 import type { OrderKey } from '../../domain/order';
 import { MAIN_VENUE } from '../../domain/venue';
 import { recordAction } from '../audit-log';
-import { UnknownNameError } from '../known-names';
+import { UnknownNameError, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
 import { Once } from '../once';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
+import { judgeResumedVenue } from '../valuation/lifted-halts';
 
 const MAIN_FIRST = `name <> '${MAIN_VENUE}', name`;
 const TERMS =
@@ -64,18 +65,25 @@ export function findVenueTerms(queryable: Queryable, venue: string): Promise<Ven
   });
 }
 
-/** Changes which orders a venue gets. Every order that is accepted afterwards was routed accordingly. @throws {UnknownNameError} */
+/** Changes which orders a venue gets. Every order that is accepted afterwards was routed accordingly. @throws {FieldRefusedError} */
 export async function changeVenue(
   pool: Pool,
   venue: string,
-  change: VenueChange,
+  { allowCloseOut, ...change }: VenueChange,
   by: string,
   once = new Once(),
-): Promise<Venue> {
+): Promise<Noted<Venue>> {
   const terms = await once.runSteps(pool, {
     isUrgent: change.state === 'HALTED',
-    prepare: () => Promise.resolve(),
-    change: (connection) => applyVenueChange(connection, venue, change, by),
+    async prepare() {
+      const { state = 'HALTED' } = change;
+      const resumes = state !== 'HALTED' && (await findVenueTerms(pool, venue))?.state === 'HALTED';
+      return resumes ? judgeResumedVenue(pool, venue, { allowCloseOut }) : [];
+    },
+    change: async (connection, notes) => ({
+      ...(await applyVenueChange(connection, venue, change, by)),
+      notes,
+    }),
   });
   const changed = (await listVenues(pool)).find(({ name }) => name === venue);
   assert(changed !== undefined, 'the venue was changed before');

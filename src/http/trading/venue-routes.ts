@@ -38,8 +38,8 @@ export const VENUE_OPERATIONS = {
     body: { schema: venueChangeBody, example: EXAMPLE_CHANGE },
     answer: { description: 'The venue', schema: venueBody, example: EXAMPLE_VENUE },
     async handle({ pool }, { params, body, response, once }) {
-      const venue = await changeVenue(pool, params.venue, body, operatorOf(response), once);
-      if (venue.state !== 'HALTED') setNotes(response, await noteMassCancels(pool, params));
+      const { notes, ...venue } = await changeVenue(pool, params.venue, body, operatorOf(response), once);
+      if (venue.state !== 'HALTED') setNotes(response, [...notes, ...(await noteMassCancels(pool, params))]);
       return venue;
     },
   }),
