@@ -136,6 +136,8 @@ describe('rounding loses less than the smallest unit', () => {
       TESTER,
     );
     expect(await aPlan('yen', { margin: 'JPY' })).toMatchObject({ decimals: 0 });
+    expect(await aPlan('forint', { margin: 'HUF' })).toMatchObject({ decimals: 2 });
+    expect(await aPlan('dinar', { margin: 'IQD' })).toMatchObject({ decimals: 3 });
     expect(await aPlan('tether', { margin: 'USDT' })).toMatchObject({ decimals: 6 });
     expect((await aPlan('coin', { margin: 'BTC' })).notes.join()).toContain('rounds it to 8 decimals');
     await aPlan('fine', { margin: 'JPY', decimals: 2 });

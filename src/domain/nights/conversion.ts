@@ -5,9 +5,17 @@ import { isoPlacesOf } from '../money-text';
 
 const COIN_DECIMALS = 8;
 
+/** `Intl` has the decimals that people write. For these currencies, ISO 4217 has more. */
+const MINOR_UNITS: ReadonlyMap<string, number> = new Map([
+  ...'AFN ALL COP HUF IDR IRR KPW LAK LBP MGA MMK PKR RSD SLL SOS SYP YER'
+    .split(' ')
+    .map((each) => [each, 2] as const),
+  ['IQD', 3],
+]);
+
 /** The decimals of a currency's smallest unit. `quoted` is the most that an instrument in that currency has. */
 export function decimalsOf(currency: string, quoted: number | null): number {
-  return isoPlacesOf(currency) ?? quoted ?? COIN_DECIMALS;
+  return MINOR_UNITS.get(currency) ?? isoPlacesOf(currency) ?? quoted ?? COIN_DECIMALS;
 }
 
 /** `needed` has the decimals by currency. A night that has stored none converts with any. */
