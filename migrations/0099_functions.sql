@@ -45,8 +45,10 @@ begin
     new.priced_at := null;
   end if;
   if new.awaits_open and new.price is null and old.price is not null then
-    -- A symbol that trades may be quoted in the new units already, so its price bounds nothing.
-    select least(old.price, old.bid), greatest(old.price, old.ask), m.read_at into new.unsplit_low, new.unsplit_high, new.unsplit_at
+    -- A symbol that trades may be quoted in the new units already, so its price bounds nothing. A halt may have come too late, so the
+    -- prices before it count, too.
+    select least(old.price, old.bid, m.recent_low), greatest(old.price, old.ask, m.recent_high), m.read_at
+    into new.unsplit_low, new.unsplit_high, new.unsplit_at
     from symbol_price(old.symbol) m
     where m.is_kept or exists (select from trading_rules r where r.account_id = '' and r.symbol = old.symbol and r.state = 'HALTED');
   end if;
@@ -212,7 +214,7 @@ $body$;
 -- symbol is doubtful.
 -- At worst, a position gains only up to `gain_low` or `gain_high`, where it can be closed. A suspect price has neither, so no gain.
 -- A sum in a currency has no cost from which a gain could be measured. So `rate_low` and `rate_high` of a suspect price also span the
--- prices before the doubt. Without any, `rate_drift` makes the sum worthless at worst.
+-- prices before the doubt. Without any, `rate_drift` makes the sum worthless at worst. At best, a position keeps its gain at those.
 -- An account's own fills after `fills_from` show what else may be true, see position_bound.
 create or replace function price_range(traded text, valued text, prices jsonb)
 returns table (price numeric, low numeric, high numeric, drift numeric, gain_low numeric, gain_high numeric, rate_low numeric,
@@ -453,8 +455,8 @@ language sql stable as $body$
                 when valued <> 'best'
                   then greatest(m.high, own.bound, least(p.average_price, m.gain_high))
                 when m.drift is null then case when p.quantity > 0 then greatest(m.high, own.bound) else least(m.low, own.bound) end
-                when p.quantity > 0 then greatest(m.high + abs(m.high) * m.drift, own.bound, p.average_price)
-                else least(m.low - abs(m.low) * m.drift, own.bound, p.average_price) end as price,
+                when p.quantity > 0 then greatest(m.high + abs(m.high) * m.drift, m.rate_high, own.bound, p.average_price)
+                else least(m.low - abs(m.low) * m.drift, m.rate_low, own.bound, p.average_price) end as price,
            abs(p.quantity) - case when closed is null then 0 else (
              select coalesce(sum(c.quantity), 0) from jsonb_to_recordset(closed) c (symbol text, quantity numeric)
              where c.symbol = p.symbol) end as size

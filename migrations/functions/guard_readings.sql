@@ -12,8 +12,10 @@ begin
     new.priced_at := null;
   end if;
   if new.awaits_open and new.price is null and old.price is not null then
-    -- A symbol that trades may be quoted in the new units already, so its price bounds nothing.
-    select least(old.price, old.bid), greatest(old.price, old.ask), m.read_at into new.unsplit_low, new.unsplit_high, new.unsplit_at
+    -- A symbol that trades may be quoted in the new units already, so its price bounds nothing. A halt may have come too late, so the
+    -- prices before it count, too.
+    select least(old.price, old.bid, m.recent_low), greatest(old.price, old.ask, m.recent_high), m.read_at
+    into new.unsplit_low, new.unsplit_high, new.unsplit_at
     from symbol_price(old.symbol) m
     where m.is_kept or exists (select from trading_rules r where r.account_id = '' and r.symbol = old.symbol and r.state = 'HALTED');
   end if;

@@ -4,7 +4,7 @@
 -- symbol is doubtful.
 -- At worst, a position gains only up to `gain_low` or `gain_high`, where it can be closed. A suspect price has neither, so no gain.
 -- A sum in a currency has no cost from which a gain could be measured. So `rate_low` and `rate_high` of a suspect price also span the
--- prices before the doubt. Without any, `rate_drift` makes the sum worthless at worst.
+-- prices before the doubt. Without any, `rate_drift` makes the sum worthless at worst. At best, a position keeps its gain at those.
 -- An account's own fills after `fills_from` show what else may be true, see position_bound.
 create or replace function price_range(traded text, valued text, prices jsonb)
 returns table (price numeric, low numeric, high numeric, drift numeric, gain_low numeric, gain_high numeric, rate_low numeric,

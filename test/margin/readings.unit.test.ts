@@ -222,10 +222,29 @@ describe('the price at the end of a trading day', () => {
     ['is missing in a halt', trading().set(HALTED).read('10'), '16:00', undefined],
     ["is an operator's in a halt", trading().set(HALTED).give('70').read('10'), '16:00', '70 operator'],
     ['is not from before a halt', resumed().read('10', '10').set(open), '16:00', '10 feed'],
+    ['is no close from before a halt', resumed().set(CLOSED).read(null), '21:00', undefined],
+    ['is the close after a halt', resumed().read('10', '10').set(CLOSED).read(null), '21:00', '10 close'],
     ['is not a single reading', resumed().read('10').set(open), '16:00', undefined],
     ['is the last narrow one at an unusual spread', wide(30).set(open), '16:01', '100 feed'],
     ['is the last narrow one before a wide close', wide(12).set(CLOSED).read(null), '21:00', '100 feed'],
-    ['is missing if that is over an hour old', wide(30).set(open), '17:00', undefined],
+    [
+      'is the mid if both sides have left the last narrow one',
+      trading()
+        .read(...Array<string>(12).fill('89.7/90.3'))
+        .set(open),
+      '16:00',
+      '90 feed',
+    ],
+    [
+      'is the close if both sides have left the last narrow one',
+      trading()
+        .read(...Array<string>(12).fill('109/111'))
+        .set(CLOSED)
+        .read(null),
+      '21:00',
+      '110 close',
+    ],
+    ['is missing if the last narrow one is over an hour old', wide(30).set(open), '17:00', undefined],
     ['is the mid of a spread that is always wide', wide(15, new Tape()).set(open), '16:00', '96 feed'],
     ['is the mid of a spread that has become usual', wide(4_500).set(open), '17:15', '96 feed'],
     [
@@ -268,6 +287,18 @@ describe('with a largest jump of 5 % and a doubt of a minute', () => {
     expect(tape.read('70', '70').price).toMatchObject(CERTAIN);
     expect(tape.wait(60).read('50', '50').price).toMatchObject(DOUBTFUL);
   });
+
+  test.each(['100', '90', '70'])(
+    'a halt keeps the price before the jump, and %s after it is no new doubt',
+    (next) => {
+      const tape = jumped().set(HALTED).wait(600).read('90');
+      expect(tape.price).toMatchObject({ ...DOUBTFUL, high: '100' });
+      expect(tape.wait(600).set({ isHalted: false }).read(next, next).price).toMatchObject({
+        ...CERTAIN,
+        price: next,
+      });
+    },
+  );
 
   test("an operator's price ends the doubt, and the feed can jump from it", () => {
     const tape = jumped().give('70');

@@ -102,12 +102,15 @@ const NARROWING = `(
 
 /**
  * SQL for `prices` with bands of a given width around each price, and without the fills that are newer. Figures at these change only
- * with a price or its basis, so corridors can watch them.
+ * with a price or its basis, so corridors can watch them. A price that meets `keepsBand` stays as it is.
  */
-const withSpread = (spread: string): string => `(
-  select jsonb_object_agg(key, case when last is null then value else
+const withSpread = (spread: string, keepsBand = 'false'): string => `(
+  select jsonb_object_agg(key, case when last is null or ${keepsBand} then value else
            value - 'readAt' || jsonb_build_object('low', (last - half)::text, 'high', (last + half)::text) end)
   from jsonb_each(prices), lateral (select (value ->> 'lastPrice')::numeric as last, coalesce(${spread} * 0.5, 0) as half) band)`;
+
+/** The band of a suspect price lies on one side of it. Its `wideSpread` changes when it grows. */
+const WIDE_PRICES = withSpread(`(value ->> 'wideSpread')::numeric`, `value ?& '{isSuspect,wideSpread}'`);
 
 const DOUBTS = `(
   select jsonb_object_agg(key, case when value -> 'isDoubtful' = 'true' then 'the doubtful price of ' else 'the spread of ' end || key)
@@ -123,7 +126,7 @@ const VALUE_PAGE = `
     left join lateral (select * from trading_rules r where r.account_id = a.account_id and r.symbol = '' offset 0) r on true
   ), now as materialized (
     select prices, ${ARE_BOOKS_COMPLETE} as is_complete,
-           ${withSpread('null')} as narrow_prices, ${withSpread(`(value ->> 'wideSpread')::numeric`)} as wide_prices, ${DOUBTS} as doubts
+           ${withSpread('null')} as narrow_prices, ${WIDE_PRICES} as wide_prices, ${DOUBTS} as doubts
     from price_snapshot(array(select unnest(symbols) from accounts union select '')) prices
   )
   select (select json_object_agg(symbol, json_build_object('price', price::text, 'basis', basis::text))

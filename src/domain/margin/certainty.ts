@@ -28,7 +28,10 @@ export interface Certainties {
   /** The last price with a usual spread, and its time. */
   readonly narrowPrice?: string | undefined;
   readonly narrowMs?: number | undefined;
-  /** Only while the spread is wide: a bound that is less than twice as large. Each change has all holders valued again. */
+  /**
+   * Only while the spread, or the band of a doubtful price, is wide: a bound that is less than twice as large. Each change has all
+   * holders valued again.
+   */
   readonly wideSpread?: string | undefined;
 }
 
@@ -54,7 +57,7 @@ export function remember(
   };
 }
 
-export function isUnusual({ spreadLimit }: Certainties, quote: Sides): boolean {
+function isUnusual({ spreadLimit }: Certainties, quote: Sides): boolean {
   return spreadLimit !== undefined && spreadOf(quote).gt(spreadLimit);
 }
 
@@ -66,12 +69,21 @@ export function wideSpreadOf(known: Certainties, quote: Sides): string | undefin
   return isWide ? decimalText(spread) : undefined;
 }
 
-/** The mids that a quote may stand for. If one of its sides has stayed near the last narrow price, the market may not have moved. */
+/** Returns true if a quote's spread is unusual, and one of its sides has stayed near the last narrow price. Otherwise the market has moved. */
+export function hasOnlyWidened(known: Certainties, quote: Sides): boolean {
+  const { narrowPrice } = known;
+  if (narrowPrice === undefined || !isUnusual(known, quote)) return false;
+  return nearestIn(quote, narrowPrice).minus(narrowPrice).abs().lt(spreadOf(quote));
+}
+
+function nearestIn({ bid, ask }: Sides, price: string): Decimal {
+  return smallest(largest(decimal(price), decimal(bid)), decimal(ask));
+}
+
+/** The mids that a quote may stand for. */
 export function possibleMids(known: Certainties, quote: Sides): Decimal[] {
-  if (known.narrowPrice === undefined || !isUnusual(known, quote)) return [midOf(quote)];
-  const nearest = smallest(largest(decimal(known.narrowPrice), decimal(quote.bid)), decimal(quote.ask));
-  const hasStayed = nearest.minus(known.narrowPrice).abs().lt(spreadOf(quote));
-  if (!hasStayed) return [midOf(quote)];
+  if (known.narrowPrice === undefined || !hasOnlyWidened(known, quote)) return [midOf(quote)];
+  const nearest = nearestIn(quote, known.narrowPrice);
   const sides = [decimal(quote.bid), decimal(quote.ask)];
   const live = sides.filter((side) => side.minus(nearest).abs().lt(spreadOf(quote).times(NEAR_SIDE_SHARE)));
   return [midOf(quote), nearest, ...live];

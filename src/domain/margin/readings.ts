@@ -2,7 +2,7 @@ import { decimal, decimalText, largest, smallest } from '../decimal';
 import { quoteText } from '../price';
 import { quoteOf, type GateVerdict } from '../quote-gate';
 import {
-  isUnusual,
+  hasOnlyWidened,
   midOf,
   possibleMids,
   remember,
@@ -114,7 +114,7 @@ export function takeSample(symbol: SampledSymbol, verdict?: GateVerdict, maxJump
 function withJumps(symbol: SampledSymbol, maxJump: JumpLimit | undefined): PriceHistory {
   const { history, nowMs } = symbol;
   const { middle } = decidingReadings(symbol);
-  if (middle === undefined || !isConfirmed(history.readings)) return history;
+  if (middle === undefined || !isConfirmed(history.readings) || isKeptByHalt(symbol)) return history;
   const limit = middle.source === 'operator' ? undefined : maxJump;
   const jumps = followJumps(history, decimalText(midOf(middle)), nowMs, limit);
   // The readings on the other side of a jump must not become the price of a close.
@@ -128,7 +128,8 @@ function withCertainties(symbol: SampledSymbol, price: BandedPrice | undefined):
   if (middle === undefined || price === undefined) return history;
   const isNew = price.takenMs === nowMs && price.source !== 'operator' && followsHalt(history, middle);
   const known = isNew && !price.isDoubtful ? { ...history, ...remember(history, middle, latest) } : history;
-  return { ...known, wideSpread: wideSpreadOf(known, middle) };
+  const sides = price.isDoubtful ? { bid: price.low, ask: price.high } : middle;
+  return { ...known, wideSpread: wideSpreadOf(known, sides) };
 }
 
 /** Puts an operator's price in the place of each reading. */
@@ -161,7 +162,7 @@ function isClosedAt({ history, openMs }: SampledSymbol, endMs: number): boolean 
 
 /** A market's close and an operator's price are certain, so they also count without a narrow quote. */
 function keptPrice(history: PriceHistory, price: BandedPrice): ClosingPrice {
-  if (price.source === 'operator' || !isUnusual(history, price)) return price;
+  if (price.source === 'operator' || !hasOnlyWidened(history, price)) return price;
   return narrowPriceSince(history, price.takenMs - HOUR_MS) ?? price;
 }
 
@@ -169,7 +170,7 @@ function tradedPrice(history: PriceHistory, fromMs: number): ClosingPrice | unde
   const readings = history.readings.filter((each) => each.takenMs >= fromMs && followsHalt(history, each));
   const reading = median(readings);
   if (reading === undefined || !isConfirmed(readings)) return undefined;
-  if (isUnusual(history, reading)) return narrowPriceSince(history, fromMs);
+  if (hasOnlyWidened(history, reading)) return narrowPriceSince(history, fromMs);
   return { ...reading, price: decimalText(midOf(reading)) };
 }
 
@@ -212,7 +213,8 @@ function readOpenMarket(history: PriceHistory, quote: TimedQuote | undefined): P
 function readClosedMarket(history: PriceHistory, quote: TimedQuote | undefined): PriceHistory {
   if (operatorReading(history) !== undefined) return history;
   const readings = history.readings.filter(
-    (each) => each.source !== 'operator' && counts(history, each.takenMs),
+    (each) =>
+      each.source !== 'operator' && counts(history, each.takenMs) && !mayHaveCausedHalt(history, each),
   );
   const lastMinute = readings.filter(({ source }) => source !== 'afterHours');
   const close = median(lastMinute);
@@ -253,14 +255,19 @@ function priceOf(symbol: SampledSymbol, quote: Sides | undefined): BandedPrice |
     source: middle.source,
     price: decimalText(midOf(middle)),
     isGood: isGiven || isQuoted(symbol, quote),
-    isDoubtful: isFrozen || !isSteady(symbol.history) || isLeftByHalt(symbol.history, last),
+    isDoubtful: isKeptByHalt(symbol) || !isSteady(symbol.history),
     isKept: !trades(symbol) || quote === undefined || latest.some(({ source }) => source !== 'feed'),
   };
 }
 
 /** A price that may have caused a halt stays doubtful until the feed is read again. */
-function isLeftByHalt(history: PriceHistory, last: Reading): boolean {
-  return last.source === 'feed' && operatorReading(history) === undefined && !followsHalt(history, last);
+function isKeptByHalt({ history, isHalted }: SampledSymbol): boolean {
+  if (operatorReading(history) !== undefined) return false;
+  return isHalted || mayHaveCausedHalt(history, history.readings.at(-1));
+}
+
+function mayHaveCausedHalt(history: PriceHistory, reading: Reading | undefined): boolean {
+  return reading?.source === 'feed' && !followsHalt(history, reading);
 }
 
 function isSteady({ readings, hasJumped }: PriceHistory): boolean {
