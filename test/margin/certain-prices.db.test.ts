@@ -113,6 +113,29 @@ describe('a position', () => {
   });
 });
 
+describe('a gain of 10,000 still carries the account when a halt ends without a quote', () => {
+  test.each([
+    ['1000', '20', '2', undefined],
+    ['-2000', '5', '50', undefined],
+    ['1000', '20', '2', '10:1'],
+    ['-2000', '5', '50', '1:10'],
+  ])('%s shares at %s, halted at %s, with the split %s', async (held, before, halted, ratio) => {
+    await quoteShare('10');
+    const account = await market.accountA('13000');
+    await account.trade('SHARE', held, '10');
+    await market.hold({ SHARE: before, EURUSD: '1.04' });
+    await market.hold({ SHARE: halted });
+    await halt('SHARE');
+    await market.read({ SHARE: null });
+    if (ratio !== undefined) await split(account, ratio);
+    await setState(market, { symbol: 'SHARE' }, 'ACTIVE');
+    await market.read();
+    expect(await closingOrders(account)).toEqual([]);
+    await market.hold({ EURUSD: '0.98' });
+    expect(await closingOrders(account)).toEqual(SOLD);
+  });
+});
+
 describe('a foreign balance', () => {
   async function inPounds(): Promise<MarginAccount> {
     const account = await market.accountA();
@@ -279,6 +302,22 @@ describe('an account that only a doubt saves is shown, and counts for the alert:
       { kind: 'UNKNOWN', first: [{ detail: 'it is saved only by the doubtful price of SHARE' }] },
     ]);
     await market.hold({ EURUSD: '1.1' });
+    expect(await shown(account)).toEqual([undefined, false]);
+  });
+
+  test.each([
+    ['200000', '1.1', '1.04', '1.16'],
+    ['-200000', '0.11', '1.16', '0.11'],
+  ])('a position of %s that is halted at %s, and then quoted at %s', async (held, halted, worse, better) => {
+    const account = await market.account('10000');
+    await account.trade('EURUSD', held, '1.1');
+    await market.hold({ EURUSD: halted });
+    await halt('EURUSD');
+    await market.hold();
+    await market.hold({ EURUSD: worse });
+    expect(await shown(account)).toEqual(['it is saved only by the doubtful price of EURUSD', true]);
+    await market.hold({ EURUSD: halted });
+    await market.hold({ EURUSD: better });
     expect(await shown(account)).toEqual([undefined, false]);
   });
 
