@@ -2,7 +2,7 @@
 
 -- Up Migration
 
--- The locks of the migrations up to 0099, which share a transaction. Orders and fills lock orders first, and so wait here with nothing
+-- The locks of the migrations up to 0092, which share a transaction. Orders and fills lock orders first, and so wait here with nothing
 -- that is needed below. A transfer reads prices before it is stored.
 lock table orders in exclusive mode;
 lock table trading_rules in share row exclusive mode;

@@ -1,3 +1,7 @@
+-- Commands obey order-worker's setting for changes that endanger accounts.
+
+-- Up Migration
+
 create table close_out_guard (
   is_only_row boolean not null default true check (is_only_row),
   is_strict   boolean not null,

@@ -52,12 +52,10 @@ export const planChangeBody = z
       .nullable()
       .exactOptional()
       .meta({ description: CONVERT }),
-    decimals: decimalsField
-      .exactOptional()
-      .meta({
-        description:
-          'Decimal places of a conversion. Default: those that the plan has, or else those of its currency.',
-      }),
+    decimals: decimalsField.exactOptional().meta({
+      description:
+        'Decimal places of a conversion. Default: those that the plan has, or else those of its currency.',
+    }),
     allowCloseOut: allowCloseOutField,
     reason: reasonField,
   })

@@ -30,11 +30,9 @@ export const priceBody = z
       .string()
       .nullable()
       .meta({ description: 'The currencies that it converts, such as `GBP/USD`.' }),
-    jumpedAt: utcField
-      .optional()
-      .meta({
-        description: 'Only for some minutes after a step beyond `MARGIN_MAX_JUMP_PERCENT`: its time.',
-      }),
+    jumpedAt: utcField.optional().meta({
+      description: 'Only for some minutes after a step beyond `MARGIN_MAX_JUMP_PERCENT`: its time.',
+    }),
   })
   .meta({ id: 'ValuationPrice' });
 

@@ -101,6 +101,8 @@ describe('the documentation', () => {
     const known = new Set<string>([
       ...CONFIG_VARIABLES,
       ...Object.keys(ERROR_CODES),
+      'MARGIN_CALL',
+      'MARGIN_CHANGED',
       'TEMPORAL_SERVER_BIN',
       'KAFKA_HOME',
     ]);

@@ -149,7 +149,7 @@ create table close_out_guard (
   constraint close_out_guard_pkey PRIMARY KEY (is_only_row),
   constraint close_out_guard_is_only_row_check CHECK (is_only_row)
 );
-comment on table close_out_guard is 'STRICT_CLOSE_OUT_GUARD of the order-worker that has started last, for all processes and commands';
+comment on table close_out_guard is 'STRICT_CLOSE_OUT_GUARD of order-worker, which stores it again after a restore';
 
 create table close_out_watches (
   order_id bigint not null,

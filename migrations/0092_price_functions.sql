@@ -1,3 +1,5 @@
+-- The functions that know of certain prices, and of orders that only reduce.
+
 -- Up Migration
 
 -- The functions are in alphabetical order, and call one another.
