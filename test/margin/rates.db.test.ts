@@ -100,7 +100,7 @@ describe('the margin rates of an instrument', () => {
   });
 
   test('come with a new symbol, and go with its settlement', async () => {
-    const nq = { ...DEFINITION, symbol: 'NQ', moneyDecimals: '2' };
+    const nq = { ...DEFINITION, symbol: 'NQ', baseCurrency: 'NQ', moneyDecimals: '2' };
     expect(
       (await run('defineInstrument', { ...nq, settlement: 'full', marginRate: '8%' })).refusal,
     ).toContain('marginRate needs the settlement "profit"');

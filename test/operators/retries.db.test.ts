@@ -93,7 +93,9 @@ describe('an idempotency key', () => {
     const load = () => desk.run('instruments import', { content: `${head}\n${row}`, idempotencyKey: 'k' });
     await load();
     await desk.run('instruments import', { content: `${head},stopOrders\n${row},stop` });
-    expect((await load()).notes).toMatch(/^note: this request was carried out.*\s*$/);
+    const { notes } = await load();
+    expect(notes).toContain('this request was carried out');
+    expect(notes).not.toContain('stop orders');
   });
 
   test('is printed by a command that loses its connection', async () => {

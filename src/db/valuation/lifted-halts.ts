@@ -1,9 +1,10 @@
 import type { TradingRule, TradingRuleChange } from '../../contracts/trading';
 import { decimal, decimalText } from '../../domain/decimal';
 import type { PriceSnapshot } from '../../domain/margin/valuation';
-import { allRows, type Pool, type Queryable } from '../pool';
+import { allRows, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { certain, draftOf, listTouched, readLastKnown, valuing } from './change-checks';
+import { IS_OPEN_ORDER, PLAN_FOR_PAGES } from './dangers';
 import { judge, namesOf, type Consent } from './guard';
 import { beginSample } from './prices';
 
@@ -22,14 +23,7 @@ export async function judgeLiftedHalt(
   const current = await findCurrent();
   if (current?.state !== 'HALTED' && change.exception !== true) return [];
   return inTransaction(pool, async (connection) => {
-    const touched =
-      accountId === undefined
-        ? await listTouched(
-            connection,
-            symbol === undefined ? null : [symbol],
-            await findPairs(connection, symbol),
-          )
-        : [accountId];
+    const touched = accountId === undefined ? await listExposed(connection, symbol) : [accountId];
     if (touched.length === 0) return [];
     const prices = await readLastKnown(connection);
     const notes = await judge(connection, await listReleased(connection, touched, change), change, {
@@ -56,7 +50,7 @@ export function judgeResumedVenue(pool: Pool, venue: string, consent: Consent): 
         select id as "id" from unnest($1::text[]) id
         where exists (select from positions p, venue_quantities(id, p.symbol) q
                       where p.account_id = id and p.quantity <> 0 and q.venue = $2::text and sign(q.quantity) = sign(p.quantity) offset 0)`,
-      values: [await listTouched(connection, null), venue],
+      values: [await listExposed(connection), venue],
     });
     if (holders.length === 0) return [];
     const after = { prices: await readLastKnown(connection) };
@@ -70,6 +64,25 @@ export function judgeResumedVenue(pool: Pool, venue: string, consent: Consent): 
         (await valuing(connection, after)(ids)).map((each) => ({ ...each, fails: false })),
     });
   });
+}
+
+/** Lists the margin accounts whose close-out a halt can hold up. It reads no rule of an idle account, unless the symbol converts. */
+async function listExposed(connection: PoolClient, symbol?: string): Promise<string[]> {
+  const pairs = await findPairs(connection, symbol);
+  if (symbol !== undefined && pairs.length > 0) return listTouched(connection, [symbol], pairs);
+  await connection.query(PLAN_FOR_PAGES);
+  const rows = await allRows<{ id: string }>(connection, {
+    text: `
+      select account_id as "id" from (
+        select account_id from positions where quantity <> 0 and ($1::text is null or symbol = $1::text)
+        union
+        select account_id from orders o where ${IS_OPEN_ORDER} and ($1::text is null or symbol = $1::text)) exposed
+      where exists (select from trading_rules r where r.account_id = exposed.account_id and r.margin_currency is not null offset 0)
+      -- The worst come first, because the check may run out of time.
+      order by (select cover from margin_levels l where l.account_id = exposed.account_id), account_id`,
+    values: [symbol],
+  });
+  return rows.map(({ id }) => id);
 }
 
 async function findPairs(queryable: Queryable, symbol: string | undefined): Promise<string[]> {
