@@ -74,3 +74,8 @@ export function isDatabaseOutage(error: unknown): boolean {
 function allowsNoConnections(error: Error, code: string): boolean {
   return code === '55000' && 'routine' in error && error.routine === 'CheckMyDatabase';
 }
+
+/** True if a statement has failed because of the values in its rows, as by an overflow or a division by zero. */
+export function isDataException(error: unknown): error is Error {
+  return types.isNativeError(error) && 'code' in error && String(error.code).startsWith('22');
+}

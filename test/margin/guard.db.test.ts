@@ -289,3 +289,19 @@ test.each([
     expect((await account.margin()).equity).toBe(equity);
   },
 );
+
+test('an account that cannot be valued is named, and prevents no resume', async () => {
+  const [{ accountId }, broken] = [await market.accountA(), await market.accountA()];
+  await run('changeTradingRule', { symbol: 'EURUSD', state: 'HALTED' });
+  await market.hold({ EURUSD: '0.11' });
+  const setPrice = (price: string) =>
+    market.pool.query('update positions set average_price = $2 where account_id = $1', [
+      broken.accountId,
+      price,
+    ]);
+  await setPrice('9e131070');
+  const outcome = await run('changeTradingRule', { symbol: 'EURUSD', state: 'ACTIVE' });
+  await setPrice('1.1');
+  expect(outcome).toEqual(noting(`a close-out is due for ${accountId}.`));
+  expect(outcome).toEqual(noting(`${broken.accountId} is UNKNOWN without a valuation`));
+});

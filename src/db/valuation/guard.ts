@@ -1,6 +1,8 @@
 import { isInDryRun } from '../dry-run';
+import { isDataException } from '../errors';
 import { FieldRefusedError } from '../known-names';
 import { firstRow, type PoolClient, type Queryable } from '../pool';
+import { atomically } from '../transaction';
 import { listTroubled, PAGE_SIZE, type Assumed, type Troubled } from './dangers';
 
 /** The guard behind `allowCloseOut`. It names the accounts that a change endangers, in a refusal or else in notes. */
@@ -125,9 +127,33 @@ export async function valuePages(
   const troubled: Troubled[] = [];
   for (let start = 0; start < accounts.length; start += pageSize) {
     if (start > 0 && performance.now() > untilMs) return { troubled, left: accounts.length - start };
-    troubled.push(...(await listTroubled(connection, accounts.slice(start, start + pageSize), assumed)));
+    troubled.push(...(await valuePage(connection, accounts.slice(start, start + pageSize), assumed)));
   }
   return { troubled, left: 0 };
+}
+
+/** An account whose valuation fails counts as unknown. Otherwise it would prevent a change for all others, and its own repair. */
+async function valuePage(
+  connection: PoolClient,
+  accounts: readonly string[],
+  assumed: Assumed,
+): Promise<Troubled[]> {
+  try {
+    return await atomically(connection, () => listTroubled(connection, accounts, assumed));
+  } catch (error) {
+    if (!isDataException(error)) throw error;
+    if (accounts.length > 1)
+      return (await valuePages(connection, accounts, assumed, { pageSize: Math.ceil(accounts.length / 2) }))
+        .troubled;
+    const missing = `a valuation (${error.message})`;
+    return accounts.map((accountId) => ({
+      accountId,
+      missing,
+      isFlat: false,
+      fails: false,
+      losesOrders: false,
+    }));
+  }
 }
 
 function noteUnknown(troubled: readonly Troubled[]): string[] {
