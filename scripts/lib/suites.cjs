@@ -126,11 +126,14 @@ function loadOf(name) {
   return WAITING.includes(name) ? 'waiting' : 'computing';
 }
 
-/** A mock, and the runtime of Temporal's workers, would also apply to the other files in a process. */
+/**
+ * A mock, and the runtime of Temporal's workers, would also apply to the other files in a process. An inner module of kafkajs that an
+ * earlier file has loaded could no longer be repaired.
+ */
 function canShareProcess(name) {
   if (!['db', ...WITHOUT_SERVERS].includes(kindOf(name)) || loadOf(name) !== 'computing') return false;
   const source = readFileSync(`${__dirname}/../../test/${name}.test.ts`, 'utf8');
-  return !/jest\.mock\(|Runtime\.install\(/.test(source);
+  return !/jest\.mock\(|Runtime\.install\(|from 'kafkajs\/src\//.test(source);
 }
 
 module.exports = { KINDS, canShareProcess, loadOf, suiteOf };

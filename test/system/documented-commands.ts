@@ -38,6 +38,7 @@ const FILES: Readonly<Record<string, string>> = {
     'executionId,accountId,clientOrderId,symbol,side,quantity,price,executedAt\n' +
     `E-20260314-000117,${ACCOUNT},2026-03-14-0001,EURUSD,buy,2.5,1.0845,2026-03-14 09:26:53\n` +
     `E-20260314-000102,${ACCOUNT},2026-03-14-0007,EURUSD,sell,1,1.0851,2026-03-14 09:26:53\n`,
+  'table.csv': 'Currency Pair,Long Position,Short Position\nEURUSD,-0.72,0.21\nEURNOK,-1.1,0.3\n',
   'trades.csv':
     'Deal;Account;Instrument;B/S;Amount;Price;Trade Time\n' +
     `D-1;${ACCOUNT};EURUSD;Bought;2.500;1,0845;14-03-2026 05:26:53\n`,
