@@ -178,7 +178,7 @@ test('trades that name an id are not held, and only rows that cancel count towar
   };
   const survey = new StatementSurvey(8);
   const { trades } = await readStatement(await open(survey, 'Original Trade ID'));
-  expect(trades.filter(({ busted }) => busted !== true)).toHaveLength(9);
+  expect(trades.filter(({ busted }) => !busted)).toHaveLength(9);
   expect(survey.referringRows).toHaveLength(0);
   await expect(open(new StatementSurvey(8), 'cancels,kind', ',Cancel')).rejects.toThrow('8 cancelling rows');
 });
