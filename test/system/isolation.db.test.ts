@@ -11,7 +11,7 @@ import {
 } from '../../src/db/orders/mass-cancels';
 import { retryFailedMembers } from '../../src/db/plans/members';
 import { setPlan } from '../../src/db/plans/plans';
-import type { Pool } from '../../src/db/pool';
+import type { Pool, PoolClient } from '../../src/db/pool';
 import { verifyPositions } from '../../src/db/positions/verify-positions';
 import { checkTasks, countFailingAccounts, recordFailure } from '../../src/db/task-failures';
 import { orderWorkflowId } from '../../src/domain/order';
@@ -50,6 +50,19 @@ async function whileBroken(table: string, accountId: string, work: () => Promise
     await pool.query(`alter table ${table} drop constraint broken`);
   }
   await endPauses();
+}
+
+/**
+ * PostgreSQL reports an error before it releases the statement's locks. On another connection, a repetition that skips locked orders
+ * can therefore leave one to the next turn.
+ */
+async function onOneConnection(work: (connection: PoolClient) => Promise<unknown>): Promise<void> {
+  const connection = await pool.connect();
+  try {
+    await work(connection);
+  } finally {
+    connection.release();
+  }
 }
 
 describe('a batch', () => {
@@ -149,7 +162,7 @@ describe('the others go on if one account', () => {
     for (const each of [bad, good])
       await each.list(`update orders set time_in_force = 'gtd', expire_at = now() where account_id = $1`);
     await whileBroken('order_events', bad.accountId, async () => {
-      await cancelExpiredOrders(pool);
+      await onOneConnection(cancelExpiredOrders);
       await pool.query(`update task_failures set retry_at = now() + interval '30 s'`);
       expect([await good.cancelled(), await listExpiredOrders(pool)]).toEqual([['stop'], []]);
     });
@@ -161,7 +174,7 @@ describe('the others go on if one account', () => {
     const { bad, good } = await withStops();
     const request = await storeOperatorsCancel(pool, {}, { keyId: 'ann', requestId: 'r' });
     await whileBroken('order_events', bad.accountId, () =>
-      expect(sweepMassCancel(pool, request)).rejects.toThrow('broken'),
+      expect(onOneConnection((connection) => sweepMassCancel(connection, request))).rejects.toThrow('broken'),
     );
     expect([await good.cancelled(), await recorded()]).toEqual([
       ['stop'],
