@@ -8,6 +8,7 @@ import { quoteOf, type GateVerdict } from '../../domain/quote-gate';
 import type { BrokenRule, OtherQuotes, UnquotedValue } from '../../domain/trading-rules';
 import type { Route } from '../../domain/venue';
 import { exclusive, LOCKS } from '../locks';
+import { withNamedParameters } from '../named-parameters';
 import { firstRow, rfc3339, type Queryable } from '../pool';
 import type { Refusal } from './explain-refusal';
 import { ROUTE } from './orders';
@@ -48,129 +49,144 @@ export interface InsertedOrder {
  * The statement takes the lock of `lockOrderKey` first. An execution of a missing order is parked under the same lock, so
  * either this statement sees the execution or the execution's transaction sees the order.
  */
-const INSERT_ORDER = `
+const INSERT_ORDER = withNamedParameters({
+  name: 'insert-order',
+  text: `
   with locked as materialized (
-    select ${exclusive(LOCKS.orderKey('$1::text'))}
+    select ${exclusive(LOCKS.orderKey('@workflowId::text'))}
   ), time as materialized (
-    select coalesce($26::timestamptz, clock_timestamp()) as now from locked
+    select coalesce(@decidedAt::timestamptz, clock_timestamp()) as now from locked
   ), routed as materialized (
-    select now, case when $8::text is null and not $24::boolean
-             then route_order($2::text, $11::text, $12::text, $14::numeric, $27::numeric is not null or $31::boolean, $28::text)
+    select now,
+           case when @isUndecided::boolean
+             then route_order(@accountId::text, @symbol::text, @side::text, @quantity::numeric,
+                              @stopPrice::numeric is not null or @hasStopLoss::boolean, @requestedVenue::text)
            end as route,
-           case when $8::text is null
-             then nullif(coalesce($37::jsonb, commission_terms($2::text, $11::text, $34::text)), 'null') end as terms
+           case when @refusalCode::text is null
+             then nullif(coalesce(@earlierCommission::jsonb, commission_terms(@accountId::text, @symbol::text, @groupId::text)), 'null')
+           end as terms
     from time
   ), verdict as materialized (
-    select now, terms, coalesce(route ->> 'venue', $29::text) as venue, coalesce(route ->> 'routedBy', $30::text) as routed_by,
-           $8::text is not null or $24::boolean or (now <= $9::timestamptz and coalesce(now < $10::timestamptz, true)) as in_time,
-           case when $8::text is null and not $24::boolean
+    select now, terms,
+           coalesce(route ->> 'venue', @earlierVenue::text) as venue,
+           coalesce(route ->> 'routedBy', @earlierRoutedBy::text) as routed_by,
+           not @isUndecided::boolean or (now <= @acceptBy::timestamptz and coalesce(now < @expireAt::timestamptz, true)) as in_time,
+           case when @isUndecided::boolean
              then coalesce(
-               case when $27::numeric is not null then check_stop_order($11::text, $13::text, $27::numeric) end,
-               check_order($2::text, $11::text, $12::text, $14::numeric, coalesce($15::numeric, $27::numeric), $22::numeric,
-                           $23::numeric, quotes => $25::jsonb, closable => (route ->> 'closable')::numeric,
-                           is_limit => $15::numeric is not null, terms => terms, is_reduce_only => $33::boolean,
-                           stop_price => $27::numeric, spread => $38::numeric),
+               case when @stopPrice::numeric is not null
+                 then check_stop_order(@symbol::text, @orderType::text, @stopPrice::numeric) end,
+               check_order(@accountId::text, @symbol::text, @side::text, @quantity::numeric,
+                           coalesce(@limitPrice::numeric, @stopPrice::numeric), @quotePrice::numeric, @unitValue::numeric,
+                           quotes => @otherQuotes::jsonb, closable => (route ->> 'closable')::numeric,
+                           is_limit => @limitPrice::numeric is not null, terms => terms, is_reduce_only => @reduceOnly::boolean,
+                           stop_price => @stopPrice::numeric, spread => @spread::numeric),
                route -> 'refusal',
-               case when $32::boolean
-                 then check_reduce_only($2::text, $11::text, $12::text, $14::numeric, (route ->> 'closable')::numeric) end)
+               case when @mustReduce::boolean
+                 then check_reduce_only(@accountId::text, @symbol::text, @side::text, @quantity::numeric,
+                                        (route ->> 'closable')::numeric) end)
            end as broken_rule
     from routed
   ), key as (
     insert into idempotency_keys
       (account_id, client_order_id, request_hash, request_id, status_code, answer, created_at, received_at)
-    select $2::text, $3::text, decode($4::text, 'hex'), $5::text, $6::integer,
-           (left(array_to_string($7::text[], ${rfc3339('now')}), -1)
+    select @accountId::text, @clientOrderId::text, decode(@requestHash::text, 'hex'), @requestId::text, @statusCode::integer,
+           (left(array_to_string(@answerParts::text[], ${rfc3339('now')}), -1)
             || coalesce(',"venue":"' || venue || '","routedBy":"' || routed_by || '"', '') || '}')::json,
-           now, $21::timestamptz
+           now, @receivedAt::timestamptz
     from verdict
     where in_time and broken_rule is null
-      and not exists (select from orders where account_id = $2::text and client_order_id = $3::text)
+      and not exists (select from orders where account_id = @accountId::text and client_order_id = @clientOrderId::text)
     on conflict on constraint idempotency_keys_pkey do nothing
     returning account_id, client_order_id, request_hash, answer, created_at
   ), inserted_order as (
     insert into orders
-      (account_id, client_order_id, request_hash, symbol, side, order_type, quantity, limit_price, stop_price,
-       time_in_force, expire_at, status, refusal_code, quote_evidence, last_event_sequence, accepted_at, updated_at,
+      (account_id, client_order_id, request_hash, symbol, side, order_type, quantity,
+       limit_price, stop_price, time_in_force, expire_at,
+       status, refusal_code, quote_evidence, last_event_sequence, accepted_at, updated_at,
        requested_venue, venue, routed_by, reduce_only, group_id, group_role, closes_out, commission)
-    select account_id, client_order_id, request_hash, $11::text, $12::text, $13::text, $14::numeric, $15::numeric,
-           $27::numeric, $16::text, $10::timestamptz, $17::text, $8::text, $18::jsonb, 1, created_at, created_at,
-           $28::text, venue, routed_by, $33::boolean, $34::text, $35::text, $36::boolean, terms
+    select account_id, client_order_id, request_hash, @symbol::text, @side::text, @orderType::text, @quantity::numeric,
+           @limitPrice::numeric, @stopPrice::numeric, @timeInForce::text, @expireAt::timestamptz,
+           @status::text, @refusalCode::text, @evidence::jsonb, 1, created_at, created_at,
+           @requestedVenue::text, venue, routed_by, @reduceOnly::boolean, @groupId::text, @role::text, @closeOut::boolean, terms
     from key, verdict
     returning account_id, client_order_id, accepted_at, ${ROUTE} as route
   ), event as (
     insert into order_events (account_id, client_order_id, sequence, type, detail, recorded_at)
-    select account_id, client_order_id, 1, $19::text, $20::jsonb || coalesce(route::jsonb, '{}'), accepted_at
+    select account_id, client_order_id, 1, @eventType::text, @eventDetail::jsonb || coalesce(route::jsonb, '{}'), accepted_at
     from inserted_order
   )
   select (select answer::text from key) as "answer", (select route from inserted_order) as "route",
-         now > $9::timestamptz as "isLate", terms as "commission",
+         now > @acceptBy::timestamptz as "isLate", terms as "commission",
          broken_rule as "brokenRule",
-         has_parked_executions($2::text, $3::text) as "parkedExecutions"
-  from verdict`;
+         has_parked_executions(@accountId::text, @clientOrderId::text) as "parkedExecutions"
+  from verdict`,
+});
 
 export async function insertOrder(
   queryable: Queryable,
   { request, requestHash, requestId, receivedAt, acceptBy, sentBy }: AcceptOrderCommand,
   { statusCode, answerParts, refusal, evidence, otherQuotes, forgotten }: NewOrder,
 ): Promise<InsertedOrder> {
-  const prices = checkedPrices(request.side, request, quoteOf(evidence));
+  const { quotePrice, unitValue, spread } = checkedPrices(request.side, request, quoteOf(evidence));
   const { decidedAt, route, commission } = { ...forgotten };
-  const row = await firstRow<InsertedOrder>(queryable, {
-    name: 'insert-order',
-    text: INSERT_ORDER,
-    values: [
-      orderWorkflowId(request),
-      request.accountId,
-      request.clientOrderId,
-      requestHash,
-      requestId,
-      statusCode,
-      answerParts,
-      refusal?.code,
-      acceptBy,
-      request.expireAt,
-      request.symbol,
-      request.side,
-      request.type,
-      request.quantity,
-      request.limitPrice,
-      request.timeInForce,
-      refusal === undefined ? 'PENDING_NEW' : 'REFUSED',
-      // Undefined becomes null.
-      JSON.stringify(evidence),
-      refusal === undefined ? 'ACCEPTED' : 'REFUSED',
-      JSON.stringify({ ...sentBy, ...membershipOf(request), code: refusal?.code, detail: refusal?.detail }),
-      receivedAt,
-      prices.quotePrice,
-      prices.unitValue,
-      forgotten !== undefined,
-      JSON.stringify(otherQuotes),
-      decidedAt,
-      request.stopPrice,
-      request.venue,
-      route?.venue,
-      route?.routedBy,
-      ...originValues(request),
-      JSON.stringify(commission),
-      prices.spread,
-    ],
+  const statement = INSERT_ORDER({
+    ...requestValues(request),
+    requestHash,
+    requestId,
+    receivedAt,
+    acceptBy,
+    statusCode,
+    answerParts,
+    quotePrice,
+    unitValue,
+    spread,
+    otherQuotes: JSON.stringify(otherQuotes),
+    // Undefined becomes null.
+    evidence: JSON.stringify(evidence),
+    isUndecided: refusal === undefined && forgotten === undefined,
+    refusalCode: refusal?.code,
+    status: refusal === undefined ? 'PENDING_NEW' : 'REFUSED',
+    eventType: refusal === undefined ? 'ACCEPTED' : 'REFUSED',
+    eventDetail: JSON.stringify({
+      ...sentBy,
+      ...membershipOf(request),
+      code: refusal?.code,
+      detail: refusal?.detail,
+    }),
+    decidedAt,
+    earlierVenue: route?.venue,
+    earlierRoutedBy: route?.routedBy,
+    earlierCommission: JSON.stringify(commission),
   });
+  const row = await firstRow<InsertedOrder>(queryable, statement);
   assert(row !== undefined, 'the statement always returns one row');
   return row;
 }
 
-/** The venue of a bracket must take its stop loss, and exits without an entry must only reduce the position. */
-function originValues(request: Linked<OrderRequest>): unknown[] {
+function requestValues(request: Linked<OrderRequest>): Record<string, unknown> {
   const { reduceOnly = false, group, closeOut = false } = request;
   const { groupId, role } = membershipOf(request);
-  return [
-    group?.request.stopLoss !== undefined,
-    reduceOnly || isExit(group?.role),
+  return {
+    workflowId: orderWorkflowId(request),
+    accountId: request.accountId,
+    clientOrderId: request.clientOrderId,
+    symbol: request.symbol,
+    side: request.side,
+    orderType: request.type,
+    quantity: request.quantity,
+    limitPrice: request.limitPrice,
+    stopPrice: request.stopPrice,
+    timeInForce: request.timeInForce,
+    expireAt: request.expireAt,
+    requestedVenue: request.venue,
+    // The venue of a bracket must take its stop loss, and exits without an entry must only reduce the position.
+    hasStopLoss: group?.request.stopLoss !== undefined,
+    mustReduce: reduceOnly || isExit(group?.role),
     reduceOnly,
     groupId,
     role,
     closeOut,
-  ];
+  };
 }
 
 function membershipOf({ group }: Linked<OrderRequest>): {

@@ -12,6 +12,7 @@ import { withReport } from '../../domain/order-progress';
 import { checkedPrices, type Quote } from '../../domain/price';
 import { quoteOf, type GateVerdict } from '../../domain/quote-gate';
 import { type BrokenRule, type OtherQuotes, type UnquotedValue } from '../../domain/trading-rules';
+import { withNamedParameters } from '../named-parameters';
 import { firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { findCountedExit } from './counted-exit';
@@ -210,6 +211,22 @@ function onlyReduces(order: LockedOrder, request: ReplaceRequest): boolean {
   return keepsPrices && order.quantity.gte(request.quantity ?? '0');
 }
 
+const CHECK_REPLACEMENT = withNamedParameters({
+  text: `
+    select coalesce(
+             case when @stopPrice::numeric is not null
+               then check_stop_order(@symbol::text, @orderType::text, @stopPrice::numeric) end,
+             check_order(@accountId::text, @symbol::text, @side::text, @quantity::numeric, @price::numeric, @quotePrice::numeric,
+                         @unitValue::numeric, @replacedId::text, @filledQuantity::numeric, @otherQuotes::jsonb,
+                         (route ->> 'closable')::numeric, is_limit => @orderType::text = 'limit',
+                         terms => (select commission from orders
+                                   where account_id = @accountId::text and client_order_id = @clientOrderId::text),
+                         stop_price => @stopPrice::numeric, spread => @spread::numeric),
+             route -> 'refusal') as "brokenRule"
+    from route_order(@accountId::text, @symbol::text, @side::text, @quantity::numeric, @stopPrice::numeric is not null,
+                     @venue::text, @replacedId::text, @filledQuantity::numeric) as route`,
+});
+
 /** Checks the order with its new terms like a new one. */
 async function findBrokenRule(
   connection: PoolClient,
@@ -225,34 +242,24 @@ async function findBrokenRule(
     { limitPrice, stopPrice },
     quote,
   );
-  const row = await firstRow<{ brokenRule: BrokenRule | UnquotedValue | null }>(connection, {
-    text: `
-      select coalesce(
-               case when $11::numeric is not null then check_stop_order($2::text, $12::text, $11::numeric) end,
-               check_order($1::text, $2::text, $3::text, $4::numeric, $5::numeric, $6::numeric, $7::numeric, $8::text,
-                           $9::numeric, $10::jsonb, (route ->> 'closable')::numeric, is_limit => $12::text = 'limit',
-                           terms => (select commission from orders where account_id = $1::text and client_order_id = $14::text),
-                           stop_price => $11::numeric, spread => $15::numeric),
-               route -> 'refusal') as "brokenRule"
-      from route_order($1::text, $2::text, $3::text, $4::numeric, $11::numeric is not null, $13::text, $8::text, $9::numeric) as route`,
-    values: [
-      order.accountId,
-      order.symbol,
-      order.side,
-      request.quantity ?? order.quantity.toFixed(),
-      price,
-      quotePrice,
-      unitValue,
-      order.role === 'takeProfit' ? await findCountedExit(connection, order) : order.clientOrderId,
-      order.cumulativeQuantity.toFixed(),
-      JSON.stringify(otherQuotes),
-      stopPrice,
-      limitPrice === null ? 'market' : 'limit',
-      order.venue,
-      order.clientOrderId,
-      spread,
-    ],
+  const statement = CHECK_REPLACEMENT({
+    accountId: order.accountId,
+    clientOrderId: order.clientOrderId,
+    symbol: order.symbol,
+    side: order.side,
+    venue: order.venue,
+    orderType: limitPrice === null ? 'market' : 'limit',
+    quantity: request.quantity ?? order.quantity.toFixed(),
+    filledQuantity: order.cumulativeQuantity.toFixed(),
+    replacedId: order.role === 'takeProfit' ? await findCountedExit(connection, order) : order.clientOrderId,
+    price,
+    stopPrice,
+    quotePrice,
+    unitValue,
+    spread,
+    otherQuotes: JSON.stringify(otherQuotes),
   });
+  const row = await firstRow<{ brokenRule: BrokenRule | UnquotedValue | null }>(connection, statement);
   return row?.brokenRule ?? null;
 }
 
@@ -271,6 +278,22 @@ function acceptedStatus({ isCancelPending }: LockedOrder): ReplacementStatus {
   return isCancelPending ? 'UNSENT' : 'PENDING';
 }
 
+const INSERT_REPLACEMENT = withNamedParameters({
+  text: `
+    insert into order_replacements
+      (account_id, client_order_id, replace_id, quantity, limit_price, stop_price, status, reason, attempt,
+       sent_quantity, sent_limit_price, sent_stop_price, quote_price)
+    select @accountId::text, @clientOrderId::text, @replaceId::text, @quantity::numeric, @limitPrice::numeric, @stopPrice::numeric,
+           @status::text, @refusal::text,
+           case when @refusal::text is null then coalesce(max(attempt), 0) + 1 end,
+           case when @refusal::text is null then coalesce(@quantity::numeric, @presentQuantity::numeric) end,
+           case when @refusal::text is null then coalesce(@limitPrice::numeric, @presentLimitPrice::numeric) end,
+           case when @refusal::text is null then coalesce(@stopPrice::numeric, @presentStopPrice::numeric) end,
+           coalesce(@quotePrice::numeric, (array_agg(quote_price order by attempt desc) filter (where status = 'REPLACED'))[1])
+    from order_replacements where account_id = @accountId::text and client_order_id = @clientOrderId::text
+    returning ${COLUMNS}`,
+});
+
 async function insertReplacement(
   connection: PoolClient,
   order: LockedOrder,
@@ -278,34 +301,21 @@ async function insertReplacement(
   refusal: string | undefined,
   quote: Quote | undefined,
 ): Promise<ReplacementRow> {
-  const row = await firstRow<ReplacementRow>(connection, {
-    text: `
-      insert into order_replacements
-        (account_id, client_order_id, replace_id, quantity, limit_price, status, reason, stop_price, attempt,
-         sent_quantity, sent_limit_price, sent_stop_price, quote_price)
-      select $1::text, $2::text, $3::text, $4::numeric, $5::numeric, $6::text, $7::text, $10::numeric,
-             case when $7::text is null then coalesce(max(attempt), 0) + 1 end,
-             case when $7::text is null then coalesce($4::numeric, $8::numeric) end,
-             case when $7::text is null then coalesce($5::numeric, $9::numeric) end,
-             case when $7::text is null then coalesce($10::numeric, $11::numeric) end,
-             coalesce($12::numeric, (array_agg(quote_price order by attempt desc) filter (where status = 'REPLACED'))[1])
-      from order_replacements where account_id = $1::text and client_order_id = $2::text
-      returning ${COLUMNS}`,
-    values: [
-      order.accountId,
-      order.clientOrderId,
-      replaceId,
-      quantity ?? null,
-      limitPrice ?? null,
-      refusal === undefined ? acceptedStatus(order) : 'REFUSED',
-      refusal ?? null,
-      decimalText(order.quantity),
-      order.limitPrice,
-      stopPrice ?? null,
-      order.stopPrice,
-      checkedPrices(order.side, {}, quote).quotePrice,
-    ],
+  const statement = INSERT_REPLACEMENT({
+    accountId: order.accountId,
+    clientOrderId: order.clientOrderId,
+    replaceId,
+    quantity,
+    limitPrice,
+    stopPrice,
+    status: refusal === undefined ? acceptedStatus(order) : 'REFUSED',
+    refusal,
+    presentQuantity: decimalText(order.quantity),
+    presentLimitPrice: order.limitPrice,
+    presentStopPrice: order.stopPrice,
+    quotePrice: checkedPrices(order.side, {}, quote).quotePrice,
   });
+  const row = await firstRow<ReplacementRow>(connection, statement);
   assert(row !== undefined, 'an insert without a conflict clause returns its row');
   return row;
 }
