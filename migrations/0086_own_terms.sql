@@ -5,7 +5,7 @@
 -- The locks of the migrations up to 0092, which share a transaction. Orders and fills lock orders first, and so wait here with nothing
 -- that is needed below. A transfer reads prices before it is stored.
 lock table orders in exclusive mode;
-lock table trading_rules in share row exclusive mode;
+lock table trading_rules, api_keys in access exclusive mode;
 lock table nights, night_marks, margin_prices, margin_levels in access exclusive mode;
 lock table transfers in share mode;
 

@@ -11,6 +11,7 @@ create or replace function combined_rule(
 declare
   r trading_rules;
   unit numeric;
+  is_closed boolean := false;
 begin
   state := 'ACTIVE';
   has_margin := false;
@@ -49,6 +50,7 @@ begin
       end if;
     end if;
     lacks_terms := r.default_plan is not null or lacks_terms and r.plan is distinct from 'unchecked';
+    is_closed := is_closed or r.closed_at is not null;
     if r.funds = 'cash' then
       reserve_percent := coalesce(r.reserve_percent, 0);
     end if;
@@ -67,6 +69,11 @@ begin
       max_open_orders_of_symbol := least(max_open_orders_of_symbol, r.max_open_orders);
     end if;
   end loop;
+  -- No exception lifts this.
+  if is_closed and state <> 'HALTED' then
+    state := 'REDUCE_ONLY';
+    state_reason := 'the account is closed';
+  end if;
   lacks_terms := lacks_terms and state = 'ACTIVE' and not has_margin and reserve_percent is null;
   if lacks_terms then
     state := 'REDUCE_ONLY';

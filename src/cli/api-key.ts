@@ -12,7 +12,12 @@ import {
 } from '../db/operators/api-keys';
 import { issueOnce } from '../db/operators/issue-once';
 import { noteMissingDefault } from '../db/plans/default-plan';
-import { API_KEY_SCOPES, type ApiKeyScope } from '../domain/api-key-scopes';
+import {
+  API_KEY_SCOPES,
+  BACKEND_RIGHTS,
+  type ApiKeyScope,
+  type BackendRight,
+} from '../domain/api-key-scopes';
 import { jsonOption, printList, printOne, tableOption, type OutputOptions, type ReadOptions } from './output';
 import { keyed, keyOption } from './retries';
 import {
@@ -33,6 +38,7 @@ interface CreateOptions extends ActionOptions {
   readonly scope: ApiKeyScope;
   readonly operator?: boolean;
   readonly funds?: boolean;
+  readonly backend?: readonly BackendRight[];
   readonly plan?: string;
   readonly days?: number;
   readonly address?: string[];
@@ -66,6 +72,7 @@ export function registerApiKey(program: Command): void {
         'may also move the money of all accounts; the default scope is then read',
       ).implies({ scope: 'read' }),
     )
+    .addOption(backendOption())
     .option('--plan <plan>', 'the plan that the account joins, instead of the default')
     .option('--days <days>', 'number of days after which the key expires', positiveNumber)
     .option('--address <network...>', 'only allow these addresses or networks, e.g. 10.1.0.0/16', network)
@@ -118,11 +125,26 @@ export function registerApiKey(program: Command): void {
     .action(keyed(limit));
 }
 
+function backendOption(): Option {
+  return new Option('--backend <rights>', `a key for your own backend, with any of ${BACKEND_RIGHTS.join()}`)
+    .argParser(backendRights)
+    .conflicts(['scope', 'operator', 'funds', 'plan']);
+}
+
+function backendRights(text: string, previous: readonly BackendRight[] = []): BackendRight[] {
+  const names = new Set([...previous, ...text.split(',').map((name) => name.trim())]);
+  const rights = BACKEND_RIGHTS.filter((right) => names.has(right));
+  if (rights.length === names.size) return rights;
+  throw new InvalidArgumentError(`It must be one or more of ${BACKEND_RIGHTS.join()}, separated by commas.`);
+}
+
 async function create(options: CreateOptions, once: Once): Promise<void> {
   const { databaseUrl, account, operator = false, days, address, by, reason } = options;
+  const scope = operator ? 'operator' : options.scope;
   const key = {
     accountId: account,
-    scope: operator ? 'operator' : options.scope,
+    scope: options.backend === undefined ? scope : 'read',
+    backend: options.backend,
     expiresAt: days === undefined ? null : new Date(Date.now() + days * 24 * HOUR_MS),
     plan: options.plan,
     addresses: address ?? null,
@@ -151,7 +173,7 @@ async function list({
 
 /** Also takes a whole key, so that no message repeats its secret. */
 function keyIdOf(text: string): string {
-  return /^tk_([^_]*)_/.exec(text.trim())?.[1] ?? text;
+  return /^t[kb]_([^_]*)_/.exec(text.trim())?.[1] ?? text;
 }
 
 async function revoke(keyId: string, { databaseUrl, json, ...author }: ActionOptions): Promise<void> {
@@ -219,12 +241,16 @@ function network(text: string, previous: string[] = []): string[] {
   throw new InvalidArgumentError('It must be an IP address or a network such as 10.1.0.0/16.');
 }
 
-function describeKey({ keyId, accountId, scope, addresses, ...key }: ApiKeyRow): string {
+function scopeOf({ scope, backend }: Pick<ApiKeyRow, 'scope' | 'backend'>): string {
+  return backend === undefined ? scope : `backend ${backend.join()}`;
+}
+
+function describeKey({ keyId, accountId, addresses, ...key }: ApiKeyRow): string {
   const facts = [
     keyId,
     accountId,
     ...(key.person === undefined ? [] : [`person ${key.person.name}`]),
-    ...(scope === 'trade' ? [] : [scope]),
+    ...(key.scope === 'trade' ? [] : [scopeOf(key)]),
     ...(key.mayMoveMoney ? ['funds'] : []),
     ...(addresses === null ? [] : [`from ${addresses.join(', ')}`]),
     `created ${key.createdAt.toISOString()}`,
@@ -238,7 +264,7 @@ function cellsOfKey(key: ApiKeyRow): Cells {
   return {
     id: key.keyId,
     account: key.accountId,
-    scope: key.mayMoveMoney ? [key.scope, 'funds'] : key.scope,
+    scope: key.mayMoveMoney ? [key.scope, 'funds'] : scopeOf(key),
     addresses: key.addresses,
     created: key.createdAt,
     expires: key.expiresAt,

@@ -10,11 +10,16 @@ const mayMoveMoneyField = z.boolean().meta({
     'True if it may send transfers and set commissions. Only `tekil api-key create --funds` grants that.',
 });
 
+const backendField = z.array(z.string()).exactOptional().meta({
+  description:
+    "The rights of a backend's key, which count instead of its scope: `trade`, `accounts`, `payments`, `events`.",
+});
+
 export const apiKeyQuery = z.strictObject({
   accountId: accountIdField.optional(),
   only: choiceField(['staff'])
     .optional()
-    .meta({ description: 'Only the keys of operators and observers, and those that move money.' }),
+    .meta({ description: 'Only the keys of operators, observers and backends, and those that move money.' }),
 });
 
 export const ownKeyBody = z
@@ -27,6 +32,7 @@ export const ownKeyBody = z
         'In its own account: `read`, `cancel` orders, and `trade`. In all accounts: `observe`, and `operate`, which changes something.',
     }),
     mayMoveMoney: mayMoveMoneyField,
+    backend: backendField,
     expiresAt: expiresAtField,
   })
   .meta({ id: 'OwnApiKey', description: 'Who sends the request, and what they may do.' });
@@ -37,6 +43,7 @@ const apiKeyBody = z
     accountId: accountIdField,
     scope: z.string(),
     mayMoveMoney: mayMoveMoneyField,
+    backend: backendField,
     addresses: z.array(z.string()).nullable(),
     createdAt: utcField,
     expiresAt: utcField.nullable(),

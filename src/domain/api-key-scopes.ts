@@ -16,3 +16,7 @@ export const PERMISSIONS_OF: Readonly<Record<ApiKeyScope, readonly ScopePermissi
   observer: ['read', 'observe'],
   operator: PERMISSIONS,
 };
+
+/** What the key of a firm's backend can allow. Each operation that it may call needs one of them. */
+export const BACKEND_RIGHTS = ['trade', 'accounts', 'payments', 'events'] as const;
+export type BackendRight = (typeof BACKEND_RIGHTS)[number];

@@ -7,6 +7,8 @@ import { findKeyHolder, KEY_CACHE_TTL_MS, type KeyHolder } from '../db/operators
 import { operatorOfKey } from '../db/four-eyes';
 import type { Queryable } from '../db/pool';
 import { PERMISSIONS_OF, type Permission } from '../domain/api-key-scopes';
+import { ACCOUNT_HEADER, namedAccount, requireClient } from './backend-keys';
+import { invalidRequest } from './parse-request';
 import type { RequestLimits } from './request-limits';
 import { contextOf, ProblemError } from './responses';
 
@@ -42,8 +44,10 @@ export function authenticate(queryable: Queryable, limits: RequestLimits): Reque
     if (!isAllowedFrom(holder, address)) {
       throw new ProblemError('NOT_PERMITTED', `this API key may not be used from ${address}`);
     }
+    const named = namedAccount(request, holder);
+    if (named !== undefined) setHolder(response, await keys.findClient(holder, named));
     const end = await limits.begin(
-      holder,
+      holderOf(response),
       request.method === 'POST' && CANCELS.test(request.path) ? 'cancel' : 'other',
     );
     response.locals['end'] = end;
@@ -83,9 +87,21 @@ export function senderOf(response: Response): Sender {
   return { keyId: holderOf(response).keyId, requestId: contextOf(response).requestId };
 }
 
-/** The account that the request may read and change. */
+export function isBackend(response: Response): boolean {
+  return holderOf(response).backend !== undefined;
+}
+
+/** The account that the request may read and change. @throws {ProblemError} if a backend's key has named none */
 export function accountOf(response: Response): string {
-  return holderOf(response).accountId;
+  const { accountId, scope } = holderOf(response);
+  // A backend's key gets that scope with its client's id.
+  if (!isBackend(response) || scope === 'trade') return accountId;
+  throw invalidRequest([
+    {
+      field: ACCOUNT_HEADER,
+      message: "is required with a backend's key: send the client's account in this header",
+    },
+  ]);
 }
 
 /** @throws {ProblemError} if the key doesn't have the permission */
@@ -153,6 +169,7 @@ class KeyDirectory {
   readonly #known = new KeyCache();
   /** A cache of its own, so that unknown keys can't push out valid ones. */
   readonly #unknown = new KeyCache();
+  readonly #clients = new KeyCache();
   readonly #queries = new Map<string, Promise<KeyHolder | undefined>>();
 
   constructor(queryable: Queryable, limits: RequestLimits) {
@@ -174,6 +191,18 @@ class KeyDirectory {
       await this.#limits.countUnknownKey(address);
     const holder = await this.#query(key, digest);
     if (holder === undefined) await this.#limits.countUnknownKey(address);
+    return holder;
+  }
+
+  /** A refusal isn't cached, so an account can be used as soon as it is opened. @throws {ProblemError} */
+  async findClient(key: KeyHolder, accountId: string): Promise<KeyHolder> {
+    const name = `${key.keyId} ${accountId}`;
+    const cached = this.#clients.get(name);
+    if (cached?.holder !== undefined && cached.validUntilMs > performance.now()) return cached.holder;
+    const validUntilMs = performance.now() + KEY_CACHE_TTL_MS;
+    const holder = await requireClient(this.#queryable, key, accountId);
+    this.#clients.delete(name);
+    this.#clients.set(name, { holder, validUntilMs });
     return holder;
   }
 

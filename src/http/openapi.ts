@@ -10,7 +10,7 @@ import { API } from './api';
 import { NOTES_HEADER } from './notes';
 import { forGenerators } from './openapi-generators';
 import { problems, REPLAYED, REQUEST_ID } from './openapi-responses';
-import { OPERATOR_PREFIX, type Answer, type Operation } from './operation';
+import { backendRightOf, OPERATOR_PREFIX, type Answer, type Operation } from './operation';
 import { KEY_HEADER } from './retries';
 
 const DESCRIPTION = `
@@ -22,6 +22,9 @@ key and the \`clientOrderId\` identify the order. A retry gets the first answer,
 
 Every other change is safe to retry, too. Its \`x-retry\` says why: it has its own \`id\`, a repeat is \`harmless\`, or it takes
 a \`key\` in the header \`Idempotency-Key\`.
+
+A backend's key may call the operations whose \`x-backend\` is one of its rights. With \`trade\`, it names its client in the
+header \`Tekil-Account\`.
 
 Quantities and prices are JSON strings, because most programs read a JSON number as a double and may lose digits.
 
@@ -98,11 +101,13 @@ function withKey(operation: Operation<never>): Operation<never> {
 
 function describeOperation(operation: Operation<never>): ZodOpenApiOperationObject {
   const { summary, description, retry, params, headers, query, body, answer, otherAnswer } = operation;
+  const right = backendRightOf(operation);
   const content = body && { 'application/json': { schema: body.schema, example: body.example } };
   return {
     summary,
     ...(description === undefined ? {} : { description }),
     ...(retry && { 'x-retry': retry }),
+    ...(right && { 'x-backend': right }),
     requestParams: {
       ...(params && { path: params }),
       ...(headers && { header: headers }),
@@ -139,5 +144,7 @@ function errorsOf({ path, permission, params, body, errors = [] }: Operation<nev
   if (body !== undefined) codes.push('MALFORMED_JSON', 'PAYLOAD_TOO_LARGE', 'UNSUPPORTED_MEDIA_TYPE');
   if (params !== undefined) codes.push('INVALID_PATH');
   if (path.startsWith(OPERATOR_PREFIX) && permission !== 'funds') codes.push('OPERATOR_ONLY');
+  // A restore may have lost the account that a backend names.
+  if (!path.startsWith(OPERATOR_PREFIX) && !errors.includes('ORDERS_MISSING')) codes.push('ORDERS_MISSING');
   return [...codes, ...errors];
 }

@@ -3,7 +3,7 @@ import type { z } from 'zod';
 import type { ErrorCode } from '../contracts/error-codes';
 import { operatorActionBody } from '../contracts/operator-views';
 import { Once } from '../db/once';
-import type { Permission } from '../domain/api-key-scopes';
+import type { BackendRight, Permission } from '../domain/api-key-scopes';
 import type { ApiDeps, OperatorDeps } from './dependencies';
 import type { DocumentedHeaders } from './openapi-responses';
 import { parseBody, parseQuery } from './parse-request';
@@ -32,6 +32,8 @@ export interface Answer<Result = unknown> {
 interface Declaration<Deps, Path = unknown, Query = unknown, Body = unknown, Result = unknown> {
   readonly route: `${Method} /v1/${string}`;
   readonly permission: Permission;
+  /** The right with which a backend's key may call an operator's route. Default: it may not. */
+  readonly backend?: Exclude<BackendRight, 'trade'>;
   /** Required unless the method is GET. */
   readonly retry?: Retry;
   readonly summary: string;
@@ -119,6 +121,11 @@ export function operation<Path, Query, Body, Result, Deps = ApiDeps & OperatorDe
     sendJson(response, declared.statusOf?.(result) ?? declared.answer.status ?? 200, result);
   };
   return { ...declared, method: method.toLowerCase() as Lowercase<Method>, path, run };
+}
+
+/** The right that a backend's key needs; undefined if none is enough. */
+export function backendRightOf({ path, backend }: Operation<never>): BackendRight | undefined {
+  return path.startsWith(OPERATOR_PREFIX) ? backend : 'trade';
 }
 
 /** The common part of operators' actions that take only a reason. */

@@ -111,7 +111,8 @@ export class RequestLimits {
   #limitsOf({ keyId, accountId, requestsPerSecond }: Requester, share: Share): readonly Limit[] {
     const { keyRequestsPerSecond, accountRequestsPerSecond } = this.#rules;
     return [
-      ['key', `${share} ${keyId}`, requestsPerSecond ?? keyRequestsPerSecond],
+      // A backend's key is counted for each of its clients apart.
+      ['key', `${share} ${keyId} ${accountId}`, requestsPerSecond ?? keyRequestsPerSecond],
       ['account', `${share} ${accountId}`, requestsPerSecond ?? accountRequestsPerSecond],
     ];
   }

@@ -1,8 +1,9 @@
 import express, { type Express, type RequestHandler } from 'express';
-import { requirePermission } from './authentication';
+import { holderOf, isBackend, requirePermission } from './authentication';
+import { requireRight } from './backend-keys';
 import type { ApiDeps } from './dependencies';
 import { noteNamesInUrl } from './notes';
-import { OPERATOR_PREFIX, type Operation, type Operations } from './operation';
+import { backendRightOf, OPERATOR_PREFIX, type Operation, type Operations } from './operation';
 import { refusingUnknownNames } from './parse-request';
 import { errorAnswers, ProblemError } from './responses';
 
@@ -15,7 +16,8 @@ export function addRoutes<Deps extends ApiDeps>(
   const operations = subjects.flatMap((subject) => Object.values(subject));
   const answerError = errorAnswers(deps.logger);
   app.use(OPERATOR_PREFIX, guardOperatorPaths(operations));
-  for (const { method, path, permission, body, answer, run } of operations) {
+  for (const operation of operations) {
+    const { method, path, permission, body, answer, run } = operation;
     const route = app.route(patternOf(path));
     // Express would answer HEAD with the whole stream.
     if (answer.isStream === true) route.head(refuseMethod(operations, path));
@@ -24,8 +26,12 @@ export function addRoutes<Deps extends ApiDeps>(
       route[method](express.raw({ type: () => true, limit, inflate: false }));
     }
     route[method](async (request, response) => {
-      requirePermission(response, permission);
-      if (path.startsWith(OPERATOR_PREFIX)) await noteNamesInUrl(deps.pool, request, response);
+      if (isBackend(response)) {
+        requireRight(holderOf(response), backendRightOf(operation));
+      } else {
+        requirePermission(response, permission);
+        if (path.startsWith(OPERATOR_PREFIX)) await noteNamesInUrl(deps.pool, request, response);
+      }
       await refusingUnknownNames(run(deps, { request, response, answerError }));
     });
   }
@@ -51,10 +57,14 @@ function guardOperatorPaths(operations: readonly Operation<never>[]): RequestHan
   );
   const payments = operations.filter(({ permission }) => permission === 'funds');
   const reads = operations.filter(({ method }) => method === 'get');
+  const ofBackends = operations.filter(({ backend }) => backend !== undefined);
   return ({ method, baseUrl, path }, response, next) => {
     const isRequested = (operation: Operation<never>): boolean => hasPath(operation, baseUrl + path);
     const isReading = method === 'GET' || method === 'HEAD';
-    if (payments.some(isRequested) && !(isReading && reads.some(isRequested))) {
+    if (isBackend(response)) {
+      const requested = ofBackends.find((each) => each.method === method.toLowerCase() && isRequested(each));
+      requireRight(holderOf(response), requested?.backend);
+    } else if (payments.some(isRequested) && !(isReading && reads.some(isRequested))) {
       requirePermission(response, 'funds');
     } else {
       requirePermission(response, 'observe');

@@ -1,6 +1,6 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { assert } from '../../domain/assert';
-import type { ApiKeyScope } from '../../domain/api-key-scopes';
+import type { ApiKeyScope, BackendRight } from '../../domain/api-key-scopes';
 import { ACCOUNT_ID } from '../../domain/order';
 import type { Person } from '../../domain/sign-on';
 import { lockSubject, recordAction, type Author } from '../audit-log';
@@ -14,7 +14,8 @@ export const KEY_CACHE_TTL_MS = 2_000;
 const KEY_ID_BYTES = 8;
 const SECRET_BYTES = 32;
 const KEY_ID = /^[0-9a-f]{16}$/;
-const KEY_TEXT = /^tk_([0-9a-f]{16})_[A-Za-z0-9_-]{43}$/;
+/** A backend's key begins with `tb_`. Version 0.7.0 refuses that, instead of ignoring which account a request names. */
+const KEY_TEXT = /^t[kb]_([0-9a-f]{16})_[A-Za-z0-9_-]{43}$/;
 
 /** A new key. Its text cannot be read again later. */
 interface NewApiKey {
@@ -29,6 +30,8 @@ export interface ApiKeyOptions {
   readonly addresses?: readonly string[] | null;
   /** Only the command line may set this. Otherwise an operator's key could make one that moves money. */
   readonly mayMoveMoney?: boolean;
+  /** Only the command line may set this, too. The scope must be `read`. */
+  readonly backend?: readonly BackendRight[] | undefined;
   /** The id of the key that was rotated. */
   readonly replaces?: string;
 }
@@ -39,6 +42,8 @@ export interface KeyHolder {
   readonly accountId: string;
   readonly scope: ApiKeyScope;
   readonly mayMoveMoney: boolean;
+  /** The rights of a backend's key, which count instead of its scope. */
+  readonly backend?: readonly BackendRight[];
   /** In CIDR notation. */
   readonly addresses: readonly string[] | null;
   readonly expiresAt: Date | null;
@@ -52,10 +57,11 @@ export interface ApiKeyRow extends Omit<KeyHolder, 'requestsPerSecond'> {
   readonly person?: Person;
 }
 
-type StoredKey = Omit<ApiKeyRow, 'person'> & { readonly person: Person | null };
+type Stored<Key> = Omit<Key, 'backend' | 'person'> & { readonly backend: BackendRight[] | null };
+type StoredKey = Stored<ApiKeyRow> & { readonly person: Person | null };
 
 const COLUMNS = `
-  key_id as "keyId", account_id as "accountId", scope as "scope", addresses::text[] as "addresses", person as "person",
+  key_id as "keyId", account_id as "accountId", scope as "scope", addresses::text[] as "addresses", person as "person", backend as "backend",
   may_move_money as "mayMoveMoney", created_at as "createdAt", expires_at as "expiresAt", revoked_at as "revokedAt"`;
 
 /** Creates a key for an operator who has asked for it, and puts the account on its plan. @throws {FieldRefusedError} */
@@ -70,16 +76,34 @@ export function issueApiKey(
   author: Author,
 ): Promise<Noted<NewApiKey>> {
   return atomically(database, async (connection) => {
-    if (scope !== 'operator' && scope !== 'observer') await refusePerson(connection, accountId);
+    if (!isStaff(scope)) {
+      await refusePerson(connection, accountId);
+      await refuseClosed(connection, accountId);
+    }
+    if (options.backend !== undefined && (await findClient(connection, accountId)) !== undefined)
+      throw new FieldRefusedError('accountId', "is a client's; give the backend a name of its own");
     const notes = await noteSimilarAccounts(connection, accountId);
     const { key, keyId } = await createApiKey(connection, accountId, scope, options);
     const after = { keyId, accountId, scope, addresses: null, expiresAt: null, ...options };
-    const subject = `${keyId} of ${accountId}, ${scope}${options.mayMoveMoney === true ? ' and funds' : ''}`;
+    const rights = options.backend === undefined ? scope : `backend ${options.backend.join()}`;
+    const subject = `${keyId} of ${accountId}, ${rights}${options.mayMoveMoney === true ? ' and funds' : ''}`;
     await recordAction(connection, { ...author, action: 'create API key', subject, after, input: after });
     if (plan !== undefined || scope === 'trade')
       notes.push(...(await joinWithKey(connection, accountId, plan, author)));
     return { key, keyId, notes };
   });
+}
+
+function isStaff(scope: ApiKeyScope): boolean {
+  return scope === 'operator' || scope === 'observer';
+}
+
+/** The account can't be closed until the transaction ends. @throws {FieldRefusedError} */
+async function refuseClosed(connection: PoolClient, accountId: string): Promise<void> {
+  await lockSubject(connection, accountId);
+  const text = 'select from trading_rules where account_id = $1::text and closed_at is not null';
+  if ((await firstRow(connection, { text, values: [accountId] })) !== undefined)
+    throw new FieldRefusedError('accountId', 'is closed, and gets no new key; reopen it first');
 }
 
 /** A client would share its request limit with that person's kill switch. @throws {FieldRefusedError} */
@@ -94,16 +118,17 @@ export async function createApiKey(
   queryable: Queryable,
   accountId: string,
   scope: ApiKeyScope = 'trade',
-  { expiresAt = null, addresses = null, replaces, mayMoveMoney = false }: ApiKeyOptions = {},
+  { expiresAt = null, addresses = null, replaces, mayMoveMoney = false, backend }: ApiKeyOptions = {},
 ): Promise<NewApiKey> {
   assert(ACCOUNT_ID.test(accountId), `bad account id ${JSON.stringify(accountId)}`);
   const keyId = randomBytes(KEY_ID_BYTES).toString('hex');
-  const key = `tk_${keyId}_${randomBytes(SECRET_BYTES).toString('base64url')}`;
+  const prefix = backend === undefined ? 'tk' : 'tb';
+  const key = `${prefix}_${keyId}_${randomBytes(SECRET_BYTES).toString('base64url')}`;
   await queryable.query({
     text: `
-      insert into api_keys (key_id, account_id, key_hash, scope, expires_at, addresses, replaces, may_move_money)
-      values ($1::text, $2::text, $3::bytea, $4::text, $5::timestamptz, $6::cidr[], $7::text, $8::boolean)`,
-    values: [keyId, accountId, hashOf(key), scope, expiresAt, addresses, replaces, mayMoveMoney],
+      insert into api_keys (key_id, account_id, key_hash, scope, expires_at, addresses, replaces, may_move_money, backend)
+      values ($1::text, $2::text, $3::bytea, $4::text, $5::timestamptz, $6::cidr[], $7::text, $8::boolean, $9::text[])`,
+    values: [keyId, accountId, hashOf(key), scope, expiresAt, addresses, replaces, mayMoveMoney, backend],
   });
   return { key, keyId };
 }
@@ -112,19 +137,35 @@ export async function createApiKey(
 export async function findKeyHolder(queryable: Queryable, key: string): Promise<KeyHolder | undefined> {
   const keyId = KEY_TEXT.exec(key)?.[1];
   if (keyId === undefined) return undefined;
-  const row = await firstRow<KeyHolder & { keyHash: Buffer }>(queryable, {
+  const row = await firstRow<Stored<KeyHolder> & { keyHash: Buffer }>(queryable, {
     name: 'find-api-key',
     text: `
       select key_id as "keyId", account_id as "accountId", scope as "scope", addresses::text[] as "addresses",
              expires_at as "expiresAt", requests_per_second as "requestsPerSecond", key_hash as "keyHash",
-             may_move_money as "mayMoveMoney"
+             may_move_money as "mayMoveMoney", backend as "backend"
       from api_keys left join account_limits using (account_id)
       where key_id = $1::text and revoked_at is null and coalesce(expires_at > now(), true)`,
     values: [keyId],
   });
   if (row === undefined) return undefined;
-  const { keyHash, ...holder } = row;
-  return timingSafeEqual(keyHash, hashOf(key)) ? holder : undefined;
+  const { keyHash, backend, ...holder } = row;
+  if (!timingSafeEqual(keyHash, hashOf(key))) return undefined;
+  return backend === null ? holder : { ...holder, backend };
+}
+
+/** Finds an account that was opened, even if it is closed now. */
+export function findClient(
+  queryable: Queryable,
+  accountId: string,
+): Promise<Pick<KeyHolder, 'accountId' | 'requestsPerSecond'> | undefined> {
+  return firstRow(queryable, {
+    name: 'find-client',
+    text: `
+      select account_id as "accountId", requests_per_second as "requestsPerSecond"
+      from trading_rules left join account_limits using (account_id)
+      where account_id = $1::text and opened_at is not null`,
+    values: [accountId],
+  });
 }
 
 /** Returns false if the key does not exist. Revoking a key again changes nothing. */
@@ -159,11 +200,13 @@ export function rotateApiKey(
     if (old.person !== null)
       throw new Error(`the key ${keyId} belongs to a person who signs on, and has no secret to rotate`);
     const { accountId, scope, addresses, mayMoveMoney, renewedUntil: expiresAt } = old;
+    if (!isStaff(scope)) await refuseClosed(connection, accountId);
     const end = await shortenLife(connection, keyId, new Date(old.now.getTime() + overlapMs));
     const created = await createApiKey(connection, accountId, scope, {
       addresses,
       expiresAt,
       mayMoveMoney,
+      backend: old.backend ?? undefined,
       replaces: keyId,
     });
     const after = { ...end, newKeyId: created.keyId };
@@ -230,15 +273,16 @@ export async function listApiKeys(
   const keys = await allRows<StoredKey>(queryable, {
     text: `
       select ${COLUMNS} from api_keys
-      where ($1::text is null or account_id = $1::text) and ($2::text is null or scope in ('observer', 'operator') or may_move_money)
+      where ($1::text is null or account_id = $1::text)
+        and ($2::text is null or scope in ('observer', 'operator') or may_move_money or backend is not null)
       order by created_at, key_id`,
     values: [accountId, only],
   });
   return keys.map(rowOf);
 }
 
-function rowOf({ person, ...key }: StoredKey): ApiKeyRow {
-  return person === null ? key : { ...key, person };
+function rowOf({ person, backend, ...key }: StoredKey): ApiKeyRow {
+  return { ...key, ...(person && { person }), ...(backend && { backend }) };
 }
 
 /** Lists what `personOf` needs to name an author: the keys of its account. */

@@ -35,8 +35,16 @@ export const OWN_KEY_OPERATIONS = {
       },
     },
     handle(_deps, { response }) {
-      const { keyId, accountId, scope, mayMoveMoney, expiresAt } = holderOf(response);
-      return { keyId, accountId, scope, permissions: PERMISSIONS_OF[scope], mayMoveMoney, expiresAt };
+      const { keyId, accountId, scope, mayMoveMoney, backend, expiresAt } = holderOf(response);
+      return {
+        keyId,
+        accountId,
+        scope,
+        permissions: PERMISSIONS_OF[scope],
+        mayMoveMoney,
+        ...(backend && { backend }),
+        expiresAt,
+      };
     },
   }),
 };

@@ -84,6 +84,7 @@ export const OPERATOR_EVENT_OPERATIONS = {
   streamAllEvents: operation({
     route: 'GET /v1/operator/events',
     permission: 'observe',
+    backend: 'events',
     summary: 'Receive the events of all accounts as they happen',
     query: operatorEventQuery,
     ...STREAM,
@@ -92,6 +93,7 @@ export const OPERATOR_EVENT_OPERATIONS = {
   streamAllMarginEvents: operation({
     route: 'GET /v1/operator/margin/events',
     permission: 'observe',
+    backend: 'events',
     summary: 'Receive the changes of all margin levels as they happen',
     query: operatorEventQuery,
     ...MARGIN_STREAM,
