@@ -1,0 +1,110 @@
+import type { CallOptions, Filter, Method, Output, PathOf, Rest, Schemas } from './operations';
+import { dataOf, type Answered } from './outcome';
+import { pages } from './pages';
+
+/** The methods of `Tekil` that read the market and the account. */
+export abstract class Reads {
+  abstract request<M extends Method, P extends PathOf<M>>(
+    method: M,
+    path: P,
+    ...rest: Rest<M, P>
+  ): Promise<Answered<'data', Output<M, P>>>;
+
+  /** Reads a quote. It has no prices while the quote gate is closed. @throws {RefusalError | OutcomeUnknownError} */
+  async quote(symbol: string, options?: CallOptions): Promise<Schemas['Quote']> {
+    return dataOf(
+      await this.request('GET', '/v1/quotes/{symbol}', { params: { path: { symbol } } }, options),
+    );
+  }
+
+  /** Reads the trading state and the limits of the account in a symbol. @throws {RefusalError | OutcomeUnknownError} */
+  async limits(symbol: string, options?: CallOptions): Promise<Schemas['AccountLimits']> {
+    return dataOf(
+      await this.request('GET', '/v1/limits/{symbol}', { params: { path: { symbol } } }, options),
+    );
+  }
+
+  /** Reads an instrument; undefined if the symbol has none. @throws {RefusalError | OutcomeUnknownError} */
+  async instrument(
+    symbol: string,
+    options?: CallOptions,
+  ): Promise<Schemas['TradableInstrument'] | undefined> {
+    const params = { query: { symbol } };
+    return dataOf(await this.request('GET', '/v1/instruments', { params }, options)).instruments[0];
+  }
+
+  /** Yields the instruments by symbol. @throws {RefusalError | OutcomeUnknownError} */
+  instruments(options?: CallOptions): AsyncIterable<Schemas['TradableInstrument']> {
+    return pages(async (query) => {
+      const body = dataOf(await this.request('GET', '/v1/instruments', { params: { query } }, options));
+      return [body.instruments, body.nextCursor];
+    });
+  }
+
+  /** Yields the open positions of the account, marked to market. @throws {RefusalError | OutcomeUnknownError} */
+  unrealisedProfits(options?: CallOptions): AsyncIterable<Schemas['UnrealisedProfit']> {
+    return pages(async (query) => {
+      const body = dataOf(
+        await this.request('GET', '/v1/unrealised-profits', { params: { query } }, options),
+      );
+      return [body.profits, body.nextCursor];
+    });
+  }
+
+  /** Yields the orders of the account, newest first. @throws {RefusalError | OutcomeUnknownError} */
+  orders(query: Filter<'/v1/orders'> = {}, options?: CallOptions): AsyncIterable<Schemas['Order']> {
+    return pages(async (page) => {
+      const params = { query: { ...query, ...page } };
+      const { orders, nextCursor } = dataOf(await this.request('GET', '/v1/orders', { params }, options));
+      return [orders, nextCursor];
+    });
+  }
+
+  /** Yields the positions of the account by symbol. @throws {RefusalError | OutcomeUnknownError} */
+  positions(query: Filter<'/v1/positions'> = {}, options?: CallOptions): AsyncIterable<Schemas['Position']> {
+    return pages(async (page) => {
+      const params = { query: { ...query, ...page } };
+      const body = dataOf(await this.request('GET', '/v1/positions', { params }, options));
+      return [body.positions, body.nextCursor];
+    });
+  }
+
+  /** Yields the balances of the account by currency. @throws {RefusalError | OutcomeUnknownError} */
+  balances(options?: CallOptions): AsyncIterable<Schemas['Balance']> {
+    return pages(async (query) => {
+      const body = dataOf(await this.request('GET', '/v1/balances', { params: { query } }, options));
+      return [body.balances, body.nextCursor];
+    });
+  }
+
+  /** Reads the equity, margin and level of the account. @throws {RefusalError | OutcomeUnknownError} */
+  async margin(options?: CallOptions): Promise<Schemas['Margin']> {
+    return dataOf(await this.request('GET', '/v1/margin', {}, options));
+  }
+
+  /** Yields the changes of level and the closing orders, newest first. @throws {RefusalError | OutcomeUnknownError} */
+  marginHistory(options?: CallOptions): AsyncIterable<Schemas['MarginHistoryEntry']> {
+    return pages(async (query) => {
+      const body = dataOf(await this.request('GET', '/v1/margin/history', { params: { query } }, options));
+      return [body.entries, body.nextCursor];
+    });
+  }
+
+  /** Yields the entries of a balance, newest first. @throws {RefusalError | OutcomeUnknownError} */
+  entries(currency: string, options?: CallOptions): AsyncIterable<Schemas['MoneyEntry']> {
+    return pages(async (query) => {
+      const params = { path: { currency }, query };
+      const body = dataOf(await this.request('GET', '/v1/balances/{currency}/entries', { params }, options));
+      return [body.entries, body.nextCursor];
+    });
+  }
+
+  /** Yields the fills of the account, the latest first. @throws {RefusalError | OutcomeUnknownError} */
+  fills(query: Filter<'/v1/fills'> = {}, options?: CallOptions): AsyncIterable<Schemas['Fill']> {
+    return pages(async (page) => {
+      const params = { query: { ...query, ...page } };
+      const { fills, nextCursor } = dataOf(await this.request('GET', '/v1/fills', { params }, options));
+      return [fills, nextCursor];
+    });
+  }
+}
