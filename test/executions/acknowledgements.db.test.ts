@@ -6,10 +6,10 @@ import { anAcceptedOrder, anExecutionOf, anOrderCommand, applyTo, verdictsOf } f
 import { accountRows } from '../support/rows';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
-describe('applying acknowledgements without a workflow', () => {
+describe.each(['plain', 'partitioned'] as const)('acknowledging without a workflow (%s)', (layout) => {
   let database: TestDatabase;
   beforeAll(async () => {
-    database = await createTestDatabase();
+    database = await createTestDatabase(layout);
   });
   afterAll(async () => {
     await database.drop();
@@ -51,6 +51,17 @@ describe('applying acknowledgements without a workflow', () => {
     expect(await acknowledge(execution)).toEqual([true]);
     expect(await acknowledge(execution)).toEqual([false]);
     expect(await verdictsOf(applyTo(database.pool, command, execution))).toEqual(['duplicate']);
+  });
+
+  test('leaves an id that another order has used to the workflow, in the same batch and later', async () => {
+    const [first, second] = [await anAcceptedOrder(database.pool), await anAcceptedOrder(database.pool)];
+    const original = anExecutionOf(first, 'NEW');
+    const reused = anExecutionOf(second, 'NEW', { executionId: original.executionId });
+    const other = anExecutionOf(await anAcceptedOrder(database.pool), 'NEW');
+    const before = await effectOn(second);
+    expect(await acknowledge(original, reused)).toEqual([true, false]);
+    expect(await acknowledge(reused, other)).toEqual([false, true]);
+    expect(await effectOn(second)).toEqual(before);
   });
 
   test('changes nothing if the order is missing, contradicted, filled or locked', async () => {

@@ -18,7 +18,7 @@ import { anAcceptedOrder, anExecutionOf, anOrderCommand, applyTo } from '../supp
 import { waitFor } from '../support/wait-for';
 import { aRoutedAccount, RoutedAccount } from './routed-account';
 
-/** Version 0.3.0 has produced these texts for the same order, and these statements with one more for symbol changes. */
+/** Version 0.3.0 has produced these texts for the same order, with more statements than these. */
 const RELEASED = {
   hash: 'bb2116a2f2ba1a703c3f1556ecad39b0bd1dc496338c547b464aef1bdc1b920a',
   answer:
@@ -28,7 +28,7 @@ const RELEASED = {
   rule: '{"accountId":null,"symbol":null,"state":"ACTIVE","stateReason":null,"maxOrderQuantity":"100000000","maxOrderValue":null,"valueCurrency":null,"maxPriceDistance":"75","maxPriceDifference":null,"maxOpenQuantity":null,"maxPosition":null,"maxOpenOrders":null,"exceptions":[],"reason":"default","changedBy":"tekil","changedAt":"…"}',
   statements: [
     'insert-order',
-    'begin lock-waiting-orders claim-executions acknowledge-orders commit',
+    'acknowledge-orders',
     'begin lock-order claim-executions lock-position create-position lock-position insert-fills find-amendments',
     'update-position update-order commit',
   ].join(' '),

@@ -92,11 +92,7 @@ export async function claimExecutions(
 ): Promise<ClaimedExecutions> {
   const adopted = executions.filter(({ execution }) => execution.fromStatement === true);
   const reported = executions.filter((hashed) => !adopted.includes(hashed));
-  const firsts = new Map<string, HashedExecution>();
-  for (const hashed of reported) {
-    const identity = executionIdentityText(hashed.execution);
-    if (!firsts.has(identity)) firsts.set(identity, hashed);
-  }
+  const firsts = firstsByIdentity(reported);
   const inserted = await insertProcessed(connection, firsts);
   const missing = [...firsts].filter(([identity]) => !inserted.has(identity));
   // A new statement sees rows that other transactions have committed since the insert began.
@@ -120,31 +116,50 @@ export async function claimExecutions(
 }
 
 /**
- * Inserts dedup rows and returns the identities that were new. The `order by` makes every transaction insert them in
- * the same sequence; otherwise two transactions with some of the same executions could deadlock.
+ * Returns the first execution of each identity, sorted. Every transaction inserts its dedup rows in this sequence; otherwise two
+ * with some of the same executions could deadlock.
+ */
+export function firstsByIdentity(executions: readonly HashedExecution[]): Map<string, HashedExecution> {
+  const firsts = new Map<string, HashedExecution>();
+  for (const hashed of executions) {
+    const identity = executionIdentityText(hashed.execution);
+    if (!firsts.has(identity)) firsts.set(identity, hashed);
+  }
+  return new Map([...firsts].toSorted(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/**
+ * SQL that inserts the dedup rows of new executions.
  *
  * Parked executions that an operator has decided about are left out. A copy may still arrive when the order appears,
  * and applying it would override the decision.
+ * @param rows SQL for the rows `e`, whose `number` follows `firstsByIdentity`
  */
+export function insertClaims(rows: string): string {
+  return `
+    insert into processed_events (source, event_type, event_id, content_hash, event_time)
+    select e.source, e.event_type, e.event_id, decode(e.hash, 'hex'), e.event_time
+    from ${rows}
+    where not exists (
+      select from parked_executions k
+      where k.source = e.source and k.event_type = e.event_type and k.execution_id = e.event_id
+        and k.content_hash = decode(e.hash, 'hex') and k.decision_id is not null)
+    order by e.number
+    on conflict on constraint processed_events_pkey do nothing`;
+}
+
+/** Inserts dedup rows and returns the identities that were new. */
 async function insertProcessed(
   connection: PoolClient,
-  byIdentity: ReadonlyMap<string, HashedExecution>,
+  firsts: ReadonlyMap<string, HashedExecution>,
 ): Promise<Set<string>> {
-  const sorted = [...byIdentity].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, hashed]) => hashed);
+  const sorted = [...firsts.values()];
+  const given = `
+    unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::timestamptz[]) with ordinality
+      as e (source, event_type, event_id, hash, event_time, number)`;
   const rows = await allRows<ExecutionIdentity>(connection, {
     name: 'claim-executions',
-    text: `
-      insert into processed_events (source, event_type, event_id, content_hash, event_time)
-      select e.source, e.event_type, e.event_id, decode(e.hash, 'hex'), e.event_time
-      from unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::timestamptz[]) with ordinality
-        as e (source, event_type, event_id, hash, event_time, number)
-      where not exists (
-        select from parked_executions k
-        where k.source = e.source and k.event_type = e.event_type and k.execution_id = e.event_id
-          and k.content_hash = decode(e.hash, 'hex') and k.decision_id is not null)
-      order by e.number
-      on conflict on constraint processed_events_pkey do nothing
-      returning source as "source", event_type as "type", event_id as "executionId"`,
+    text: `${insertClaims(given)} returning source as "source", event_type as "type", event_id as "executionId"`,
     values: [
       ...identityColumns(sorted),
       sorted.map(({ contentHash }) => contentHash),
