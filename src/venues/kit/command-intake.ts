@@ -7,7 +7,6 @@ import {
   readOwnership,
   readUnconfirmed,
   readWaiting,
-  recordOffsets,
   requeueCancels,
   storeCommands,
   type CommandState,
@@ -61,8 +60,7 @@ export class CommandIntake {
   async store(received: readonly ReceivedCommand[], range: OffsetRange): Promise<void> {
     const { lock, sender, writer, options } = this.#parts;
     const commands = await this.#classify(received);
-    await recordOffsets(lock, range);
-    const newIds = await storeCommands(lock, commands);
+    const newIds = await storeCommands(lock, commands, range);
     const all = commands.map(({ command }) => command);
     for (const command of all) options.onReceived?.(command, newIds.delete(command.id));
     // Usually all are new orders, for which the journal has neither reports nor earlier commands.

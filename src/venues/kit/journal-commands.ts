@@ -37,10 +37,14 @@ export interface NewCommand {
 /** The row `c` of the table `commands` as an IdentifiedCommand. */
 export const COMMAND_JSON = `json_build_object('id', c.id, 'orderId', c.order_id)::jsonb || c.content::jsonb`;
 
-/** Stores commands, in their sequence, and returns the ids of the new ones. */
+/**
+ * Stores commands, in their sequence, and returns the ids of the new ones.
+ * @param range their messages. The journal records how far it has read, and whether it has missed some.
+ */
 export async function storeCommands(
   journal: Queryable,
   commands: readonly NewCommand[],
+  range?: OffsetRange,
 ): Promise<Set<string>> {
   const incoming = commands.map(({ command: { id, orderId, ...content }, ...rest }, position) => {
     const { accountId, clientOrderId, symbol, side, command, attempt } = content;
@@ -70,12 +74,22 @@ export async function storeCommands(
         select distinct on ("orderId") "orderId", "accountId", "clientOrderId", symbol, side, "isForeign"
         from incoming order by "orderId", position
         on conflict do nothing
+        returning id
+      ), stored as (
+        insert into commands (id, order_id, command, attempt, content, state)
+        select id, "orderId", command, attempt, content, state from incoming order by position
+        on conflict do nothing
+        returning id
+      ), progressed as (
+        update progress
+        set offsets = offsets || jsonb_build_object($2::text, $4::bigint + 1),
+            has_gap = has_gap
+              or $3::bigint > coalesce((offsets ->> $2::text)::bigint, case when is_migrated then $3::bigint else 0 end)
+        -- The inserts must finish first: they can wait for the writer of reports, which also locks this row.
+        where $2::text is not null and (select count(*) from opened) + (select count(*) from stored) >= 0
       )
-      insert into commands (id, order_id, command, attempt, content, state)
-      select id, "orderId", command, attempt, content, state from incoming order by position
-      on conflict do nothing
-      returning id`,
-    values: [JSON.stringify(incoming)],
+      select id from stored`,
+    values: [JSON.stringify(incoming), range?.partition, range?.first, range?.last],
   });
   return new Set(rows.map(({ id }) => id));
 }
@@ -85,23 +99,6 @@ export interface OffsetRange {
   readonly partition: number;
   readonly first: string;
   readonly last: string;
-}
-
-/** Records how far the commands have been read, and whether some were missed. It reaches the disk with the commands. */
-export async function recordOffsets(
-  journal: Queryable,
-  { partition, first, last }: OffsetRange,
-): Promise<void> {
-  await journal.query({
-    name: 'record-offsets',
-    text: `
-      update progress
-      set offsets = offsets || jsonb_build_object($1::text, $3::bigint + 1),
-          has_gap = has_gap
-            or $2::bigint > coalesce((offsets ->> $1::text)::bigint, case when is_migrated then $2::bigint else 0 end)
-      from (select set_config('synchronous_commit', 'off', true)) as this_transaction`,
-    values: [partition, first, last],
-  });
 }
 
 /** `reported`: the journal has no command for the order, but the venue has reported it. */
