@@ -11,6 +11,8 @@ export interface Relay {
   cut(): Promise<void>;
   /** Delivers nothing for a while, in both directions, and doesn't tell either end. Then closes the connections. */
   stall(ms: number): Promise<void>;
+  /** Adds this time to each round trip from now on. */
+  delay(ms: number): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -36,6 +38,7 @@ export async function startRelay(targetPort: number): Promise<Relay> {
       await sleep(ms);
       await tell('cut');
     },
+    delay: (delayMs) => tell({ delayMs }),
     close: async () => {
       await thread.terminate();
     },
