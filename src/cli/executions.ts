@@ -27,6 +27,7 @@ import {
 } from './output';
 import { databaseUrlOption, operatorOption, printNotes, reasonOption, withPool } from './shared';
 import type { Cells } from './table';
+import { registerTryDecoder } from './try-decoder';
 import { limitOption } from './typed-values';
 
 interface ListOptions extends ReadOptions {
@@ -45,7 +46,7 @@ interface DecisionOptions extends ReadOptions {
   readonly order?: string;
 }
 
-/** `tekil executions list|show|replay|adopt|discard` */
+/** `tekil executions list|show|replay|adopt|discard|try-decoder` */
 export function registerExecutions(program: Command): void {
   const group = program
     .command('executions')
@@ -81,6 +82,7 @@ export function registerExecutions(program: Command): void {
     .option('--account <account-id>', 'account of the other order')
     .option('--order <client-order-id>', 'client order id of the other order');
   addDecision(group, 'discard', 'never apply an execution; duplicates of it are ignored as well');
+  registerTryDecoder(group);
 }
 
 async function list(options: ListOptions): Promise<void> {

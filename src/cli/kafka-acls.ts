@@ -2,11 +2,12 @@ import { Option, type Command } from 'commander';
 import { AclOperationTypes, AclResourceTypes, ResourcePatternTypes, type AclEntry } from 'kafkajs';
 import { loadConfig } from '../config/config';
 import { MAIN_VENUE } from '../domain/venue';
-import { requiredAcls, type KafkaUsers } from '../kafka/acls';
+import { relayAcls, requiredAcls, type KafkaUsers } from '../kafka/acls';
 import { withAdmin } from '../kafka/connections';
 import { topicNames } from '../kafka/topics';
 import { createLogger } from '../platform/logger';
 import { commandTopics, createKafkaClient, executionFeeds } from '../services/shared/kafka-settings';
+import { relayGroupId } from '../services/shared/relay-settings';
 import { jsonOption, printOne, type OutputOptions } from './output';
 
 const user = (flag: string, description: string, name: string): Option =>
@@ -16,6 +17,7 @@ interface AclOptions extends KafkaUsers, OutputOptions {
   readonly venue: string;
   readonly source?: string;
   readonly group?: string;
+  readonly fillRelay?: string;
 }
 
 /** `tekil kafka-acls` */
@@ -26,11 +28,15 @@ export function registerKafkaAcls(program: Command): void {
     .addOption(user('orders', 'user of order-api, order-worker and console', 'tekil-orders'))
     .addOption(user('fill-bridge', 'user of fill-bridge', 'tekil-fill-bridge'))
     .addOption(user('venue-adapter', 'user of the venue adapter', 'tekil-venue-adapter'))
+    .option(
+      '--fill-relay <principal>',
+      'user of a fill-relay that reports for this venue and source; needs FILL_TOPIC',
+    )
     .option('--venue <name>', 'venue of the venue adapter', MAIN_VENUE)
     .option('--source <source>', 'source of the venue adapter; needed if EXECUTION_SOURCES is set')
     .option('--group <id>', 'consumer group of the venue adapter (default: VENUE_GROUP_ID)')
     .addOption(jsonOption())
-    .action(async ({ venue, source, group, json, ...users }: AclOptions) => {
+    .action(async ({ venue, source, group, fillRelay, json, ...users }: AclOptions) => {
       const config = loadConfig();
       const feeds = executionFeeds(config);
       const commands = commandTopics(config);
@@ -46,6 +52,14 @@ export function registerKafkaAcls(program: Command): void {
         topic: own.topic,
         groupId: group ?? config.VENUE_GROUP_ID,
       });
+      if (fillRelay !== undefined) {
+        const topic = config.FILL_TOPIC;
+        if (topic === undefined)
+          throw new Error('--fill-relay needs the topic with your fills in FILL_TOPIC');
+        acls.push(
+          ...relayAcls(fillRelay, { topic, groupId: relayGroupId(config, topic, own.topic) }, own.topic),
+        );
+      }
       const kafka = createKafkaClient(config, createLogger('kafka-acls', 'warn'), 'tekil-acls');
       await withAdmin(kafka, (admin) => admin.createAcls({ acl: acls }));
       printOne({ json }, grantsOf(acls), (grants) => [

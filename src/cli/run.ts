@@ -5,6 +5,7 @@ const PROCESSES = {
   'order-api': async () => (await import('../services/order-api.js')).runOrderApi(),
   'order-worker': async () => (await import('../services/order-worker.js')).runOrderWorker(),
   'fill-bridge': async () => (await import('../services/fill-bridge.js')).runFillBridge(),
+  'fill-relay': async () => (await import('../services/fill-relay.js')).runFillRelay(),
   'quote-health': async () => (await import('../services/quote-health.js')).runQuoteHealth(),
   console: async () => (await import('../services/console.js')).runConsole(),
   'fix-adapter': async () => (await import('../services/fix-adapter.js')).runFixAdapter(),

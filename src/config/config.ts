@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { MAIN_VENUE } from '../domain/venue';
 import { databaseSettings } from './database';
-import { fillBridgeSettings } from './executions';
+import { fillBridgeSettings, fillRelaySettings } from './executions';
 import { apiSettings } from './http-api';
 import { kafkaSettings } from './kafka';
 import { consoleSettings, statementSettings } from './operators';
@@ -33,6 +33,7 @@ export const environment = z.object({
   ...retentionSettings,
   ...statementSettings,
   ...fillBridgeSettings,
+  ...fillRelaySettings,
   ...gateClientSettings,
   ...quoteHealthSettings,
   ...consoleSettings,

@@ -40,7 +40,7 @@ export interface ExecutionPorts {
   readonly unavailableServer: (error: unknown) => Server | undefined;
 }
 
-export type Server = 'postgresql' | 'temporal' | 'kafka';
+export type Server = 'postgresql' | 'temporal' | 'kafka' | 'decoder';
 
 /** Consecutive messages of one partition that are processed and committed together. */
 export interface Slice {

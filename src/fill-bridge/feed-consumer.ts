@@ -22,6 +22,8 @@ export interface FeedConsumerOptions extends ExecutionFeed {
   readonly maxBackoffMs: number;
   /** Called once if the consumer can't continue; the process must end. */
   readonly onFatal: (error: unknown) => void;
+  /** Called after each rebalance, and when a consumer has ended. Nothing is held any more. */
+  readonly onAssigned?: () => void;
   /** Tests shorten these. */
   readonly timings?: Partial<ConsumerTimings>;
 }
@@ -116,6 +118,7 @@ export class FeedConsumer {
         eachBatch: (payload) => this.#eachBatch(payload),
         onAssigned: (partitions) => {
           this.#partitions.assign(partitions);
+          options.onAssigned?.();
         },
         onHeartbeat: () => void this.#partitions.detectRecreatedTopic(),
         onFatal: options.onFatal,
@@ -262,8 +265,8 @@ export class FeedConsumer {
     state: PartitionState,
     reason: { readonly cause: Server; readonly err: unknown },
   ): void {
-    // Temporal may fail for a single order, and each of its retries delays the others.
-    const limitMs = reason.cause === 'temporal' ? Infinity : this.#timings.outageBackoffMs;
+    // Temporal may fail for a single order, and a decoder for a single message. Each such retry delays the others.
+    const limitMs = ['temporal', 'decoder'].includes(reason.cause) ? Infinity : this.#timings.outageBackoffMs;
     const isNew = state.scheduleRetry(Math.min(limitMs, this.#options.maxBackoffMs), (offset) => {
       this.#member.seek(partition, offset);
     });

@@ -90,6 +90,31 @@ export function requiredAcls(
     },
     { user: venueAdapter, resource: Resource.GROUP, name: adapter.groupId, operations: [Operation.READ] },
   ];
+  return entriesOf(grants);
+}
+
+/** The rights of fill-relay and `tekil executions try-decoder`. They can only read the firm's topic. */
+export function relayAcls(
+  user: string,
+  { topic, groupId }: ExecutionFeed,
+  executionTopic: string,
+): AclEntry[] {
+  return entriesOf([
+    { user, resource: Resource.TOPIC, name: topic, operations: [Operation.READ] },
+    { user, resource: Resource.GROUP, name: groupId, operations: [Operation.READ] },
+    { user, resource: Resource.TOPIC, name: executionTopic, operations: [Operation.WRITE] },
+    { user, resource: Resource.TOPIC, name: movementTopicOf(executionTopic), operations: [Operation.WRITE] },
+    {
+      user,
+      resource: Resource.GROUP,
+      name: READER_GROUP_PREFIX,
+      isPrefix: true,
+      operations: READ_AND_DELETE,
+    },
+  ]);
+}
+
+function entriesOf(grants: readonly Grant[]): AclEntry[] {
   return grants.flatMap(({ user, resource, name, operations, isPrefix }) =>
     operations.map((operation) => ({
       principal: user,

@@ -69,7 +69,7 @@ function messageHash(key: Buffer | null, value: Buffer | null): string {
   return hash.digest('hex');
 }
 
-function payloadText(value: Buffer): string {
+export function payloadText(value: Buffer): string {
   const isText = isUtf8(value) && !value.includes(0);
   return isText ? value.toString('utf8') : `base64:${value.toString('base64')}`;
 }

@@ -1,6 +1,7 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { ProcessRegistry } from './process-registry';
 import { counter, histogram, sampled, tallied, type Declared, type Kind } from './metric-kinds';
+import { RELAY_METRICS } from './relay-metrics';
 
 /** Every metric of Tekil. docs/metrics.md explains them; a test checks that it lists exactly these. */
 const METRICS = {
@@ -84,6 +85,7 @@ const METRICS = {
   fillBridgeSignals: counter('tekil_fill_bridge_signals_total', 'Signals accepted by Temporal', 'target'),
   fillBridgeBatchSeconds: histogram('tekil_fill_bridge_batch_seconds', 'Time to process a batch of messages'),
   fillBridgeRetries: counter('tekil_fill_bridge_retries_total', 'Retries of a batch', 'cause'),
+  ...RELAY_METRICS,
 
   // Venue adapters
   venueOutgoingExecutions: sampled(

@@ -16,7 +16,7 @@ import type { Logger } from '../../platform/logger';
 import { awaitServers } from './await-servers';
 
 /** Creates the Kafka client of a process. It connects on first use. */
-export function createKafkaClient(config: Config, logger: Logger, clientId: string): Kafka {
+export function createKafkaClient(config: KafkaConfig, logger: Logger, clientId: string): Kafka {
   const options = { ...kafkaServers(config), clientId, requestTimeoutMs: config.KAFKA_REQUEST_TIMEOUT_MS };
   return createKafka(options, logger);
 }
