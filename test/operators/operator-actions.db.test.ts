@@ -25,7 +25,7 @@ jest.mock('../../src/db/orders/mass-cancels', () => ({
 
 /** Commands that only read, or that install, run and repair Tekil. */
 const NO_ACTIONS = `
-  swaps list, night show,
+  executions try-decoder, swaps list, night show,
   accounts list, balances list, balances entries, commission list, commission report, margin, margin history, group list, group show,
   start, demo, samples, run, status, migrate, bootstrap, kafka-acls, recover, order repair, schedules apply, schedules show, dedup status, adapter-check, alpaca-check,
   fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, trading list-cancel-all, instruments list, instruments names list,

@@ -19,6 +19,7 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^(npm|node) /, 'other tests and drills run them'],
   [/^kubectl /, 'needs Kubernetes'],
   [/FIX_/, 'needs an account at a broker'],
+  [/try-decoder|run fill-relay/, "needs a firm's topic; test/executions/fill-relay.kafka has one"],
   [/alpaca/i, 'would reach Alpaca; test/venues/alpaca runs them against a server of its own'],
   [/place_order\.py/, 'test/client/python-example.db runs it'],
   [/curl -N/, 'the stream does not end'],

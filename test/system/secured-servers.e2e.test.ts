@@ -21,6 +21,8 @@ import { packageRoot } from '../../src/platform/package-root';
 import { silentLogger } from '../../src/platform/logger';
 import { withTemporal } from '../../src/services/shared/temporal-client';
 import { readSchedules } from '../../src/temporal/schedules';
+import { createFirmTopic } from '../executions/firm-topic';
+import { aTrade } from '../executions/firm-trades';
 import { balancesOf } from '../money/movements';
 import { isMovementMissing } from '../../src/recovery/lost-movements';
 import { executionFeeds } from '../../src/services/shared/kafka-settings';
@@ -41,6 +43,7 @@ const KAFKA_USERS = [
   'tekil-fill-bridge',
   'tekil-venue-adapter',
   'adapter-b',
+  'relay',
   'admin',
   'stranger',
 ];
@@ -335,6 +338,30 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
       { env: { ...process.env, ...env, ...kafkaUser('admin') } },
     );
     expect(stdout).toContain('the venue adapter fulfils all duties');
+  });
+
+  test("fill-relay and try-decoder work with their rights, which only read the firm's topic", async () => {
+    const firm = await createFirmTopic(system.topics, 1);
+    const run = async (user: string, ...args: string[]) => {
+      const main = join(packageRoot(), 'dist', 'src', 'cli', 'main.js');
+      const settings = { ...system.env, ...env, ...kafkaUser(user), FILL_TOPIC: firm.topic };
+      return (await promisify(execFile)(process.execPath, [main, ...args], { env: settings })).stdout;
+    };
+    const granted = await run('admin', 'kafka-acls', '--fill-relay', 'User:relay');
+    expect(granted).toContain(`User:relay  topic ${firm.topic}: read\n`);
+    const producer = createAcknowledgedProducer(system.topics.kafka, 30_000);
+    await producer.send(firm.topic, [{ value: aTrade(0) }]);
+    await producer.close();
+    await firm.startRelay({ ...env, ...kafkaUser('relay') });
+    await firm.awaitEnd().finally(firm.killRelays);
+    const tried = await run(
+      'relay',
+      'executions',
+      'try-decoder',
+      '--decoder',
+      'docs/examples/json-fills.mjs',
+    );
+    expect(tried).toMatch(/^0:0 {2}execution/);
   });
 
   test.each(['stranger', 'adapter-b'])('the Kafka user %s can report no fill of main', async (user) => {

@@ -1,0 +1,3 @@
+import { relayThroughFaults } from './relayed-fills';
+
+relayThroughFaults(['SIGSTOP', 'SIGTERM', 'SIGKILL'], 1);
