@@ -811,6 +811,80 @@ tests:
         eval_time: 10m
         exp_samples: []
 
+  - name: FillRelayStuck fires also for the first message of a partition
+    interval: 1m
+    input_series:
+      - series: 'tekil_fill_relay_stuck_offset{topic="trades", partition="2"}'
+        values: '0x30'
+    promql_expr_test:
+      - expr: ALERTS{alertname="FillRelayStuck", alertstate="firing"}
+        eval_time: 15m
+        exp_samples:
+          - labels: 'ALERTS{alertname="FillRelayStuck", alertstate="firing", topic="trades", partition="2", severity="page"}'
+            value: 1
+
+  - name: FillRelayStuck is quiet once the decoder has recovered
+    interval: 1m
+    input_series:
+      - series: 'tekil_fill_relay_stuck_offset{topic="trades", partition="2"}'
+        values: '7x12 stale'
+    promql_expr_test:
+      - expr: ALERTS{alertname="FillRelayStuck", alertstate="firing"}
+        eval_time: 15m
+        exp_samples: []
+
+  - name: FillRelayBehind fires if the offset does not move although one message waits
+    interval: 1m
+    input_series:
+      - series: 'tekil_fill_relay_lag_messages{topic="trades", partition="2"}'
+        values: '1x30'
+      - series: 'tekil_fill_relay_committed_offset{topic="trades", partition="2"}'
+        values: '41x30'
+    promql_expr_test:
+      - expr: ALERTS{alertname="FillRelayBehind", alertstate="firing"}
+        eval_time: 15m
+        exp_samples:
+          - labels: 'ALERTS{alertname="FillRelayBehind", alertstate="firing", topic="trades", severity="page"}'
+            value: 1
+
+  - name: FillRelayBehind fires if the lag stays large
+    interval: 1m
+    input_series:
+      - series: 'tekil_fill_relay_lag_messages{topic="trades", partition="2"}'
+        values: '20000x30'
+    promql_expr_test:
+      - expr: ALERTS{alertname="FillRelayBehind", alertstate="firing"}
+        eval_time: 15m
+        exp_samples:
+          - labels: 'ALERTS{alertname="FillRelayBehind", alertstate="firing", topic="trades", severity="page"}'
+            value: 1
+
+  - name: FillRelayBehind fires if the lag is unknown
+    interval: 1m
+    input_series:
+      - series: 'tekil_sample_timestamp_seconds{job="fill-relay", sample="fill_relay_lag"}'
+        values: '0x30'
+    promql_expr_test:
+      - expr: ALERTS{alertname="FillRelayBehind", alertstate="firing"}
+        eval_time: 15m
+        exp_samples:
+          - labels: 'ALERTS{alertname="FillRelayBehind", alertstate="firing", job="fill-relay", severity="page"}'
+            value: 1
+
+  - name: FillRelayBehind is quiet while the offset moves
+    interval: 1m
+    input_series:
+      - series: 'tekil_fill_relay_lag_messages{topic="trades", partition="2"}'
+        values: '5x30'
+      - series: 'tekil_fill_relay_committed_offset{topic="trades", partition="2"}'
+        values: '41+9x30'
+      - series: 'tekil_sample_timestamp_seconds{job="fill-relay", sample="fill_relay_lag"}'
+        values: '0+60x30'
+    promql_expr_test:
+      - expr: ALERTS{alertname="FillRelayBehind", alertstate="firing"}
+        eval_time: 15m
+        exp_samples: []
+
   - name: FillBridgeBehind fires for the partition that is behind
     interval: 1m
     input_series:

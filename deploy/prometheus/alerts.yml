@@ -400,6 +400,30 @@ groups:
           action: Run `tekil status`, which names a partition without a leader, and start the brokers that are down.
           runbook: docs/operations.md#fill-bridge-is-behind
 
+  - name: fill-relay
+    rules:
+      - alert: FillRelayStuck
+        expr: max by (topic, partition) (tekil_fill_relay_stuck_offset)
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: 'The decoder fails at message {{ $labels.partition }}:{{ $value | printf "%.0f" }} of {{ $labels.topic }}'
+          action: Read the error in the log of fill-relay, then fix its cause or name the message in FILL_SET_ASIDE.
+          runbook: docs/fill-relay.md#the-relay-is-stuck
+
+      - alert: FillRelayBehind
+        # The lag is large, doesn't move, or is unknown.
+        expr: |
+          max by (topic) (tekil_fill_relay_lag_messages) > 10000
+          or max by (topic) (tekil_fill_relay_lag_messages > 0 and changes(tekil_fill_relay_committed_offset[5m]) == 0)
+          or time() - max by (job) (tekil_sample_timestamp_seconds{sample="fill_relay_lag"}) > 120
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: fill-relay is behind, or cannot read the offsets of its topic
+          action: Read its log, and start another instance if its committed offset still moves.
+          runbook: docs/fill-relay.md#the-relay-is-stuck
+
   - name: temporal
     rules:
       - alert: OrdersOverloaded
