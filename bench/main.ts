@@ -17,6 +17,7 @@ import { startFixRig } from './support/fix-rig';
 import { measureHalts } from './support/halts';
 import { measureIdle } from './support/idle';
 import { heading, load, percentile, runBenchmark, table } from './support/measurements';
+import { measureNetwork, NETWORK, type NetworkOptions } from './support/network';
 import { measureNight, measureNights, NIGHT_FEED } from './support/nights';
 import { measureReactions, restBrackets } from './support/order-groups';
 import { filledOrders, keepBalances, measureFills, newOrders } from './support/order-lives';
@@ -30,11 +31,10 @@ import { printStatements } from './support/statement-counts';
 import { measureValuation } from './support/valuation';
 
 /** Measures Tekil beside another build, other engines and minimal programs. Tables go to standard output, single rounds to standard error. */
-interface Options extends BadDayOptions {
+interface Options extends BadDayOptions, NetworkOptions {
   readonly against?: string;
   readonly balances?: true;
   readonly set?: readonly string[];
-  readonly profile?: string;
   readonly rate?: number;
   readonly minutes: number;
 }
@@ -117,12 +117,14 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
 /** Names that stand for several parts. */
 const SETS: Readonly<Record<string, readonly string[]>> = {
   busy: ['filled', 'cancel-all-beside', 'expiry', 'cancel', 'replacements', 'fill-all'],
+  network: NETWORK,
   bursts: BAD_DAY,
   // Its released name.
   'bad-day': BAD_DAY,
 };
 /** The parts of a bad day are long. */
 const BAD_DAY_DEFAULTS = { rounds: 3, warmUp: 300 };
+const NETWORK_DEFAULTS = { ...BAD_DAY_DEFAULTS, orders: 200 };
 
 function cancelAllTitle({ orders }: Options): string {
   return `cancel-all of ${orders} orders`;
@@ -246,25 +248,36 @@ function positiveNumber(text: string): number {
 const command = new Command('npm run bench --')
   .addArgument(
     new Argument('[parts...]', 'what to measure')
-      .choices([...Object.keys(PARTS), ...BAD_DAY, ...Object.keys(SETS), 'idle'])
+      .choices([...Object.keys(PARTS), ...BAD_DAY, ...NETWORK, ...Object.keys(SETS), 'idle'])
       .default(['filled', 'latency', 'overload', 'quiet', 'new']),
   )
   .option('--against <folder>', 'alternate with the built checkout in this folder')
   .option('--balances', 'also fill orders of an instrument that moves balances')
   .option('--set <NAME=VALUE...>', 'change settings in all builds')
   .option('--profile <folder>', 'write CPU profiles of the processes to this folder')
-  .option('--rounds <number>', 'rounds of each case; 3 in "bursts"', positiveNumber, 5)
+  .option('--rounds <number>', 'rounds of each case; 3 in "bursts" and "network"', positiveNumber, 5)
   .option('--seconds <number>', 'length of a round', positiveNumber, 12)
-  .option('--warm-up <orders>', 'orders before the first round; 300 in "bursts"', positiveNumber, 1_000)
+  .option(
+    '--warm-up <orders>',
+    'orders before the first round; 300 in "bursts" and "network"',
+    positiveNumber,
+    1_000,
+  )
   .option('--rate <orders>', 'take this as the highest rate a second instead of measuring it', positiveNumber)
   .option('--minutes <number>', 'length of the part "memory"', positiveNumber, 30)
   .option(
     '--orders <number>',
-    'open orders in the parts of "busy" and in "plain-speed"',
+    'open orders in the parts of "busy" and in "plain-speed"; orders for each rate in "network", there 200',
     positiveNumber,
     1_000,
   )
-  .option('--groups <number>', 'groups or accounts in the parts of "bursts"', positiveNumber, 200)
+  .option(
+    '--groups <number>',
+    'groups or accounts in the parts of "bursts" and "network"',
+    positiveNumber,
+    200,
+  )
+  .option('--fills <number>', 'resting orders in "busy-position"', positiveNumber, 400)
   .option('--no-idle-minute', 'after a gap, do not wait for a minute to see the machine idle')
   .addHelpText(
     'after',
@@ -276,7 +289,13 @@ const command = new Command('npm run bench --')
   twaps        slices are due in the same second, beside one plain order a second
   burst        six callers place 300 brackets, and retry each 503
   close-out    one price puts the margin accounts into close-out
-  trailing     the market rises for 72 s; a stop's lag is the age of the price that it follows`,
+  trailing     the market rises for 72 s; a stop's lag is the age of the price that it follows
+
+"network" delays the answers of servers. Its clients have margin accounts and pay a commission:
+  busy-account   filled orders of one account and of many, with PostgreSQL 10 ms away
+  busy-position  resting orders of one position fill at once, at 0 and 5 ms, beside one order a second of others
+  round-trips    those to PostgreSQL for which an answer and a booked fill wait
+  delays         times and rates at 0, 2, 5 and 10 ms, and with Temporal 30 ms away`,
   )
   .parse();
 
@@ -291,16 +310,25 @@ const isBadDay = parts.some((part) => BAD_DAY.includes(part));
 if (isBadDay) {
   if (parts.some((part) => part in PARTS))
     command.error(`these parts have other time limits, so run them without others: ${BAD_DAY.join(', ')}`);
-  for (const [name, value] of Object.entries(BAD_DAY_DEFAULTS))
+  useDefaults(BAD_DAY_DEFAULTS);
+}
+const isNetwork = parts.some((part) => NETWORK.includes(part));
+if (isNetwork) {
+  if (!parts.every((part) => NETWORK.includes(part)))
+    command.error(`these parts need relays, so run them without others: ${NETWORK.join(', ')}`);
+  useDefaults(NETWORK_DEFAULTS);
+}
+const roots = { tekil: packageRoot(), ...(against === undefined ? {} : { other: resolve(against) }) };
+const headline = `${heading([command.name(), ...process.argv.slice(2)].join(' '))}\n`;
+
+function useDefaults(defaults: Partial<Options>): void {
+  for (const [name, value] of Object.entries(defaults))
     if (command.getOptionValueSource(name) === 'default') command.setOptionValue(name, value);
 }
 
 runBenchmark(async (defer) => {
   const options = command.opts<Options>();
-  if (parts.includes('idle')) {
-    const other = against === undefined ? {} : { other: resolve(against) };
-    return measureIdle(defer, { tekil: packageRoot(), ...other }, options);
-  }
+  if (parts.includes('idle')) return measureIdle(defer, roots, options);
 
   const env = {
     ...SETTINGS,
@@ -308,6 +336,10 @@ runBenchmark(async (defer) => {
     ...(isBadDay ? DEFAULT_LIMITS : {}),
     ...(parseEnv(set.join('\n')) as Env),
   };
+  if (isNetwork) {
+    console.log(headline);
+    return measureNetwork(defer, parts, roots, { ...options, env });
+  }
   if (parts.includes('engines')) await installPeers();
   const servers = await startServers(defer, parts.includes('statements'));
   const tekil = await startRig(defer, servers, { env, profiles: profile });
@@ -315,7 +347,7 @@ runBenchmark(async (defer) => {
   if (against !== undefined)
     builds.push(await startRig(defer, servers, { id: 'other', root: resolve(against), env }));
   for (const rig of builds) await warm(options, await filledOrders(rig));
-  console.log(`${heading([command.name(), ...process.argv.slice(2)].join(' '))}\n`);
+  console.log(headline);
   const bench = { ...options, defer, env, servers, tekil, builds, rates: new Map<Rig, number>() };
   for (const [name, measure] of Object.entries(PARTS)) if (parts.includes(name)) await measure(bench);
   if (isBadDay) await measureBadDay(parts, builds, options);

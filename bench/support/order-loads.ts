@@ -70,15 +70,19 @@ export async function measureOverload(rig: Rig, highestRate: number, durationMs:
   };
 }
 
+export const FAILED_LOCALLY = 'local activities that failed';
+
 export async function readHistories(rig: Rig, ids: readonly string[]): Promise<Round> {
   const connection = await Connection.connect({ address: rig.temporalAddress });
   const { workflow } = new Client({ connection, namespace: rig.id });
-  let [eager, timeouts, moved] = [0, 0, 0];
+  let [eager, timeouts, moved, failed] = [0, 0, 0, 0];
   await forEachLimited(ids, PARALLEL_HISTORIES, async (clientOrderId) => {
     const history = await workflow
       .getHandle(orderWorkflowId({ accountId: ACCOUNT_ID, clientOrderId }))
       .fetchHistory();
-    for (const event of history.events ?? []) {
+    const events = history.events ?? [];
+    failed += events.filter((event) => event.markerRecordedEventAttributes?.failure != null).length;
+    for (const event of events) {
       if (event.workflowExecutionStartedEventAttributes?.eagerExecutionAccepted === true) eager += 1;
       const timeout = event.workflowTaskTimedOutEventAttributes;
       // A task that no worker has begun only moves from one worker's own queue to the shared one.
@@ -91,6 +95,7 @@ export async function readHistories(rig: Rig, ids: readonly string[]): Promise<R
     'share of eager starts': eager / ids.length,
     'workflow tasks that timed out': timeouts,
     'tasks that waited too long for their worker': moved,
+    [FAILED_LOCALLY]: failed,
   };
 }
 
