@@ -45,6 +45,7 @@ function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
       minutes: { type: 'string', default: '3' },
       'rest-seconds': { type: 'string', default: '150' },
       'fill-seconds': { type: 'string' },
+      'delay-ms': { type: 'string' },
       venue: { type: 'string', default: 'rest' },
       rate: { type: 'string', default: '9' },
       impatient: { type: 'boolean', default: false },
@@ -55,7 +56,7 @@ function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
   });
   const seed = Number(values.seed);
   if (!Number.isSafeInteger(seed)) throw new Error(`--seed must be an integer, not ${values.seed}`);
-  const { venue: protocol, faults, 'fill-seconds': fillSeconds } = values;
+  const { venue: protocol, faults, 'fill-seconds': fillSeconds, 'delay-ms': delayMs } = values;
   if (protocol !== 'rest' && protocol !== 'fix' && protocol !== 'both')
     throw new Error(`--venue must be rest, fix or both, not ${protocol}`);
   if (values.transactions && protocol === 'fix') throw new Error('--transactions needs --venue rest or both');
@@ -68,6 +69,7 @@ function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
     isImpatient: values.impatient,
     usesTransactions: values.transactions,
     sharesServers: values['shared-servers'],
+    delayMs: delayMs === undefined ? undefined : positive('delay-ms', delayMs, 100),
     restTimeoutMs: positive('rest-seconds', values['rest-seconds'], 86_400) * 1_000,
     fillLimitMs: fillSeconds === undefined ? undefined : positive('fill-seconds', fillSeconds, 600) * 1_000,
   };

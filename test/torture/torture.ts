@@ -52,6 +52,8 @@ export interface TortureOptions {
   readonly leastTraffic?: Traffic;
   /** Uses the test servers in the environment, and leaves out the faults that would hit them. */
   readonly sharesServers: boolean;
+  /** Added to each round trip to PostgreSQL, except those of Temporal. */
+  readonly delayMs?: number | undefined;
   /** How long after the last fault everything must be in order. */
   readonly restTimeoutMs: number;
   /**
@@ -346,16 +348,18 @@ async function cancelAll(scene: Scene, before: Verdict): Promise<Verdict> {
 }
 
 async function startServers(
-  { sharesServers, faults }: TortureOptions,
+  { sharesServers, faults, delayMs = 0 }: TortureOptions,
   lifecycle: Lifecycle,
 ): Promise<Arena['servers']> {
   const refuse = (): never => {
-    throw new Error('faults of PostgreSQL, Temporal and Kafka need servers of their own, not shared ones');
+    throw new Error('delays and faults of PostgreSQL, Temporal and Kafka need servers of their own');
   };
+  if (sharesServers && delayMs > 0) refuse();
   if (sharesServers) return 'kinds' in faults && faults.kinds.some(hitsServer) ? refuse() : refuse;
   const starting = Servers.start();
   lifecycle.started('servers', async () => (await starting).stop());
   const servers = await starting;
+  await servers.postgresRelay.delay(delayMs);
   return () => servers;
 }
 
