@@ -1,5 +1,5 @@
 import type { VenueCommand } from '../src/contracts/venue-command';
-import type { Routed } from '../src/domain/venue';
+import { venueOf, type Routed } from '../src/domain/venue';
 import type { Publication } from '../src/domain/venue-command';
 import { localFirst } from './local-first';
 
@@ -8,5 +8,5 @@ import { localFirst } from './local-first';
  * executions, also if the order has ended.
  */
 export async function askVenueWorkflow(command: Routed<VenueCommand>): Promise<Publication> {
-  return localFirst('sendToVenue', command, 'ask about the order');
+  return localFirst('sendToVenue', command, `ask about the order at venue ${venueOf(command)}`);
 }

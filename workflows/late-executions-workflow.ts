@@ -10,6 +10,7 @@ import {
 import type { LateExecutionsCommand } from '../src/contracts/order-messages';
 import type { Execution } from '../src/domain/execution';
 import { orderWorkflowId } from '../src/domain/order';
+import { reportNames } from '../src/domain/order-story/steps';
 import { canBeCarried, enqueue, settleBatch, takeBatch } from './execution-queue';
 import { localFirst } from './local-first';
 import { executionsSignal } from './messages';
@@ -40,7 +41,7 @@ async function applyAll(
     const result = await localFirst(
       'applyExecutions',
       { accountId, clientOrderId, executions },
-      `apply ${executions.length} late executions`,
+      `keep until the order exists: ${reportNames(executions)}`,
     );
     settleBatch(queue, executions, result);
     const outcome = result.orderExists ? 'applied' : 'parked: the order does not exist yet';

@@ -8,6 +8,7 @@ import {
   workflowInfo,
 } from '@temporalio/workflow';
 import type { Activities } from '../activities';
+import { MAX_SUMMARY_LENGTH } from '../src/domain/order-story/steps';
 
 const LOCAL_TIMEOUT_MS = 2_000;
 /**
@@ -29,22 +30,24 @@ export type ActivityResult<N extends ActivityName> = Awaited<ReturnType<Activiti
 
 /**
  * Runs an activity as a local one first. That is fast, because it runs inside the workflow task, but the Temporal UI
- * doesn't show it. If it fails, the activity runs again as a regular one, and the UI shows its attempts, its last
+ * shows it only afterwards. If it fails, the activity runs again as a regular one, and the UI shows its attempts, its last
  * failure and its next retry. The activity may therefore run twice and must be idempotent.
  * @param resumesLast is needed if the workflow does something else meanwhile, see `yieldToOthers`
  */
 export async function localFirst<N extends ActivityName>(
   name: N,
   argument: ActivityArgument<N>,
-  summary: string,
+  description: string,
   resumesLast = false,
 ): Promise<ActivityResult<N>> {
+  const summary = description.slice(0, MAX_SUMMARY_LENGTH);
   const local = proxyLocalActivities<Activities>({
     startToCloseTimeout: Math.min(
       LOCAL_TIMEOUT_MS,
       Math.floor(workflowInfo().taskTimeoutMs * LOCAL_SHARE_OF_TASK),
     ),
     retry: { maximumAttempts: 1 },
+    summary,
   });
   const runLocally = local[name] as (argument: ActivityArgument<N>) => Promise<ActivityResult<N>>;
   try {

@@ -8,13 +8,9 @@ import type {
 } from '../src/contracts/order-messages';
 import type { CommandLedger } from '../src/domain/command-ledger';
 import type { Execution } from '../src/domain/execution';
-import {
-  orderSummary,
-  orderWorkflowId,
-  type OrderStatus,
-  type OrderTerms,
-  type ReplaceRequest,
-} from '../src/domain/order';
+import { orderWorkflowId, type OrderStatus, type OrderTerms, type ReplaceRequest } from '../src/domain/order';
+import type { Dispatch } from '../src/domain/order-story/dispatch';
+import { orderTitle, otherRuns } from '../src/domain/order-story/start';
 
 /** Delivers executions of one order, in the order in which they were consumed. Duplicates are allowed. */
 export const executionsSignal = defineSignal<[executions: readonly Execution[]]>('executions');
@@ -62,6 +58,8 @@ export const symbolAttribute = defineSearchAttributeKey('TekilSymbol', SearchAtt
 export const attentionAttribute = defineSearchAttributeKey('TekilAttention', SearchAttributeType.KEYWORD);
 
 export interface OrderWorkflowInput {
+  /** Why this run was started, unless for a new request. It comes first, so the Temporal UI shows it on a run's first page. */
+  readonly startReason?: string;
   readonly command: AcceptOrderCommand;
   /** How long a replacement may take to reach the venue adapter. */
   readonly sendWindowMs: number;
@@ -71,11 +69,13 @@ export interface OrderWorkflowInput {
   readonly maxSignalsPerRun: number;
   /** Every new run has it; see `earlier-releases.ts`. */
   readonly resumesLast?: true;
+  /** For the link in the details. */
+  readonly consoleUrl?: string | undefined;
   /** The state of the previous run; absent in the first run. */
   readonly carried?: CarriedOrder;
 }
 
-export type ChangingInput = Pick<OrderWorkflowInput, 'command' | 'carried'>;
+export type ChangingInput = Pick<OrderWorkflowInput, 'startReason' | 'command' | 'carried'>;
 
 interface OrderStartOptions {
   readonly workflowId: string;
@@ -83,19 +83,23 @@ interface OrderStartOptions {
   readonly args: [OrderWorkflowInput];
   readonly memo: Record<string, unknown>;
   readonly staticSummary: string;
+  readonly staticDetails?: string;
   readonly typedSearchAttributes: SearchAttributePair[];
 }
 
 /** How the workflow of an order is started, by a client of Temporal or by the order's group. */
 export function orderStartOptions(settings: OrderRunSettings, input: ChangingInput): OrderStartOptions {
   const { request, acceptBy } = input.command;
-  const { workflowTaskTimeoutMs, sendWindowMs, answerTimeoutMs, maxSignalsPerRun } = settings;
+  const { workflowTaskTimeoutMs, sendWindowMs, answerTimeoutMs, maxSignalsPerRun, consoleUrl } = settings;
   return {
     workflowId: orderWorkflowId(request),
     workflowTaskTimeout: workflowTaskTimeoutMs,
-    args: [{ ...input, sendWindowMs, answerTimeoutMs, maxSignalsPerRun, resumesLast: true }],
+    args: [{ ...input, sendWindowMs, answerTimeoutMs, maxSignalsPerRun, resumesLast: true, consoleUrl }],
     memo: { acceptBy },
-    staticSummary: orderSummary(request),
+    staticSummary: orderTitle(request),
+    ...(input.startReason !== undefined && {
+      staticDetails: `${input.startReason}\n\n${otherRuns(request, settings.workflowListUrl)}`,
+    }),
     typedSearchAttributes: [
       { key: accountIdAttribute, value: request.accountId },
       { key: symbolAttribute, value: request.symbol },
@@ -110,6 +114,8 @@ export interface CarriedOrder {
   readonly cumulativeQuantity: string;
   readonly needsAttention: boolean;
   readonly ledger: CommandLedger;
+  /** Absent if 0.7.0 or an earlier release has started the run. */
+  readonly dispatch?: Dispatch;
   /** The latest cancel that a client requested. */
   readonly cancel: { readonly attempt: number; readonly sentBy?: Sender } | undefined;
   /** The present quantity and limit price; empty if the order was never replaced. */

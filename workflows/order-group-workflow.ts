@@ -13,6 +13,7 @@ import {
 import type { GroupActivities } from '../activities';
 import type { GroupDelivery, OrderRunSettings } from '../src/contracts/order-messages';
 import type { GroupKey } from '../src/domain/order-groups/group';
+import { MAX_SUMMARY_LENGTH } from '../src/domain/order-story/steps';
 import { orderStartOptions, wakeSignal } from './messages';
 import type { orderWorkflow } from './order-workflow';
 
@@ -21,9 +22,6 @@ const MAX_ROUNDS = 100;
 /** What a plan still lists after this time is delivered again. */
 const REDELIVER_AFTER_MS = 4_000;
 const ACTIVITY_TIMEOUT_MS = 10_000;
-
-/** Temporal limits a summary to 400 bytes. */
-const MAX_SUMMARY_LENGTH = 200;
 
 /** Not a local activity: this workflow is never repaired from its history, so it avoids their trouble with replays. */
 function advance(key: GroupKey, summary: string): ReturnType<GroupActivities['advanceGroup']> {

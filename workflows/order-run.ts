@@ -2,7 +2,10 @@ import { setCurrentDetails, upsertSearchAttributes, workflowInfo } from '@tempor
 import { newLedger } from '../src/domain/command-ledger';
 import { commandRules, type CommandRules } from '../src/domain/command-rules';
 import type { Execution } from '../src/domain/execution';
-import { isTerminal, type OrderStatus, orderSummary } from '../src/domain/order';
+import { isTerminal, type OrderStatus } from '../src/domain/order';
+import { orderDetails } from '../src/domain/order-story/details';
+import { afterProgress, type Dispatch } from '../src/domain/order-story/dispatch';
+import { START_REASONS } from '../src/domain/order-story/start';
 import { applies, resumesLast } from './earlier-releases';
 import { canBeCarried } from './execution-queue';
 import { localFirst, type ActivityArgument, type ActivityName, type ActivityResult } from './local-first';
@@ -20,6 +23,7 @@ export interface OrderRun extends CarriedState {
   readonly rules: CommandRules;
   accepted: CarriedOrder['accepted'] | undefined;
   readonly queue: Execution[];
+  dispatch: Dispatch;
   signals: number;
   /** True while venue commands are being sent. */
   isSending: boolean;
@@ -44,6 +48,7 @@ export function createRun(input: OrderWorkflowInput): OrderRun {
     cumulativeQuantity: '0',
     needsAttention: false,
     ledger: newLedger({ sendByMs: Date.parse(sendBy), ...expiry }),
+    dispatch: 'unknown',
     cancel: undefined,
     terms: {},
     replacement: {},
@@ -76,7 +81,12 @@ export function runActivity<N extends ActivityName>(
 export function nextInput(run: OrderRun, accepted: CarriedOrder['accepted']): OrderWorkflowInput {
   const { status, cumulativeQuantity, needsAttention, ledger, cancel, terms, replacement, queue } = run;
   const state = { status, cumulativeQuantity, needsAttention, ledger, cancel, terms, replacement };
-  return { ...run.input, carried: { accepted, ...state, queue } };
+  const { startReason, ...input } = run.input;
+  return {
+    startReason: START_REASONS.long,
+    ...input,
+    carried: { accepted, ...state, dispatch: run.dispatch, queue },
+  };
 }
 
 export function isFinished(run: OrderRun): boolean {
@@ -107,6 +117,7 @@ export function showStatus(run: OrderRun, status: OrderStatus, needsAttention = 
   const isChanged = attention !== attentionFor(run.status, run.needsAttention);
   run.status = status;
   run.needsAttention = needsAttention;
+  run.dispatch = afterProgress(run.dispatch, run);
   const value = attention === 'REFUSED' ? shownStatus(run) : attention;
   if (isChanged) upsertSearchAttributes([{ key: attentionAttribute, value }]);
   showDetails(run);
@@ -117,13 +128,23 @@ export function shownStatus({ accepted, status }: OrderRun): ShownStatus {
   return accepted?.outcome === 'undecided' && status === 'REFUSED' ? 'UNDECIDED' : status;
 }
 
+const CANCEL_ADVICE =
+  '*Request Cancellation* has no effect on an order. Cancel it in the console, or with `POST /v1/orders/{clientOrderId}/cancel`.';
+
 export function showDetails(run: OrderRun): void {
-  const { request } = run.input.command;
-  const { quantity } = { ...request, ...run.terms };
-  const state = `${orderSummary(request)}: **${shownStatus(run)}**${refusalText(run)}, filled ${run.cumulativeQuantity} of ${quantity}`;
-  const advice =
-    '*Request Cancellation* has no effect on an order. Cancel it in the console, or with `POST /v1/orders/{clientOrderId}/cancel`.';
-  setCurrentDetails(run.isCancelMistaken ? `${state}\n\n${advice}` : state);
+  const { input, accepted, cumulativeQuantity } = run;
+  const paragraphs = orderDetails({
+    request: { ...input.command.request, ...run.terms },
+    accepted,
+    status: shownStatus(run),
+    cumulativeQuantity,
+    dispatch: afterProgress(run.dispatch, run),
+    consoleUrl: input.consoleUrl,
+  });
+  // Temporal gives such a run neither a summary nor fixed details.
+  if (workflowInfo().continuedFromExecutionRunId !== undefined) paragraphs.push(START_REASONS.long);
+  if (run.isCancelMistaken) paragraphs.push(CANCEL_ADVICE);
+  setCurrentDetails(paragraphs.join('\n\n'));
 }
 
 const UNUSUAL: ReadonlySet<OrderStatus> = new Set(['UNACKNOWLEDGED', 'REFUSED', 'REJECTED', 'EXPIRED']);
@@ -132,9 +153,4 @@ const UNUSUAL: ReadonlySet<OrderStatus> = new Set(['UNACKNOWLEDGED', 'REFUSED', 
 function attentionFor(status: OrderStatus, needsAttention: boolean): OrderStatus | 'ATTENTION' | null {
   if (UNUSUAL.has(status)) return status;
   return needsAttention ? 'ATTENTION' : null;
-}
-
-function refusalText({ accepted }: OrderRun): string {
-  if (accepted?.code === undefined) return '';
-  return accepted.reason === undefined ? ` (${accepted.code})` : ` (${accepted.code}: ${accepted.reason})`;
 }

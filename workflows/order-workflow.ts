@@ -14,7 +14,9 @@ import {
 } from '../src/domain/command-ledger';
 import type { Execution } from '../src/domain/execution';
 import { withExecutions, withRefusedCancel } from '../src/domain/ledger-reports';
-import { isTerminal, type OrderStatus, orderSummary } from '../src/domain/order';
+import { isTerminal, type OrderStatus } from '../src/domain/order';
+import { afterAcceptance } from '../src/domain/order-story/dispatch';
+import { acceptanceSummary, bookingSummary, replacementSummary } from '../src/domain/order-story/steps';
 import { checkInput } from './check-input';
 import { enqueue, settleBatch, takeBatch } from './execution-queue';
 import {
@@ -54,8 +56,7 @@ export function orderWorkflow(input: OrderWorkflowInput): Promise<OrderWorkflowR
   const run = createRun(input);
   // Before the first await: signals and updates may already be waiting.
   setHandlers(run);
-  // Temporal doesn't pass the summary on to the next run. The details begin with it.
-  if (input.carried !== undefined) showDetails(run);
+  showDetails(run);
   CancellationScope.current().cancelRequested.catch(() => {
     run.isCancelMistaken = true;
     showDetails(run);
@@ -120,8 +121,9 @@ function setHandlers(run: OrderRun): void {
 
 async function accept(run: OrderRun): Promise<CarriedOrder['accepted']> {
   const { command } = run.input;
-  const accepted = await runActivity(run, 'acceptOrder', command, `accept ${orderSummary(command.request)}`);
+  const accepted = await runActivity(run, 'acceptOrder', command, acceptanceSummary(command.request));
   run.accepted = accepted;
+  run.dispatch = afterAcceptance(accepted.status, accepted.publication);
   showStatus(run, accepted.status);
   run.ledger = withAcceptance(run.ledger, accepted, run.rules, Date.now());
   if (accepted.parkedExecutions) await applyExecutions(run, [], true);
@@ -138,7 +140,7 @@ async function applyExecutions(
     run,
     'applyExecutions',
     { accountId, clientOrderId, executions: batch, ...(includeParked ? { includeParked } : {}) },
-    `apply ${batch.length} executions`,
+    bookingSummary(batch, isTerminal(run.status)),
   );
   const executions = settleBatch(run.queue, batch, result).filter(
     ({ source }) => result.foreignSources?.includes(source) !== true,
@@ -171,7 +173,7 @@ async function requestReplacement(
     run,
     'requestReplacement',
     { accountId, clientOrderId, ...request },
-    'record a replacement',
+    replacementSummary(request),
   );
   if (pending !== undefined) {
     run.replacement = pending.terms;

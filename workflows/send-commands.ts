@@ -22,10 +22,12 @@ import {
 } from '../src/domain/command-ledger';
 import { isTerminal } from '../src/domain/order';
 import type { Charged } from '../src/domain/commission-terms';
-import type { Routed } from '../src/domain/venue';
+import { afterPublication } from '../src/domain/order-story/dispatch';
+import { stepSummary } from '../src/domain/order-story/steps';
+import { venueOf, type Routed } from '../src/domain/venue';
 import { MAY_BE_PUBLISHED, type Publication } from '../src/domain/venue-command';
 import { applies } from './earlier-releases';
-import { isLong, runActivity, showStatus, type OrderRun } from './order-run';
+import { isLong, runActivity, showDetails, showStatus, type OrderRun } from './order-run';
 
 type PublishStep = Extract<CommandStep, { readonly do: 'publish' }>;
 
@@ -59,18 +61,19 @@ async function perform(run: OrderRun, step: CommandStep): Promise<void> {
       const waitMs = step.untilMs === undefined ? undefined : Math.max(step.untilMs - Date.now(), 1);
       await (waitMs === undefined
         ? condition(() => isInterrupted(run, step))
-        : condition(() => isInterrupted(run, step), waitMs));
+        : condition(() => isInterrupted(run, step), waitMs, { summary: summaryOf(run, step) }));
       return;
     }
     case 'publish': {
       const publication = await publish(run, step);
       if (publication === undefined) return;
       run.ledger = withPublication(run.ledger, step.command, publication, run.rules, Date.now());
+      if (step.command === 'NEW_ORDER') showPublication(run, publication);
       return;
     }
     case 'request cancel': {
       const command = { ...key, ...cancelRequest(run, step.attempt) };
-      const result = await runActivity(run, 'requestCancel', command, `record cancel ${step.attempt}`);
+      const result = await runActivity(run, 'requestCancel', command, summaryOf(run, step));
       run.ledger = withRecordedCancel(run.ledger, result, run.rules, Date.now());
       showStatus(run, result.status);
       return;
@@ -80,7 +83,12 @@ async function perform(run: OrderRun, step: CommandStep): Promise<void> {
       return;
     case 'end': {
       const { status, reason } = step;
-      const result = await runActivity(run, 'endUnsentOrder', { ...key, status, reason }, reason);
+      const result = await runActivity(
+        run,
+        'endUnsentOrder',
+        { ...key, status, reason },
+        summaryOf(run, step),
+      );
       // The venue may have reported something after all. Then the order stays live.
       run.ledger = withOrderStatus(run.ledger, result.status);
       showStatus(run, result.status);
@@ -88,17 +96,25 @@ async function perform(run: OrderRun, step: CommandStep): Promise<void> {
   }
 }
 
+function summaryOf({ accepted, status, dispatch, ledger, rules }: OrderRun, step: CommandStep): string {
+  return stepSummary(step, { venue: venueOf(accepted ?? {}), status, dispatch, ledger, rules });
+}
+
+function showPublication(run: OrderRun, publication: Publication): void {
+  run.dispatch = afterPublication(run.dispatch, publication);
+  showDetails(run);
+}
+
 /** The database may say that the answer can still be among the reports that aren't booked yet. */
 async function giveUp(run: OrderRun, step: Extract<CommandStep, { readonly do: 'give up' }>): Promise<void> {
   const { accountId, clientOrderId } = run.input.command.request;
   const { command, attempt, sent } = step;
-  const summary = `record that ${command} ${attempt} ${sent ? 'got no answer' : 'was not sent'}`;
   const overdue = {
     sinceMs: overdueSince(run.ledger.attempts[command]),
     hasExecutions: run.queue.length > 0,
   };
   const given = { accountId, clientOrderId, command, attempt, sent, ...(sent && { overdue }) };
-  const result = await runActivity(run, 'giveUpCommand', given, summary);
+  const result = await runActivity(run, 'giveUpCommand', given, summaryOf(run, step));
   run.ledger =
     result.waitMs === undefined
       ? withGivenUp(run.ledger, command, result, run.rules, Date.now())
@@ -128,7 +144,7 @@ async function publish(run: OrderRun, step: PublishStep): Promise<Publication | 
     cancellationType: ActivityCancellationType.WAIT_CANCELLATION_COMPLETED,
     // The first doubt ends the retries, because the ledger must know about it.
     retry: { ...RETRY, nonRetryableErrorTypes: step.isDoubtful ? [] : [MAY_BE_PUBLISHED, ATTEMPT_TIMEOUT] },
-    summary: `send ${step.command} ${step.attempt}`,
+    summary: summaryOf(run, step),
   });
   const scope = new CancellationScope();
   const publishing = scope.run(() => sendToVenue(venueCommand(run, step)));

@@ -21,6 +21,7 @@ import type {
   SubmissionKind,
   SubmissionResult,
 } from '../src/contracts/submissions';
+import { markdownCode } from '../src/domain/markdown';
 import { wakeSignal } from './messages';
 
 /** A round has about eleven events, so the history stays short however long an order rests. */
@@ -181,6 +182,6 @@ function describe(round: Round, { isCancelled }: Progress): string {
     case 'open':
       return `${round.status}; waits for ${isCancelled ? 'the cancel' : 'the end'}`;
     case 'postponed':
-      return `will try again: \`${round.reason.replaceAll(/[`\s]+/g, ' ').slice(0, MAX_REASON_LENGTH)}\``;
+      return `will try again: ${markdownCode(round.reason.slice(0, MAX_REASON_LENGTH))}`;
   }
 }

@@ -18,15 +18,7 @@ export function useFilter(): readonly [filter: Filter, change: (changes: Filter)
   return [filter, change];
 }
 
-export function orderPath({
-  accountId,
-  clientOrderId,
-}: {
-  readonly accountId: string;
-  readonly clientOrderId: string;
-}): string {
-  return `/orders/${accountId}/${encodeURIComponent(clientOrderId)}`;
-}
+export { orderPath } from '../domain/order';
 
 export function groupPath({
   accountId,

@@ -190,4 +190,8 @@ export interface OrderRunSettings {
   readonly sendWindowMs: number;
   readonly answerTimeoutMs: number;
   readonly maxSignalsPerRun: number;
+  /** The console as browsers see it, without a slash at its end. */
+  readonly consoleUrl?: string | undefined;
+  /** The Temporal UI's list of the workflows in Tekil's namespace. */
+  readonly workflowListUrl?: string | undefined;
 }

@@ -282,6 +282,7 @@ function environmentOf(
   return {
     API_PORT: String(ports.api),
     CONSOLE_PORT: String(ports.consolePages),
+    CONSOLE_URL: `http://127.0.0.1:${environment['CONSOLE_PORT'] ?? ports.consolePages}`,
     ...(temporalUiUrl === undefined ? {} : { TEMPORAL_UI_URL: temporalUiUrl }),
     GATE_PORT: String(ports.gate),
     QUOTE_GATE_URL: `http://127.0.0.1:${environment['GATE_PORT'] ?? ports.gate}`,

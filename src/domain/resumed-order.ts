@@ -22,6 +22,8 @@ export interface ResumableOrder extends Charged<Routed<Linked<OrderRequest>>> {
   readonly refused?: { readonly code: string; readonly refusal?: string };
   readonly cumulativeQuantity: string;
   readonly needsAttention: boolean;
+  /** Present if the venue has given the order an id. */
+  readonly hasVenueOrderId?: true;
   readonly cancelAttempt: number;
   readonly isCancelPending: boolean;
   /** The latest replacement that was sent to the venue; null if none. */
@@ -48,7 +50,16 @@ export interface GroupPublication {
 /** The request of an order, with its present terms. */
 export function requestOf(order: ResumableOrder): Linked<OrderRequest> {
   const { requestHash, acceptedAt, status, cumulativeQuantity, needsAttention, replacement, ...rest } = order;
-  const { cancelAttempt, isCancelPending, publication, route, commission, refused, ...request } = rest;
+  const {
+    cancelAttempt,
+    isCancelPending,
+    publication,
+    route,
+    commission,
+    refused,
+    hasVenueOrderId,
+    ...request
+  } = rest;
   return request;
 }
 

@@ -120,7 +120,7 @@ async function lookAfterOrders(recovery: Recovery): Promise<string[]> {
     await forEachLimited(page, PARALLEL, async (key) => {
       left.push(...(await pursueRequests(recovery, key)));
       // A workflow that has just started asks the venue by itself.
-      if ((await workflows.resume(key)) === 'started') started.add(1);
+      if ((await workflows.resume(key, [], 'recovery')) === 'started') started.add(1);
       else await ask(key);
     });
   }

@@ -81,7 +81,11 @@ async function replaceOrderRun(parts: RepairParts, repair: Repair): Promise<void
     // This is what the next attempt of the failed task would have done. The key in the database prevents a second order.
     await workflows.start(command, true);
     await pollUntil(() => findOrder(pool, key), DECISION_WAIT);
-  } else if ((await workflows.resume(key)) === 'running' && isCancelPending && cancel !== undefined) {
+  } else if (
+    (await workflows.resume(key, [], 'repair')) === 'running' &&
+    isCancelPending &&
+    cancel !== undefined
+  ) {
     // The run may have gone on by itself and continued as new. Then its successor has not read the database.
     await workflows.requestCancel(key, cancel.attempt, cancel.sentBy);
   }

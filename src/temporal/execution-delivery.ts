@@ -86,7 +86,7 @@ async function signalLate(
           args: [{ accountId: key.accountId, clientOrderId: key.clientOrderId }],
           signal: executionsSignal,
           signalArgs: [executions],
-          staticSummary: 'late executions',
+          staticSummary: 'late executions of an order that Tekil does not know',
           typedSearchAttributes: [{ key: accountIdAttribute, value: key.accountId }],
         },
       ),

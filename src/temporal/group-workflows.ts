@@ -6,6 +6,7 @@ import {
 } from '@temporalio/client';
 import type { orderGroupWorkflow } from '../../workflows';
 import { accountIdAttribute, symbolAttribute, wakeSignal } from '../../workflows/messages';
+import { markdownCode } from '../domain/markdown';
 import { groupSummary, groupWorkflowId, type GroupRequest } from '../domain/order-groups/group';
 import { callTemporal } from './connection';
 import type { OrderQueue } from './list-runs';
@@ -68,7 +69,7 @@ function startOptions(
     workflowId: groupWorkflowId(request),
     workflowTaskTimeout: workflowTaskTimeoutMs,
     args: [{ accountId, groupId }, groupSummary(request)],
-    staticSummary: groupSummary(request),
+    staticSummary: markdownCode(groupSummary(request)),
     staticDetails: WHERE_ORDERS_ARE,
     typedSearchAttributes: [
       { key: accountIdAttribute, value: accountId },

@@ -2,6 +2,7 @@ import type { OrderWorkflowResult, SentReplacement } from '../../workflows/messa
 import type { AcceptOrderCommand, Sender } from '../contracts/order-messages';
 import type { Execution, ExecutionBatch } from '../domain/execution';
 import type { OrderKey } from '../domain/order';
+import type { ResumeCause } from '../domain/order-story/start';
 
 /** Temporal didn't accept a call in time. It may or may not have taken effect; repeating it is safe. */
 export class TemporalUnavailableError extends Error {
@@ -28,11 +29,13 @@ export interface OrderWorkflows {
    * Starts the workflow of an order that has none, because it had ended, was terminated or got lost. It continues with the order as
    * it is in the database, applies the executions and, if the order is open, asks the venue about it. Without executions, nothing
    * is started for an order that has ended. The first workflow of a group's order doesn't ask. Safe to repeat.
+   * @param cause is only shown in the Temporal UI
    * @throws {TemporalUnavailableError}
    */
   resume(
     key: OrderKey,
     executions?: readonly Execution[],
+    cause?: ResumeCause,
   ): Promise<'started' | 'running' | 'ended' | 'unknown'>;
   /**
    * What is known about an order from its closed workflow. Undefined if there is none with a valid input.

@@ -23,6 +23,8 @@ import { deadlinesOf, type DeadlineRules } from '../domain/deadlines';
 import type { Execution } from '../domain/execution';
 import { isTerminal, type OrderKey, orderWorkflowId } from '../domain/order';
 import { INVALID_INPUT } from '../domain/order-input';
+import { storedDispatch } from '../domain/order-story/dispatch';
+import { resumeReason, START_REASONS, type ResumeCause } from '../domain/order-story/start';
 import { firstLedger, requestOf, resumedLedger, type ResumableOrder } from '../domain/resumed-order';
 import { callTemporal } from './connection';
 import { TemporalNotReadyError, type ClosedRun, type OrderWorkflows } from './interfaces';
@@ -46,7 +48,7 @@ export function createOrderWorkflows(client: Client, options: OrderWorkflowsOpti
   return {
     start: (command, isRepeated = false) => start(client, options, command, isRepeated),
     findClosedRun: (key) => findClosedRun(client, options, key),
-    resume: (key, executions) => resume(client, options, key, executions),
+    resume: (key, executions, cause) => resume(client, options, key, executions, cause),
     requestCancel: (key, attempt, sentBy) =>
       update(client, calls, key, 'the cancel request', (handle) =>
         handle.executeUpdate(cancelUpdate, { updateId: cancelUpdateId(attempt), args: [sentBy] }),
@@ -68,7 +70,10 @@ async function start(
     const handle = await callTemporal(client, options.rpcTimeoutMs, 'the order', () =>
       client.workflow.start<typeof orderWorkflow>('orderWorkflow', {
         taskQueue: options.taskQueue,
-        ...orderStartOptions(options, { command }),
+        ...orderStartOptions(options, {
+          ...(isRepeated && { startReason: START_REASONS.undecided }),
+          command,
+        }),
         workflowIdConflictPolicy: WorkflowIdConflictPolicy.USE_EXISTING,
         workflowIdReusePolicy: isRepeated
           ? WorkflowIdReusePolicy.ALLOW_DUPLICATE
@@ -93,13 +98,15 @@ async function resume(
   options: OrderWorkflowsOptions,
   key: OrderKey,
   executions: readonly Execution[] = [],
+  cause: ResumeCause = 'missing',
 ): ReturnType<OrderWorkflows['resume']> {
   const order = await options.findOrder(key);
   if (order === undefined) return 'unknown';
   if (isTerminal(order.status) && executions.length === 0) return 'ended';
   const { publication, ...rest } = order;
-  if (publication !== undefined && (await startRun(client, options, order, executions))) return 'started';
-  return (await startRun(client, options, rest, executions)) ? 'started' : 'running';
+  if (publication !== undefined && (await startRun(client, options, order, executions, cause)))
+    return 'started';
+  return (await startRun(client, options, rest, executions, cause)) ? 'started' : 'running';
 }
 
 /**
@@ -111,12 +118,17 @@ async function startRun(
   options: OrderWorkflowsOptions,
   order: ResumableOrder,
   executions: readonly Execution[],
+  cause: ResumeCause,
 ): Promise<boolean> {
+  const input = {
+    startReason: resumeReason(order, executions, cause),
+    ...resumedInput(order, executions, options, Date.now()),
+  };
   try {
     await callTemporal(client, options.rpcTimeoutMs, 'the order', () =>
       client.workflow.start<typeof orderWorkflow>('orderWorkflow', {
         taskQueue: options.taskQueue,
-        ...orderStartOptions(options, resumedInput(order, executions, options, Date.now())),
+        ...orderStartOptions(options, input),
         workflowIdConflictPolicy: WorkflowIdConflictPolicy.FAIL,
         workflowIdReusePolicy:
           order.publication === undefined
@@ -174,6 +186,7 @@ function resumedInput(
       cumulativeQuantity,
       needsAttention,
       ledger: publication === undefined ? ledger : firstLedger(ledger, publication, rules),
+      dispatch: storedDispatch(order),
       cancel: undefined,
       terms: {},
       replacement: replacement?.terms ?? {},

@@ -85,7 +85,7 @@ describe('an order', () => {
     const run = operator.client.workflow.getHandle(orderWorkflowId({ accountId: client.accountId, ...body }));
     expect(await run.result()).toMatchObject({ outcome: 'refused', code, reason: quote.reason });
     const { currentDetails } = await run.query<{ currentDetails: string }>('__temporal_workflow_metadata');
-    expect(currentDetails).toContain(`**REFUSED** (${code}: ${quote.reason})`);
+    expect(currentDetails).toContain(`**REFUSED** (${code}: \`${quote.reason}\`)`);
     await waitFor('the search attribute', async () => {
       const { typedSearchAttributes } = await run.describe();
       return typedSearchAttributes.get(attentionAttribute) === 'REFUSED';

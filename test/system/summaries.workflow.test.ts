@@ -45,7 +45,7 @@ beforeAll(async () => {
     advanceGroup: ({ groupId }) => Promise.resolve({ ...(groupId === TYPED ? round : waiting), orderRuns }),
     deliverToChild: () => Promise.resolve(),
   };
-  // Only a regular activity has a summary.
+  // Each step then has a summary as a local activity, and as a regular one.
   const regular = Object.entries(recordingActivities().activities).map(
     ([name, activity]: [string, (argument: unknown) => Promise<unknown>]) => [
       name,
@@ -90,7 +90,7 @@ test('the ids of an order, its replacement and its fill are no Markdown', async 
   await handle.signal(executionsSignal, [
     anExecutionOf(order, 'FILL', { executionId: TYPED, quantity: '4' }),
   ]);
-  await expectNoId(handle.workflowId, 'accept buy', 'replacement', 'filled 4');
+  await expectNoId(handle.workflowId, 'check buy', 'replacement', 'filled 4');
 });
 
 test('the id of an order with late executions is no Markdown', async () => {

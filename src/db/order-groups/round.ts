@@ -1,6 +1,7 @@
 import type { GroupDelivery, GroupRound } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
 import type { DeadlineRules } from '../../domain/deadlines';
+import { markdownCode } from '../../domain/markdown';
 import { groupSummary, isLive } from '../../domain/order-groups/group';
 import type { Plan } from '../../domain/order-groups/situation';
 import { findOrder } from '../orders/orders';
@@ -19,7 +20,7 @@ export function roundOf({ request }: GroupRow, plan: Plan, nowMs: number): Omit<
   const { status, filledQuantity, openQuantity, protectedQuantity, attention, nextStep, wakeAtMs } = plan;
   const stop = request.stopLoss === undefined ? '' : `, protected ${protectedQuantity}`;
   const details = [
-    `${groupSummary(request)}: **${status}**, filled ${filledQuantity}, open ${openQuantity}${stop}`,
+    `${markdownCode(groupSummary(request))}: **${status}**, filled ${filledQuantity}, open ${openQuantity}${stop}`,
     ...attention.map((reason) => `Needs attention: ${reason}.`),
     ...(nextStep === undefined ? [] : [`Next step: ${nextStep}.`]),
   ].join('\n\n');

@@ -21,6 +21,7 @@ export async function findResumableOrder(
     ...{ requestHash, acceptedAt, status, cumulativeQuantity, cancelAttempt },
     ...(code === null ? {} : { refused: { code, ...(answer && { refusal: answer.body }) } }),
     needsAttention: order.attention !== null,
+    ...(order.venueOrderId === null ? {} : { hasVenueOrderId: true }),
     isCancelPending: order.cancelRequestedAt !== null,
     replacement: await findLatestReplacement(queryable, key),
     ...(order.groupId === null && !order.closeOut ? {} : await findGroupFacts(queryable, order.id)),

@@ -13,6 +13,7 @@ import { createOrderWorkflows, type OrderWorkflowsOptions } from '../../temporal
 export function orderWorkflowSettings(
   config: Config,
 ): Omit<OrderWorkflowsOptions, 'eagerStart' | 'findOrder'> {
+  const uiUrl = linkBase(config.TEMPORAL_UI_URL);
   return {
     taskQueue: config.TEMPORAL_TASK_QUEUE,
     rpcTimeoutMs: config.TEMPORAL_RPC_TIMEOUT_MS,
@@ -23,7 +24,17 @@ export function orderWorkflowSettings(
     tradingDayEnd: config.TRADING_DAY_END,
     tradingDayMarginMs: config.TRADING_DAY_MARGIN_MS,
     maxSignalsPerRun: config.ORDER_MAX_SIGNALS_PER_RUN,
+    consoleUrl: linkBase(config.CONSOLE_URL),
+    workflowListUrl:
+      uiUrl && `${uiUrl}/namespaces/${encodeURIComponent(config.TEMPORAL_NAMESPACE)}/workflows`,
   };
+}
+
+/** An address without credentials, query or final slash. Only sign-on checks CONSOLE_URL, so any other text means no link. */
+function linkBase(address = ''): string | undefined {
+  if (!/^https?:\/\//.test(address) || !URL.canParse(address)) return undefined;
+  const { origin, pathname } = new URL(address);
+  return origin + pathname.replace(/\/$/, '');
 }
 
 /** Connects a process to the workflows of orders. `eagerStart` needs an order worker on the same connection. */
