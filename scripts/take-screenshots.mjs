@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { Client, Connection } from '@temporalio/client';
 import { chromium } from 'playwright-core';
 import { ROOT } from './lib/checkout.mjs';
+import { takeHistories } from './lib/history-pictures.mjs';
 
 // `npm run screenshots` takes the pictures of the documentation again, from the system that `npm start` is running.
+// With the argument `histories`, it takes only those of the Temporal UI, which need no demo.
 
 const IMAGES = join(ROOT, 'docs', 'images');
 const TIMEOUT_MS = 30_000;
@@ -15,23 +16,19 @@ const SETTLE_MS = 2_000;
 const require = createRequire(import.meta.url);
 const { readRunningSystem } = require(`${ROOT}/dist/src/dev/running-system.js`);
 const { which } = require(`${ROOT}/dist/src/dev/programs/commands.js`);
-const { pollUntil } = require(`${ROOT}/dist/src/platform/repeat.js`);
-const { startOrder } = require(`${ROOT}/dist/client/temporal.js`);
 const system = readRunningSystem(process.env['TEKIL_DATA'] ?? join(ROOT, '.tekil-data'));
 if (system === undefined) throw new Error('No system is running. Start it with "npm start".');
 
-const clientOrderId = await findOrder();
-const workflowId = `order:${system.accountId}:${clientOrderId}`;
 const browser = await chromium.launch({
   executablePath: process.env['CHROMIUM'] ?? which('chromium') ?? which('google-chrome'),
   args: ['--disable-background-networking'],
 });
 try {
-  await take('quote-gate.png', system.gateUrl, 'EURUSD', { width: 900, height: 560 });
-  const run = `${system.temporalUiUrl}/namespaces/default/workflows/${encodeURIComponent(workflowId)}`;
-  await take('order-workflow.png', run, 'Timeline', { width: 1280, height: 1370 });
-  await takeConsole();
-  await takeRetry();
+  if (process.argv[2] !== 'histories') {
+    await take('quote-gate.png', system.gateUrl, 'EURUSD', { width: 900, height: 560 });
+    await takeConsole(await findOrder());
+  }
+  await takeHistories(browser, system);
 } finally {
   await browser.close();
 }
@@ -63,38 +60,8 @@ async function take(file, url, text, viewport) {
   console.log(`docs/images/${file}`);
 }
 
-/** An order that waits for the quote gate, which is suspended meanwhile. */
-async function takeRetry() {
-  const connection = await Connection.connect({ address: system.temporalAddress });
-  const client = new Client({ connection });
-  const order = { accountId: system.accountId, clientOrderId: `retry-${Date.now().toString(36)}` };
-  const terms = { symbol: 'EURUSD', side: 'buy', quantity: '10', type: 'market', timeInForce: 'day' };
-  const { pid } = system.services['quote-health'];
-  process.kill(pid, 'SIGSTOP');
-  try {
-    await startOrder(client, { ...order, ...terms });
-    const id = `order:${order.accountId}:${order.clientOrderId}`;
-    const findRetry = async () => {
-      const run = await client.workflow
-        .getHandle(id)
-        .describe()
-        .catch(() => undefined);
-      return run?.raw.pendingActivities[0]?.attempt > 3 ? run : undefined;
-    };
-    const { runId } = await pollUntil(findRetry, { timeoutMs: TIMEOUT_MS, intervalMs: 100 });
-    const runs = `${system.temporalUiUrl}/namespaces/default/workflows/${encodeURIComponent(id)}`;
-    await take('temporal-retry.png', `${runs}/${runId}/pending-activities`, 'quote gate', {
-      width: 1280,
-      height: 605,
-    });
-  } finally {
-    process.kill(pid, 'SIGCONT');
-    await connection.close();
-  }
-}
-
 /** The first page of the console, the blotter, the life of an order, and the newest group. */
-async function takeConsole() {
+async function takeConsole(clientOrderId) {
   const page = await browser.newPage({ colorScheme: 'light', viewport: { width: 1440, height: 900 } });
   await page.goto(system.consoleUrl, { timeout: TIMEOUT_MS });
   await page.getByLabel('API key of an operator').fill(readFileSync(system.operatorKeyFile, 'utf8').trim());
