@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { accountNameBody } from '../contracts/accounts';
 import type { Once } from '../db/once';
 import { listAccounts, nameAccount } from '../db/operators/accounts';
+import { registerAccountState } from './account-state';
 import { jsonOption, printCsv, printOne, tableOption, type ReadOptions } from './output';
 import { keyed, keyOption } from './retries';
 import {
@@ -14,9 +15,12 @@ import {
   type ActionOptions,
 } from './shared';
 
-/** `tekil accounts list|set` */
+const OPTIONAL_COLUMNS = ['displayName', 'openedAt', 'closedAt'];
+
+/** `tekil accounts list|set|open|close|reopen` */
 export function registerAccounts(program: Command): void {
-  const group = program.command('accounts').description('list and name accounts');
+  const group = program.command('accounts').description('open, close, list and name accounts');
+  registerAccountState(group);
   group
     .command('list')
     .description('list the accounts that may trade or have traded, with their open orders; CSV in a pipe')
@@ -27,8 +31,8 @@ export function registerAccounts(program: Command): void {
     .action(({ text, ...options }: ReadOptions & { readonly text?: string }) =>
       withPool('accounts', options.databaseUrl, async (pool) => {
         const accounts = await listAccounts(pool, { text });
-        const hasNames = accounts.some(({ displayName }) => displayName !== undefined);
-        const columns = ['accountId', 'openOrders', ...(hasNames ? ['displayName'] : [])];
+        const used = OPTIONAL_COLUMNS.filter((name) => accounts.some((account) => name in account));
+        const columns = ['accountId', 'openOrders', ...used];
         await printCsv({ table: process.stdout.isTTY, ...options }, accounts, {
           columns,
           alwaysHasHeader: true,

@@ -129,6 +129,7 @@ function print(
       printOne(options, outcome.transfer, describeTransfer);
       if (outcome.replayed) printNotes([BOOKED_BEFORE]);
       return;
+    case 'closed':
     case 'refused': {
       const lack = `${amount} ${currency} was required, and ${outcome.available} was available`;
       console.error(`refused: ${outcome.stopped ?? lack}`);

@@ -1,9 +1,10 @@
 import { z } from 'zod';
-import { accountIdField, cursorField, nextCursorField, noteField, reasonField } from './fields';
+import { accountIdField, cursorField, nextCursorField, noteField, planNameField, reasonField, utcField } from './fields';
 import { tradingRuleQuery } from './trading';
 
 /** The bodies of `/v1/operator/accounts`. */
 
+const OPENED = "A backend's key can act only for an account that has this.";
 const NAME_MESSAGE = 'must be 1 to 100 characters on one line';
 
 // A change of the writing direction would turn round the figures beside the name.
@@ -14,7 +15,7 @@ const displayNameField = z
   .meta({ minLength: 1, maxLength: 100, examples: ['Acme Trading Ltd'] });
 
 const accountBody = z
-  .strictObject({ accountId: accountIdField, openOrders: z.int(), displayName: z.string().optional() })
+  .strictObject({ accountId: accountIdField, openOrders: z.int(), displayName: z.string().optional(), openedAt: utcField.optional().meta({ description: OPENED }), closedAt: utcField.optional() })
   .meta({ id: 'Account' });
 
 export type AccountBody = z.output<typeof accountBody>;
@@ -42,6 +43,38 @@ export const accountNameBody = z
   .meta({ id: 'AccountName' });
 
 export type AccountName = z.output<typeof accountNameBody>;
+
+export const accountOpeningBody = z
+  .strictObject({
+    accountId: accountIdField.meta({ description: 'Your idempotency key, too. Prefer a random one.' }),
+    plan: planNameField.exactOptional().meta({ description: 'Left out: the default plan. Only an operator can use `unchecked`.' }),
+    displayName: displayNameField.exactOptional(),
+    existing: z.boolean({ error: 'must be true or false' }).exactOptional().meta({ description: 'True adopts an account that began with a key, with its terms. Only for operators.' }),
+    reason: reasonField,
+  })
+  .superRefine((body, context) => {
+    const message = 'must be left out for an existing account, which keeps its own';
+    for (const field of ['plan', 'displayName'])
+      if (body.existing === true && field in body) context.addIssue({ code: 'custom', path: [field], message });
+  })
+  .meta({ id: 'AccountOpening' });
+
+export type AccountOpening = Omit<z.output<typeof accountOpeningBody>, 'reason'>;
+
+export const accountStateBody = z
+  .strictObject({
+    accountId: accountIdField,
+    plan: z.string().nullable(),
+    openedAt: utcField.nullable().meta({ description: OPENED }),
+    closedAt: utcField.nullable(),
+  })
+  .meta({ id: 'AccountState' });
+
+export type AccountState = z.output<typeof accountStateBody>;
+
+export const pendingAccountBody = z
+  .strictObject({ accountId: accountIdField, outcome: z.literal('pending'), detail: z.string() })
+  .meta({ id: 'PendingAccount' });
 
 export const accountChangeBody = z
   .strictObject({ displayName: accountNameBody.shape.displayName, reason: reasonField })

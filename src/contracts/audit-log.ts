@@ -8,7 +8,7 @@ export type AuditAction =
   | `${'create' | 'rotate' | 'expire' | 'revoke'} API key`
   | 'admit person'
   | 'limit requests'
-  | 'name account'
+  | `${'open' | 'close' | 'reopen' | 'name'} account`
   | 'change trading rule'
   | 'change venue'
   | 'cancel all orders'

@@ -68,8 +68,17 @@ const riskBody = z
 
 export type Risk = z.output<typeof riskBody>;
 
+const closedHoldersBody = z
+  .strictObject({
+    count: z.int(),
+    first: z.array(z.strictObject({ accountId: accountIdField, holds: z.array(z.string()) })).meta({ description: 'The three that were closed last, with their balances and positions in words.' }),
+  })
+  .meta({ id: 'ClosedHolders', description: 'Closed accounts that hold something. Left out if there is none, or the request has a parameter.' });
+
+export type ClosedHolders = z.output<typeof closedHoldersBody>;
+
 export const riskListBody = z
-  .strictObject({ risks: z.array(riskBody) })
+  .strictObject({ risks: z.array(riskBody), closedAccounts: closedHoldersBody.exactOptional() })
   .meta({ id: 'RiskList', description: 'The most urgent kind first. Kinds without a case are left out.' });
 
 export const allowedQuantityQuery = z.strictObject({

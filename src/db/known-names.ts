@@ -107,12 +107,13 @@ export async function noteOtherSpellings(queryable: Queryable, names: Names): Pr
 /** SQL for an account without its case and punctuation, as it is indexed. */
 const plain = (account: string): string => `translate(lower(${account} collate "C"), '_-', '')`;
 
-/** Lists the spellings of an account that have a key, a position, a balance or an open order. */
-async function listSpellings(queryable: Queryable, accountId: string): Promise<string[]> {
+/** Lists the spellings of an account that were opened, or have a key, a position, a balance or an open order. */
+export async function listSpellings(queryable: Queryable, accountId: string): Promise<string[]> {
   const matches = `${plain('account_id')} = ${plain('$1::text')}`;
   const rows = await allRows<{ name: string }>(queryable, {
     text: `
       select account_id as "name" from api_keys where ${matches} and person is null
+      union select account_id from trading_rules where ${matches} and opened_at is not null
       union select account_id from positions where ${matches}
       union select account_id from balances where ${matches}
       union select account_id from orders where ${matches} and status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')
@@ -246,10 +247,12 @@ export const valuesOf = (column: string, table: string): string => `(
     from found f where f.value is not null)
   select value from found where value is not null)`;
 
+const OPENED = 'select account_id from trading_rules where opened_at is not null';
+
 /** Where names occur. The cheapest table comes first. */
 const KNOWN = {
   accountId: `
-    select account_id from api_keys where person is null
+    select account_id from api_keys where person is null union all ${OPENED}
     union all select account_id from positions union all select account_id from balances
     union all ${valuesOf('account_id', 'orders')}`,
   symbol: `
@@ -261,7 +264,7 @@ const KNOWN = {
 
 /** SQL that is true for one of `KNOWN.accountId`. With `=`, the planner would expect a match at once, and scan the table. */
 function isAccount(name: string): string {
-  return ['(select account_id from api_keys where person is null) keys', 'positions', 'balances', 'orders']
+  return ['(select account_id from api_keys where person is null) keys', `(${OPENED}) opened`, 'positions', 'balances', 'orders']
     .map(
       (table) =>
         `(select account_id from ${table} where account_id >= ${name} order by account_id limit 1) = ${name}`,

@@ -3,6 +3,7 @@ import type { PublishedAction } from '../contracts/published';
 import { NO_REASON } from '../db/audit-log';
 import { findPublicationState } from '../db/books';
 import { RECEIPT } from '../db/receipts';
+import { accountChangesIn, restoreAccountChange } from '../db/recovery/lost-accounts';
 import { markAsRepetition, storeLostActions, taskOf, type FoundAction } from '../db/recovery/lost-actions';
 import { isAboutNights, restoreNightAction } from '../db/recovery/lost-nights';
 import { restorePlanHistory, withCopiedTerms } from '../db/recovery/lost-plans';
@@ -23,20 +24,21 @@ interface Lost {
 }
 
 /**
- * Restores the restrictions and transfers that the database has forgotten, and stores the other lost actions. They are stored
+ * Restores the accounts, restrictions and transfers that the database has forgotten, and stores the other lost actions. They are stored
  * last: an interrupted run begins again, and a later one doesn't undo what operators have done since.
  * @returns what is left for a person, besides the stored actions
  */
 export async function restoreActions(recovery: Recovery): Promise<string[]> {
   const { pool, say, isDryRun } = recovery;
-  const entries = await withCopiedTerms(
-    pool,
-    await readActions(recovery, (messages) => findUnknownActions(pool, messages)),
-  );
-  const lost = entries.map((entry) => ({ entry, setting: settingOf(entry) }));
+  const published = await readActions(recovery, (messages) => findUnknownActions(pool, messages));
   const left = await findGaps(recovery);
-  const restorePlans = (): Promise<string[]> => restorePlanHistory(pool, entries).then(() => []);
+  const restorePlans = (): Promise<string[]> => restorePlanHistory(pool, published).then(() => []);
   if (!isDryRun) left.push(...(await tryStep(recovery, 'restoring the plans', restorePlans)));
+  const restored = new Set<PublishedAction>();
+  left.push(...(await restoreAccounts(recovery, published, restored)));
+  const others = published.filter((entry) => !restored.has(entry));
+  const entries = await withCopiedTerms(pool, others);
+  const lost = entries.map((entry) => ({ entry, setting: settingOf(entry) }));
   const inForce = new Map<string, Values>();
   for (const { setting, reason } of lastSettings(lost)) {
     const restore = async (): Promise<string[]> => {
@@ -46,7 +48,6 @@ export async function restoreActions(recovery: Recovery): Promise<string[]> {
     };
     left.push(...(await tryStep(recovery, `restoring the ${setting.name}`, restore)));
   }
-  const restored = new Set<PublishedAction>();
   left.push(...(await restoreTransfers(recovery, lastTransfers(entries), restored)));
   await restoreNights(recovery, entries.filter(isAboutNights), restored);
   // Only this entry says who was behind the key of a restored transfer.
@@ -63,6 +64,32 @@ export async function restoreActions(recovery: Recovery): Promise<string[]> {
   // Receipts come last, so that the numbers of the listed actions have no gaps.
   const receipts = lost.filter(({ entry }) => entry.action === RECEIPT);
   await storeLostActions(pool, [...found, ...classify(receipts, inForce)]);
+  return left;
+}
+
+/** Adds the openings and closings to `restored`. */
+async function restoreAccounts(
+  recovery: Recovery,
+  entries: readonly PublishedAction[],
+  restored: Set<PublishedAction>,
+): Promise<string[]> {
+  const changes = accountChangesIn(entries);
+  if (changes.length === 0) return [];
+  const { pool, isDryRun } = recovery;
+  const counter = countAloud(recovery, `openings and closings of accounts ${isDryRun ? 'to restore' : 'restored'}`);
+  const left: string[] = [];
+  for (const change of changes) {
+    const restore = async (): Promise<string[]> => {
+      if (isDryRun || (await restoreAccountChange(pool, change))) {
+        restored.add(change.entry);
+        if (change.join !== undefined) restored.add(change.join);
+        counter.add(1);
+      }
+      return [];
+    };
+    left.push(...(await tryStep(recovery, `restoring the account ${change.entry.subject}`, restore)));
+  }
+  counter.end();
   return left;
 }
 

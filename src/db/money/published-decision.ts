@@ -18,6 +18,7 @@ export interface BookingOptions {
 const UNBOOKED = {
   repeated: 'its id is used already',
   refused: 'the money is not available',
+  closed: 'the receiving account is closed',
   unvalued: "the account's margin can't be calculated",
   unknown: 'the database is not checked yet',
   incomplete: 'the database is not recovered yet',

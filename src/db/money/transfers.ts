@@ -28,7 +28,8 @@ const CONTENT = ['kind', 'toAccountId', 'currency', 'amount', 'reason'] as const
 export type TransferOutcome =
   | { readonly kind: 'booked'; readonly transfer: TransferBody; readonly replayed: boolean }
   | {
-      readonly kind: 'refused';
+      /** `closed`: the receiving account is. */
+      readonly kind: 'refused' | 'closed';
       readonly available: string;
       readonly stopped: string | null;
       readonly replayed: boolean;
@@ -67,11 +68,11 @@ export async function transferMoney(
   onNotes?.(notes);
   const outcome = await awaitDecision(request, CONTENT, () => findTransfer(pool, request), waitMs);
   if (outcome.kind !== 'published') return outcome;
-  const { body: transfer, refusedAvailable: available, stopped } = outcome.stored;
+  const { body: transfer, refusedAvailable: available, stopped, isClosed } = outcome.stored;
   const replayed = step === 'repeated';
   return available === null
     ? { kind: 'booked', transfer, replayed }
-    : { kind: 'refused', available, stopped, replayed };
+    : { kind: isClosed ? 'closed' : 'refused', available, stopped, replayed };
 }
 
 /**
@@ -82,7 +83,7 @@ export function decideTransfer(
   database: Database,
   request: TransferRequest,
   by: string,
-): Promise<'booked' | 'refused' | 'repeated' | Exclude<BooksState, 'complete'> | Unvalued> {
+): Promise<'booked' | 'refused' | 'closed' | 'repeated' | Exclude<BooksState, 'complete'> | Unvalued> {
   const { transferId, accountId, currency, amount, reason } = request;
   return atomically(database, async (connection) => {
     // As for an order, a change of the rules either waits for this transfer or applies to it. No rule applies to an unchecked debit,
@@ -113,8 +114,28 @@ export function decideTransfer(
       },
     });
     await storeTransfer(connection, decision, id);
-    return isRefused ? 'refused' : 'booked';
+    return stepOf(decision);
   });
+}
+
+function stepOf({ refusedAvailable, isClosed = false }: TransferDecision): 'booked' | 'refused' | 'closed' {
+  if (isClosed) return 'closed';
+  return refusedAvailable === null ? 'booked' : 'refused';
+}
+
+/** Says why the receiving account takes no money. A closed one takes only what it owes in that currency. */
+async function findClosure(queryable: Queryable, request: TransferRequest): Promise<string | undefined> {
+  const receiver = request.kind === 'DEPOSIT' ? request.accountId : request.toAccountId;
+  if (receiver === undefined) return undefined;
+  const closed = await firstRow<{ debt: string }>(queryable, {
+    text: `
+      select trim_scale(greatest(0, (select -balance from balances where account_id = $1::text and currency = $2::text)))::text as "debt"
+      from trading_rules where account_id = $1::text and closed_at is not null`,
+    values: [receiver, request.currency],
+  });
+  if (closed === undefined || !decimal(request.amount).gt(closed.debt)) return undefined;
+  const taken = closed.debt === '0' ? 'no money' : `only its debt of ${closed.debt} ${request.currency}`;
+  return `the account ${receiver} is closed, and takes ${taken}`;
 }
 
 async function judge(
@@ -122,6 +143,8 @@ async function judge(
   request: TransferRequest,
   available: string,
 ): Promise<TransferDecision> {
+  const closure = await findClosure(queryable, request);
+  if (closure !== undefined) return { request, refusedAvailable: '0', stopped: closure, isClosed: true };
   if (!paysOut(request)) return { request, refusedAvailable: null };
   const stopped = await findStop(queryable, request.accountId);
   if (stopped !== undefined) return { request, refusedAvailable: '0', stopped };
@@ -199,6 +222,7 @@ async function requireAccounts(
 
 interface StoredTransfer extends StoredDecision<TransferBody>, Pick<TransferDecision, 'refusedAvailable'> {
   readonly stopped: string | null;
+  readonly isClosed: boolean;
 }
 
 function findTransfer(
@@ -210,7 +234,8 @@ function findTransfer(
       select json_strip_nulls(json_build_object(
                'transferId', transfer_id, 'kind', kind, 'accountId', account_id, 'toAccountId', to_account_id, 'currency', currency,
                'amount', amount::text, 'reason', reason, 'by', done_by, 'at', ${rfc3339('done_at')})) as "body",
-             refused_available::text as "refusedAvailable", input ->> 'stopped' as "stopped", is_published as "isPublished"
+             refused_available::text as "refusedAvailable", input ->> 'stopped' as "stopped", is_published as "isPublished",
+             input ? 'isClosed' as "isClosed"
       from transfers join audit_log on id = audit_id
       where account_id = $1::text and transfer_id = $2::text`,
     values: [accountId, transferId],

@@ -3,7 +3,7 @@ import { ACCOUNT_ID } from '../../domain/order';
 import { lockSubject, recordAction, type Author } from '../audit-log';
 import { requireAccount, UnknownNameError } from '../known-names';
 import { IS_OPEN } from '../orders/open-orders';
-import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
+import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 
 interface AccountFilter {
@@ -20,27 +20,33 @@ const pageFrom = (table: string, condition: string): string => `(
   where ${condition} and ($1::text[] is null or account_id = any ($1::text[])) and account_id > $4::text
   order by account_id limit $5::integer)`;
 
+const ofRule = (column: string): string =>
+ `(select ${column} from trading_rules r where r.account_id = a.account_id and ${column} is not null)`;
+
 const ID_MATCHES = `($2::text is null or strpos(replace(replace(lower(account_id collate "C"), '-', ''), '_', ''), $3::text) > 0)`;
 
-/** Lists the accounts that have a key to trade with, a position or a display name. */
+/** Lists the accounts that were opened, or have a key to trade with, a position or a display name. */
 export async function listAccounts(
   queryable: Queryable,
   { accountIds, text = '', after = '', limit }: AccountFilter = {},
 ): Promise<AccountBody[]> {
-  const isClient = `scope not in ('observer', 'operator') and not (may_move_money and scope = 'read')`;
+  const isClient = `scope not in ('observer', 'operator') and not (may_move_money and scope = 'read') and backend is null`;
   const nameMatches = `display_name is not null and (${ID_MATCHES} or strpos(lower(display_name), lower($2::text)) > 0)`;
   const plain = text.toLowerCase().replaceAll(/[^\p{L}\d]/gu, '');
-  const rows = await allRows<AccountName & { openOrders: number }>(queryable, {
+  const rows = await allRows<Record<keyof AccountBody, unknown>>(queryable, {
     text: `
       select a.account_id as "accountId",
              (select count(*) from orders o where o.account_id = a.account_id and o.${IS_OPEN})::integer as "openOrders",
-             (select display_name from display_names n where n.account_id = a.account_id) as "displayName"
+             (select display_name from display_names n where n.account_id = a.account_id) as "displayName",
+             ${rfc3339(ofRule('opened_at'))} as "openedAt",
+             ${rfc3339(ofRule('closed_at'))} as "closedAt"
       from (${pageFrom('api_keys', `${isClient} and ${ID_MATCHES}`)} union ${pageFrom('positions', ID_MATCHES)}
+            union ${pageFrom('trading_rules', `opened_at is not null and ${ID_MATCHES}`)}
             union ${pageFrom('display_names', nameMatches)}) a
       order by a.account_id limit $5::integer`,
     values: [accountIds, text || null, plain || null, after, limit],
   });
-  return rows.map(({ displayName, ...row }) => (displayName === null ? row : { ...row, displayName }));
+  return rows.map((row) => Object.fromEntries(Object.entries(row).filter(([, value]) => value !== null)) as AccountBody);
 }
 
 /** Sets or removes the display name of an account. @throws {UnknownNameError} */

@@ -108,7 +108,7 @@ export async function storeDefaultPlan(
 }
 
 /** Each account that still has no terms gets the audit entry that it would get alone. Returns their number. */
-async function joinBatch(
+export async function joinBatch(
   connection: PoolClient,
   accounts: readonly string[],
   plan: string,

@@ -16,6 +16,7 @@ export async function listWithoutTerms(queryable: Queryable): Promise<string[]> 
   const rows = await allRows<{ id: string }>(queryable, {
     text: `
       select account_id as "id" from api_keys where scope = 'trade' and revoked_at is null and coalesce(expires_at > now(), true)
+      union all select account_id from trading_rules where opened_at is not null and closed_at is null
       union all select account_id from positions union all select account_id from balances
       union all select account_id from orders where ${IS_OPEN}
       except ${CHECKED_ACCOUNTS} except ${ON_UNCHECKED_PLAN} order by 1`,

@@ -9,7 +9,8 @@ import {
 import { chargeAccount } from '../../db/money/charges';
 import type { NoDecision } from '../../db/money/published-decision';
 import { transferMoney, type TransferOutcome } from '../../db/money/transfers';
-import { operatorOf } from '../authentication';
+import { holderOf, isBackend, operatorOf } from '../authentication';
+import { requireClient } from '../backend-keys';
 import { setNotes } from '../notes';
 import { REPLAYED, REQUEST_ID, RETRY_AFTER } from '../openapi-responses';
 import { operation } from '../operation';
@@ -45,6 +46,7 @@ export const TRANSFER_OPERATIONS = {
     route: 'POST /v1/operator/transfers',
     retry: 'id',
     permission: 'funds',
+    backend: 'payments',
     summary: 'Deposit, withdraw, transfer or correct money',
     description:
       'Needs an API key that was created with `--funds`. It is safe to send the same request again: it gets the first answer, also if that was a refusal, and also after a restore. Pay out only after a 201.',
@@ -57,8 +59,13 @@ export const TRANSFER_OPERATIONS = {
       headers: { ...REQUEST_ID, ...REPLAYED },
     },
     otherAnswer: { ...NOT_FINAL, schema: pendingTransferBody },
-    errors: ['INSUFFICIENT_FUNDS', 'TRANSFER_ID_REUSED', 'ORDERS_MISSING', 'GATE_UNAVAILABLE'],
+    errors: ['INSUFFICIENT_FUNDS', 'DECISION_IMPOSSIBLE', 'TRANSFER_ID_REUSED', 'ORDERS_MISSING', 'GATE_UNAVAILABLE'],
     async respond({ pool, answerDeadlineMs }, { body, response, once }) {
+      if (isBackend(response)) {
+        if (body.kind !== 'DEPOSIT' && body.kind !== 'WITHDRAWAL')
+          throw new ProblemError('NOT_PERMITTED', "a backend's key can only send a DEPOSIT or a WITHDRAWAL");
+        await requireClient(pool, holderOf(response), body.accountId);
+      }
       const outcome = await transferMoney(pool, body, operatorOf(response), answerDeadlineMs, {
         once,
         onNotes: (notes) => {
@@ -104,7 +111,7 @@ export const TRANSFER_OPERATIONS = {
 
 function answerOf(request: TransferRequest, outcome: TransferOutcome): JsonResponse {
   if (outcome.kind === 'booked') return decided(201, outcome.transfer, outcome.replayed);
-  if (outcome.kind === 'refused') return decided(409, refusalOf(request, outcome), outcome.replayed);
+  if ('stopped' in outcome) return decided(409, refusalOf(request, outcome), outcome.replayed);
   if (outcome.kind !== 'unvalued') return undecided('transfer', request.transferId, outcome);
   throw new ProblemError(
     'GATE_UNAVAILABLE',
@@ -147,8 +154,9 @@ function undecided(noun: 'transfer' | 'charge', id: string, outcome: NoDecision)
 
 function refusalOf(
   { transferId, currency, amount }: TransferRequest,
-  { available, stopped }: Extract<TransferOutcome, { kind: 'refused' }>,
+  { kind, available, stopped }: Extract<TransferOutcome, { stopped: unknown }>,
 ): object {
+  if (kind === 'closed') return problemOf('DECISION_IMPOSSIBLE', String(stopped), { transferId });
   const facts = { transferId, currency, required: amount, available };
   return stopped === null
     ? problemOf(

@@ -6,6 +6,7 @@ import { ACCOUNT_ID } from '../../domain/order';
 import { authorOf } from '../authentication';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
+import { ACCOUNT_STATE_OPERATIONS } from './account-state-routes';
 
 export const ACCOUNT_OPERATIONS = {
   listAccounts: operation({
@@ -23,6 +24,7 @@ export const ACCOUNT_OPERATIONS = {
       return { accounts: items, nextCursor };
     },
   }),
+  ...ACCOUNT_STATE_OPERATIONS,
   nameAccount: operation({
     route: 'PATCH /v1/operator/accounts/{accountId}',
     retry: 'key',

@@ -1,4 +1,5 @@
 import { allowedQuantityBody, allowedQuantityQuery, riskListBody, riskQuery } from '../../contracts/risks';
+import { findClosedHolders } from '../../db/operators/close-account';
 import { listRisks } from '../../db/operators/risks';
 import { findTightestLimit } from '../../db/orders/allowed-quantity';
 import { quoteOf } from '../../domain/quote-gate';
@@ -15,7 +16,9 @@ export const RISK_OPERATIONS = {
     answer: { schema: riskListBody },
     async handle({ pool, tradingDayEnd }, { query }) {
       const dayStartMs = startOfTradingDay(tradingDayOf(Date.now(), tradingDayEnd), tradingDayEnd);
-      return { risks: await listRisks(pool, query, new Date(dayStartMs)) };
+      const risks = await listRisks(pool, query, new Date(dayStartMs));
+      const closedAccounts = Object.keys(query).length === 0 ? await findClosedHolders(pool) : undefined;
+      return closedAccounts === undefined ? { risks } : { risks, closedAccounts };
     },
   }),
   getAllowedQuantity: operation({
