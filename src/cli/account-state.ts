@@ -8,7 +8,17 @@ import { noteMissingDefault } from '../db/plans/default-plan';
 import { readDayEnd } from './day-end';
 import { jsonOption, printOne, type OutputOptions } from './output';
 import { keyed, keyOption } from './retries';
-import { accountOption, databaseUrlOption, flagOf, operatorOption, parseFlags, printNotes, reasonOption, withPool, type ActionOptions } from './shared';
+import {
+  accountOption,
+  databaseUrlOption,
+  flagOf,
+  operatorOption,
+  parseFlags,
+  printNotes,
+  reasonOption,
+  withPool,
+  type ActionOptions,
+} from './shared';
 
 const WAIT_MS = 30_000;
 
@@ -74,5 +84,7 @@ function printState(options: OutputOptions, published: AccountState | undefined)
 }
 
 function notPublished(): Error {
-  return new Error('the outcome is not final: order-worker has not published it to Kafka yet. Run the same command again');
+  return new Error(
+    'the outcome is not final: order-worker has not published it to Kafka yet. Run the same command again',
+  );
 }

@@ -4,6 +4,7 @@ import { Outcome, type Answer, type NoAnswer } from './outcome';
 import { KEYED_ROUTES } from './result-members';
 
 const ROUTES_WITH_OWN_ID = [
+  'POST /v1/operator/accounts',
   'POST /v1/operator/transfers',
   'POST /v1/operator/charges',
   'POST /v1/order-groups',

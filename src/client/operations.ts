@@ -85,7 +85,7 @@ export type Output<M extends Method, P extends PathOf<M>> =
   Operation<M, P> extends { readonly responses: infer Responses }
     ? Exclude<
         WithStableCodes<SuccessOf<Responses>>,
-        Schemas['PendingOrder' | 'PendingTransfer' | 'PendingCharge']
+        Schemas['PendingOrder' | 'PendingTransfer' | 'PendingCharge' | 'PendingAccount']
       >
     : never;
 

@@ -12,9 +12,9 @@ export interface Client {
   readonly accountId: string;
 }
 
-export function useDisplayName(accountId: string): string | undefined {
+export function useAccount(accountId: string): Schemas['Account'] | undefined {
   const read = () => api.GET('/v1/operator/accounts', { params: { query: { accountId } } });
-  return useAwaited(useLive(['accounts', accountId], read, SLOWLY))?.accounts[0]?.displayName;
+  return useAwaited(useLive(['accounts', accountId], read, SLOWLY))?.accounts[0];
 }
 
 /** An account without margin has only its equity, and no level. */

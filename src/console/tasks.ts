@@ -80,6 +80,18 @@ export function riskTasks({ kind, count, first }: Risk): readonly Task[] {
   return count > tasks.length ? [...tasks, others] : tasks;
 }
 
+export function closedAccountTasks(holders: Schemas['ClosedHolders'] | undefined): readonly Task[] {
+  if (holders === undefined) return [];
+  const title = 'A closed account holds something';
+  const tasks = holders.first.map(({ accountId, holds }) => ({
+    title,
+    path: `/accounts/${accountId}`,
+    about: [accountId, ...holds].join(' · '),
+  }));
+  const others = holders.count - tasks.length;
+  return others > 0 ? [...tasks, { title, path: '/accounts', about: `and ${others} more` }] : tasks;
+}
+
 export function nightTasks({
   waitingSince,
   obstacle,

@@ -1,5 +1,13 @@
 import { z } from 'zod';
-import { accountIdField, cursorField, nextCursorField, noteField, planNameField, reasonField, utcField } from './fields';
+import {
+  accountIdField,
+  cursorField,
+  nextCursorField,
+  noteField,
+  planNameField,
+  reasonField,
+  utcField,
+} from './fields';
 import { tradingRuleQuery } from './trading';
 
 /** The bodies of `/v1/operator/accounts`. */
@@ -15,7 +23,13 @@ const displayNameField = z
   .meta({ minLength: 1, maxLength: 100, examples: ['Acme Trading Ltd'] });
 
 const accountBody = z
-  .strictObject({ accountId: accountIdField, openOrders: z.int(), displayName: z.string().optional(), openedAt: utcField.optional().meta({ description: OPENED }), closedAt: utcField.optional() })
+  .strictObject({
+    accountId: accountIdField,
+    openOrders: z.int(),
+    displayName: z.string().optional(),
+    openedAt: utcField.optional().meta({ description: OPENED }),
+    closedAt: utcField.optional(),
+  })
   .meta({ id: 'Account' });
 
 export type AccountBody = z.output<typeof accountBody>;
@@ -47,15 +61,23 @@ export type AccountName = z.output<typeof accountNameBody>;
 export const accountOpeningBody = z
   .strictObject({
     accountId: accountIdField.meta({ description: 'Your idempotency key, too. Prefer a random one.' }),
-    plan: planNameField.exactOptional().meta({ description: 'Left out: the default plan. Only an operator can use `unchecked`.' }),
+    plan: planNameField
+      .exactOptional()
+      .meta({ description: 'Left out: the default plan. Only an operator can use `unchecked`.' }),
     displayName: displayNameField.exactOptional(),
-    existing: z.boolean({ error: 'must be true or false' }).exactOptional().meta({ description: 'True adopts an account that began with a key, with its terms. Only for operators.' }),
+    existing: z
+      .boolean({ error: 'must be true or false' })
+      .exactOptional()
+      .meta({
+        description: 'True adopts an account that began with a key, with its terms. Only for operators.',
+      }),
     reason: reasonField,
   })
   .superRefine((body, context) => {
     const message = 'must be left out for an existing account, which keeps its own';
     for (const field of ['plan', 'displayName'])
-      if (body.existing === true && field in body) context.addIssue({ code: 'custom', path: [field], message });
+      if (body.existing === true && field in body)
+        context.addIssue({ code: 'custom', path: [field], message });
   })
   .meta({ id: 'AccountOpening' });
 

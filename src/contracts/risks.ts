@@ -71,9 +71,15 @@ export type Risk = z.output<typeof riskBody>;
 const closedHoldersBody = z
   .strictObject({
     count: z.int(),
-    first: z.array(z.strictObject({ accountId: accountIdField, holds: z.array(z.string()) })).meta({ description: 'The three that were closed last, with their balances and positions in words.' }),
+    first: z
+      .array(z.strictObject({ accountId: accountIdField, holds: z.array(z.string()) }))
+      .meta({ description: 'The three that were closed last, with their balances and positions in words.' }),
   })
-  .meta({ id: 'ClosedHolders', description: 'Closed accounts that hold something. Left out if there is none, or the request has a parameter.' });
+  .meta({
+    id: 'ClosedHolders',
+    description:
+      'Closed accounts that hold something. Left out if there is none, or the request has a parameter.',
+  });
 
 export type ClosedHolders = z.output<typeof closedHoldersBody>;
 

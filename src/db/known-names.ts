@@ -264,7 +264,13 @@ const KNOWN = {
 
 /** SQL that is true for one of `KNOWN.accountId`. With `=`, the planner would expect a match at once, and scan the table. */
 function isAccount(name: string): string {
-  return ['(select account_id from api_keys where person is null) keys', `(${OPENED}) opened`, 'positions', 'balances', 'orders']
+  return [
+    '(select account_id from api_keys where person is null) keys',
+    `(${OPENED}) opened`,
+    'positions',
+    'balances',
+    'orders',
+  ]
     .map(
       (table) =>
         `(select account_id from ${table} where account_id >= ${name} order by account_id limit 1) = ${name}`,

@@ -76,7 +76,10 @@ async function restoreAccounts(
   const changes = accountChangesIn(entries);
   if (changes.length === 0) return [];
   const { pool, isDryRun } = recovery;
-  const counter = countAloud(recovery, `openings and closings of accounts ${isDryRun ? 'to restore' : 'restored'}`);
+  const counter = countAloud(
+    recovery,
+    `openings and closings of accounts ${isDryRun ? 'to restore' : 'restored'}`,
+  );
   const left: string[] = [];
   for (const change of changes) {
     const restore = async (): Promise<string[]> => {

@@ -6,7 +6,7 @@ import { MASS_CANCEL_CASES } from '../orders/action-cases';
 import { PLAN_CASES } from '../plans/action-cases';
 import { RECOVERY_CASES } from '../recovery/action-cases';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
-import { NAME_CASES } from './account-cases';
+import { ACCOUNT_CASES } from './account-cases';
 import { ACTION_CASES, type Scene } from './action-cases';
 import type { Desk } from './desk';
 import { INSTRUMENT_CASES } from './instrument-cases';
@@ -17,7 +17,7 @@ export const CASES = [
   ...COMMISSION_CASES,
   ...INSTRUMENT_CASES,
   ...MASS_CANCEL_CASES,
-  ...NAME_CASES,
+  ...ACCOUNT_CASES,
   ...NIGHT_CASES,
   ...PLAN_CASES,
   ...PRICE_CASES,

@@ -10,6 +10,7 @@ import { Badge, Card, FundsHint, Title } from '../parts';
 import { appliedTo, limitsText } from '../rules';
 import { DataTable } from '../table';
 import { tradingStateLabel, tradingStateText } from '../words';
+import { CLOSED_LABEL } from './account-state';
 import { Level } from './margin';
 import { NewClient } from './new-client';
 
@@ -80,14 +81,15 @@ function Clients(): ReactElement {
         { name: 'Plan', isMinor: true, isLastInFiles: true, text: ({ rule }) => rule?.plan ?? '' },
         {
           name: 'State',
-          text: ({ state }) => tradingStateText(state),
-          cell: ({ margin, state }) =>
+          text: ({ state, closedAt }) =>
+            closedAt === undefined ? tradingStateText(state) : CLOSED_LABEL.text,
+          cell: ({ margin, state, closedAt }) =>
             state === 'ACTIVE' &&
             margin !== undefined &&
             (margin.level !== null || isNegative(margin.equity ?? '')) ? (
               <Level of={margin} />
             ) : (
-              <Badge {...tradingStateLabel(state)} />
+              <Badge {...(closedAt === undefined ? tradingStateLabel(state) : CLOSED_LABEL)} />
             ),
         },
         {

@@ -10,12 +10,12 @@ import { DataTable } from '../table';
 
 type Key = Pick<Schemas['ApiKey'], 'accountId' | 'keyId'>;
 
-export function readKeys(accountId: string | undefined): Promise<Answer<Schemas['ApiKeyList']>> {
+function readKeys(accountId: string | undefined): Promise<Answer<Schemas['ApiKeyList']>> {
   const query = accountId === undefined ? ({ only: 'staff' } as const) : { accountId };
   return api.GET('/v1/operator/api-keys', { params: { query } });
 }
 
-export function revokeKey({ accountId, keyId }: Key, reason: string): Promise<Answer<unknown>> {
+function revokeKey({ accountId, keyId }: Key, reason: string): Promise<Answer<unknown>> {
   const params = { path: { keyId }, query: { accountId } };
   return api.POST('/v1/operator/api-keys/{keyId}/revoke', { params, body: { reason } });
 }
@@ -45,7 +45,7 @@ export function ApiKeys({ accountId: only }: { readonly accountId?: string }): R
               },
               {
                 name: 'Scope',
-                text: ({ scope, mayMoveMoney }) => (mayMoveMoney ? `${scope}, funds` : scope),
+                text: scopeText,
               },
               {
                 name: 'Allowed addresses',
@@ -88,6 +88,11 @@ function Revoke({ accountId, keyId }: Key): ReactElement {
       run={(reason) => revokeKey({ accountId, keyId }, reason)}
     />
   );
+}
+
+function scopeText({ scope, mayMoveMoney, backend }: Schemas['ApiKey']): string {
+  if (backend !== undefined) return `backend: ${backend.join(', ')}`;
+  return mayMoveMoney ? `${scope}, funds` : scope;
 }
 
 const CLIENT_SCOPES = { trade: 'read, trade and cancel', cancel: 'read and cancel', read: 'only read' };

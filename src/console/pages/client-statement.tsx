@@ -5,7 +5,7 @@ import { nextDay } from '../../domain/trading-day';
 import { useFilter } from '../address';
 import { api, useLive, useSession, type Reading } from '../api';
 import { useInstruments, usePeople } from '../books';
-import { PATIENT, SLOWLY, useDisplayName, type Client } from '../client';
+import { PATIENT, SLOWLY, useAccount, type Client } from '../client';
 import { useToday } from '../clock';
 import { DayFilter, useDay } from '../filters';
 import { Card, Data, Title } from '../parts';
@@ -82,7 +82,7 @@ export function Print(): ReactElement {
 
 /** The top of a page that a client is sent. Such a page has no links, because a PDF would keep the console's address. */
 export function Letterhead({ accountId, title }: Client & { readonly title: string }): ReactElement {
-  const [firmName, name] = [useSession()?.firmName, useDisplayName(accountId)];
+  const [firmName, name] = [useSession()?.firmName, useAccount(accountId)?.displayName];
   return (
     <>
       {firmName === undefined ? null : <p className="firm">{firmName}</p>}

@@ -4,7 +4,7 @@ import { Action, textIn } from '../action';
 import { orderPath, positionPath } from '../address';
 import { api, readAll, useRead } from '../api';
 import { useInstruments, useKnownQuotes, usePositions, useStates, type Position } from '../books';
-import { nameAccount, useCloseOutPrice, useDisplayName, useMargin, type Client } from '../client';
+import { nameAccount, useAccount, useCloseOutPrice, useMargin, type Client } from '../client';
 import { positionColumns, useOrderColumns } from '../columns';
 import { Text } from '../fields';
 import { difference, isNegative, isZero, priceText, quantityText, roundedPrice } from '../figures';
@@ -17,6 +17,7 @@ import { DataTable } from '../table';
 import { NewOrder } from '../ticket';
 import { workingQuantity } from '../tickets';
 import { namesText, tradingStateLabel } from '../words';
+import { CLOSED_LABEL, CloseOrReopen } from './account-state';
 import { ApiKeys } from './api-keys';
 import { Balances } from './balances';
 import { Rules } from './controls';
@@ -58,7 +59,7 @@ export function ClientPage({ accountId }: Client): ReactElement {
 }
 
 function Heading({ accountId }: Client): ReactElement {
-  const name = useDisplayName(accountId);
+  const { displayName: name, closedAt } = useAccount(accountId) ?? {};
   const margin = useMargin(accountId);
   const { state } = appliedTo(useAwaited(useStates(accountId)), accountId);
   return (
@@ -67,6 +68,7 @@ function Heading({ accountId }: Client): ReactElement {
         <h2>
           <bdi>{name ?? accountId}</bdi>
           {margin === undefined ? null : <Level of={margin} />}
+          {closedAt === undefined ? null : <Badge {...CLOSED_LABEL} />}
           {state === 'ACTIVE' ? null : <Badge {...tradingStateLabel(state)} />}
         </h2>
         <div className="byline">
@@ -80,6 +82,7 @@ function Heading({ accountId }: Client): ReactElement {
           >
             <Text label="Name" name="displayName" initial={name ?? ''} />
           </Action>
+          <CloseOrReopen accountId={accountId} />
         </div>
         <FundsHint task="move money, change terms or create a key" />
       </div>

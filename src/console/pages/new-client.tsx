@@ -1,58 +1,51 @@
 import { useState, type ReactElement } from 'react';
-import { otherSpellings } from '../../domain/similar-names';
-import { Action, amountIn, textIn } from '../action';
-import { api, dataOf, messageOf, sendTransfer, useMayMoveMoney, type Answer } from '../api';
+import { Action, amountIn, filledIn, textIn } from '../action';
+import { api, ApiError, dataOf, messageOf, sendTransfer, useMayMoveMoney, type Answer } from '../api';
 import { useCurrencies } from '../books';
-import { nameAccount, PATIENT, usePlans } from '../client';
+import { PATIENT, usePlans } from '../client';
 import { Amount, Text } from '../fields';
-import { readKeys, revokeKey, Secret, type CreatedKey } from './api-keys';
+import { Secret, type CreatedKey } from './api-keys';
 import { moneyDoubt } from './move-money';
 import { PlanField, planText } from './plans';
 
-/** The accounts that the open dialog is known to have opened. A second try continues them; any other may be a colleague's. */
-const begun = new Map<string, CreatedKey & Record<'keyId' | 'plan', string>>();
+/** The accounts that the open dialog may have opened. A second try continues them; any other may be a colleague's. */
+const begun = new Set<string>();
 
 function depositIn(form: FormData) {
   const currency = textIn(form, 'currency').toUpperCase();
   return { amount: amountIn(form, 'amount'), currency, transferId: textIn(form, 'transferId') };
 }
 
-/** The new client's key must not open somebody else's account. */
-async function refuseTaken(accountId: string): Promise<void> {
-  const query = { text: accountId, limit: 200 };
-  const { accounts } = await dataOf(api.GET('/v1/operator/accounts', { params: { query } }));
-  const ids = [...accounts, ...(await dataOf(readKeys(accountId))).keys].map((each) => each.accountId);
-  const taken = ids.includes(accountId) ? accountId : otherSpellings(accountId, ids)[0];
-  if (taken !== undefined)
-    throw new Error(`the account ${taken} exists already; open it, or choose another id`);
+/** Tekil takes the same opening for a retry, but the new client's key must not open somebody else's account. */
+async function openAccount(accountId: string, reason: string, form: FormData): Promise<void> {
+  const isFirstTry = !begun.has(accountId);
+  if (isFirstTry) {
+    const { accounts } = await dataOf(api.GET('/v1/operator/accounts', { params: { query: { accountId } } }));
+    if (accounts.length > 0) throw new Error(`the account ${accountId} exists already; choose another id`);
+  }
+  begun.add(accountId);
+  const body = { accountId, ...filledIn(form, ['plan', 'displayName']), reason };
+  const { refusal } = await api.POST('/v1/operator/accounts', { body }, PATIENT);
+  if (refusal === undefined) return;
+  if (isFirstTry) begun.delete(accountId);
+  throw new ApiError(refusal);
 }
 
-/** The account gets its first key and its plan in one transaction. Each later step can be repeated. */
-async function openAccount(reason: string, form: FormData): Promise<Answer<CreatedKey>> {
-  const [accountId, plan, deposit] = [textIn(form, 'accountId'), textIn(form, 'plan'), depositIn(form)];
-  const body = { accountId, plan, reason };
-  let created = begun.get(accountId);
-  if (created?.plan !== plan) {
-    if (!begun.has(accountId)) await refuseTaken(accountId);
-    created = {
-      ...body,
-      ...(await dataOf(api.POST('/v1/operator/api-keys', { body: { ...body, scope: 'trade' } }, PATIENT))),
-    };
-    begun.set(accountId, created);
-  }
+/** Each step can be repeated. The key comes last, because its secret is shown only once. */
+async function takeOnClient(reason: string, form: FormData): Promise<Answer<CreatedKey>> {
+  const [accountId, deposit] = [textIn(form, 'accountId'), depositIn(form)];
+  await openAccount(accountId, reason, form);
   try {
-    // A request whose answer was lost has created a key, too.
-    for (const key of (await dataOf(readKeys(accountId))).keys)
-      if (key.keyId !== created.keyId) await dataOf(revokeKey(key, 'its secret was never shown'));
-    await dataOf(nameAccount(accountId, textIn(form, 'displayName'), reason));
     if (deposit.amount !== '')
       await dataOf(sendTransfer({ ...deposit, kind: 'DEPOSIT', accountId, reason }, PATIENT));
+    const body = { accountId, scope: 'trade', reason } as const;
+    const { key } = await dataOf(api.POST('/v1/operator/api-keys', { body }, PATIENT));
+    return { data: { accountId, key } };
   } catch (error) {
     throw new Error(`${messageOf(error)}. The account exists now; send the form again to finish it`, {
       cause: error,
     });
   }
-  return { data: created };
 }
 
 export function NewClient(): ReactElement {
@@ -71,7 +64,7 @@ export function NewClient(): ReactElement {
         effect="Opens the account, books its first deposit and shows its API key."
         preview={(form) => <p className="quiet">{planText(planIn(form))}</p>}
         question={(form) => (hasDeposit(form) ? moneyDoubt(depositIn(form), currencies) : undefined)}
-        run={openAccount}
+        run={takeOnClient}
         onDone={setCreated}
       >
         {(form) => (
@@ -99,7 +92,7 @@ export function NewClient(): ReactElement {
   );
 }
 
-/** Once the dialog is closed, the account may get keys that are in use. */
+/** Once the dialog is closed, the account counts as somebody else's. */
 function forgetBegun(): void {
   begun.clear();
 }

@@ -11,7 +11,7 @@ import { useAwaited } from '../known';
 import { Age, Card, Data, Figure, Title } from '../parts';
 import type { Schemas } from '../schemas';
 import { ShortTable } from '../rows';
-import { nightTasks, readTasks, RISKS, riskTasks } from '../tasks';
+import { closedAccountTasks, nightTasks, readTasks, RISKS, riskTasks } from '../tasks';
 import { LastHour } from './last-hour';
 
 type RiskKind = Schemas['Risk']['kind'];
@@ -66,7 +66,7 @@ function RiskCount({ kinds }: { readonly kinds: readonly RiskKind[] }): ReactEle
 function Tasks(): ReactElement {
   const [overview, risks, night] = [useOverview(), useRisks(), useNightState()];
   const { tasks: counts, checks } = overview.data ?? { tasks: [], checks: [] };
-  const { risks: found } = risks.data ?? { risks: [] };
+  const { risks: found, closedAccounts } = risks.data ?? { risks: [] };
   const others = useRead({
     queryKey: ['tasks', counts],
     queryFn: () => readTasks(counts),
@@ -76,6 +76,7 @@ function Tasks(): ReactElement {
   const stops = found.filter(({ kind }) => kind === 'NO_STOP').flatMap(riskTasks);
   const tasks = [
     ...found.flatMap(riskTasks),
+    ...closedAccountTasks(closedAccounts),
     ...(night.data === undefined ? [] : nightTasks(night.data)),
     ...(others.data?.filter(({ path }) => !stops.some((stop) => stop.path === path)) ?? []),
     ...faultTasks(checks, useKnownQuotes()),

@@ -21,7 +21,7 @@ const pageFrom = (table: string, condition: string): string => `(
   order by account_id limit $5::integer)`;
 
 const ofRule = (column: string): string =>
- `(select ${column} from trading_rules r where r.account_id = a.account_id and ${column} is not null)`;
+  `(select ${column} from trading_rules r where r.account_id = a.account_id and ${column} is not null)`;
 
 const ID_MATCHES = `($2::text is null or strpos(replace(replace(lower(account_id collate "C"), '-', ''), '_', ''), $3::text) > 0)`;
 
@@ -46,7 +46,9 @@ export async function listAccounts(
       order by a.account_id limit $5::integer`,
     values: [accountIds, text || null, plain || null, after, limit],
   });
-  return rows.map((row) => Object.fromEntries(Object.entries(row).filter(([, value]) => value !== null)) as AccountBody);
+  return rows.map(
+    (row) => Object.fromEntries(Object.entries(row).filter(([, value]) => value !== null)) as AccountBody,
+  );
 }
 
 /** Sets or removes the display name of an account. @throws {UnknownNameError} */

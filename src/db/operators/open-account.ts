@@ -75,7 +75,9 @@ async function createAccount(
   const plan = chosen ?? (await findDefaultPlan(connection));
   if (plan === null) throw new FieldRefusedError('plan', 'is required, because there is no default plan');
   if (isBackend && plan === UNCHECKED)
-    throw new OperatorsOnlyError(`only an operator can open an account on the plan ${UNCHECKED}; name another plan`);
+    throw new OperatorsOnlyError(
+      `only an operator can open an account on the plan ${UNCHECKED}; name another plan`,
+    );
   await joinBatch(connection, [accountId], plan, author);
   if (displayName !== undefined) await changeDisplayName(connection, { accountId, displayName }, author);
 }
@@ -97,5 +99,8 @@ async function requireAdoptable(queryable: Queryable, accountId: string): Promis
     values: [accountId],
   });
   if (staff !== undefined)
-    throw new FieldRefusedError('accountId', "must be a client's, not that of a backend or of a person who signs on");
+    throw new FieldRefusedError(
+      'accountId',
+      "must be a client's, not that of a backend or of a person who signs on",
+    );
 }

@@ -59,7 +59,13 @@ export const TRANSFER_OPERATIONS = {
       headers: { ...REQUEST_ID, ...REPLAYED },
     },
     otherAnswer: { ...NOT_FINAL, schema: pendingTransferBody },
-    errors: ['INSUFFICIENT_FUNDS', 'DECISION_IMPOSSIBLE', 'TRANSFER_ID_REUSED', 'ORDERS_MISSING', 'GATE_UNAVAILABLE'],
+    errors: [
+      'INSUFFICIENT_FUNDS',
+      'DECISION_IMPOSSIBLE',
+      'TRANSFER_ID_REUSED',
+      'ORDERS_MISSING',
+      'GATE_UNAVAILABLE',
+    ],
     async respond({ pool, answerDeadlineMs }, { body, response, once }) {
       if (isBackend(response)) {
         if (body.kind !== 'DEPOSIT' && body.kind !== 'WITHDRAWAL')

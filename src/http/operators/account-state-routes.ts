@@ -1,6 +1,11 @@
 import type { Response } from 'express';
 import { z } from 'zod';
-import { accountOpeningBody, accountStateBody, pendingAccountBody, type AccountState } from '../../contracts/accounts';
+import {
+  accountOpeningBody,
+  accountStateBody,
+  pendingAccountBody,
+  type AccountState,
+} from '../../contracts/accounts';
 import { accountIdField } from '../../contracts/fields';
 import { awaitPublication } from '../../db/operators/account-state';
 import { AccountNotEmptyError, closeAccount, reopenAccount } from '../../db/operators/close-account';
@@ -89,7 +94,10 @@ export const ACCOUNT_STATE_OPERATIONS = {
     summary: 'Reopen a closed account',
     description: "Needs an operator's key with `--funds`.",
     errors: ['ORDERS_MISSING'],
-    async respond({ pool, answerDeadlineMs }, { params: { accountId }, body: { reason }, request, response }) {
+    async respond(
+      { pool, answerDeadlineMs },
+      { params: { accountId }, body: { reason }, request, response },
+    ) {
       requirePermission(response, 'funds');
       const decision = await handleOnce(REOPEN, request, response, (once) =>
         reopenAccount(pool, accountId, authorOf(response, reason), once),
