@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { Argument, Command, InvalidArgumentError } from 'commander';
 import { packageRoot } from '../src/platform/package-root';
+import { measureBackendKey } from './support/backend-key';
 import { BAD_DAY, DEFAULT_LIMITS, measureBadDay, type BadDayOptions } from './support/bad-day';
 import {
   measureBatch,
@@ -37,6 +38,7 @@ interface Options extends BadDayOptions, NetworkOptions {
   readonly set?: readonly string[];
   readonly rate?: number;
   readonly minutes: number;
+  readonly accounts: number;
 }
 
 interface Bench extends Options {
@@ -62,6 +64,7 @@ const SETTINGS = {
 /** In the order in which they run. Those that leave open orders behind come last. */
 const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
   filled,
+  backend: (bench) => measureBackendKey(bench.tekil, bench),
   latency: (bench) =>
     compare(bench, 'at half the highest rate', async (rig) =>
       measureLatency(rig, (await highestRate(bench, rig)) / 2, bench.seconds * 1_000),
@@ -264,6 +267,7 @@ const command = new Command('npm run bench --')
     1_000,
   )
   .option('--rate <orders>', 'take this as the highest rate a second instead of measuring it', positiveNumber)
+  .option('--accounts <number>', 'accounts in the part "backend"', positiveNumber, 5_000)
   .option('--minutes <number>', 'length of the part "memory"', positiveNumber, 30)
   .option(
     '--orders <number>',

@@ -8,7 +8,7 @@ import { findAlreadyHandled } from '../../src/db/executions/dedup';
 import { findMargin, findOrderCost } from '../../src/db/margin/accounts';
 import { findCloseOutPrice } from '../../src/db/margin/close-out-price';
 import { postEntries } from '../../src/db/money/entries';
-import { createApiKey, findKeyHolder } from '../../src/db/operators/api-keys';
+import { createApiKey, findClient, findKeyHolder } from '../../src/db/operators/api-keys';
 import { findSession } from '../../src/db/operators/console-sessions';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
 import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
@@ -111,6 +111,7 @@ describe('no statement of a hot path scans a table:', () => {
     const order = await anAcceptedOrder(pool);
     const { key } = await createApiKey(pool, order.request.accountId);
     await findKeyHolder(pool, key);
+    await findClient(pool, 'acme');
     await findSession(pool, Buffer.alloc(32));
     await anAcceptedOrder(pool, order.request);
     await findOrder(pool, order.request);
