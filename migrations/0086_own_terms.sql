@@ -6,7 +6,7 @@
 -- that is needed below. A transfer reads prices before it is stored.
 lock table orders in exclusive mode;
 lock table trading_rules, api_keys in access exclusive mode;
-lock table nights, night_marks, margin_prices, margin_levels in access exclusive mode;
+lock table nights, night_marks, money_entries, margin_prices, margin_levels in access exclusive mode;
 lock table transfers in share mode;
 
 comment on column trading_rules.plan_terms is

@@ -32,6 +32,7 @@ grant delete on person_sessions to tekil_service;
 revoke insert, update on pgmigrations from tekil_service;
 revoke update on audit_log, money_entries, transfers, charges from tekil_service;
 grant update (is_published) on audit_log to tekil_service;
+grant update (number) on money_entries to tekil_service;
 revoke update on plan_members, plan_conversions from tekil_service;
 revoke update on movements, current_movements, nights from tekil_service;
 

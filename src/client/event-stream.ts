@@ -16,8 +16,18 @@ export interface EventOptions {
   readonly waitForTekil?: boolean;
 }
 
-/** Tekil sends something every 15 seconds, so a longer silence means that the connection is lost. */
-const MAX_SILENCE_MS = 40_000;
+interface StreamFormat {
+  /** False if the events have no ids, and a new connection starts afresh. */
+  readonly hasIds: boolean;
+  /** A longer silence means that the connection is lost. */
+  readonly maxSilenceMs: number;
+}
+
+/** Tekil sends something every 15 seconds. */
+const NUMBERED: StreamFormat = { hasIds: true, maxSilenceMs: 40_000 };
+
+/** The server has ended the stream in good order. */
+export class StreamEndedError extends Error {}
 
 /** A server-sent event, or only the place where the stream begins. */
 interface Message {
@@ -52,6 +62,7 @@ export async function* streamEvents<Event>(
   options: EventOptions,
   timeoutMs: number,
   route = 'events',
+  format = NUMBERED,
 ): AsyncGenerator<Event, void, undefined> {
   const { after, signal = new AbortController().signal, onRetry, waitForTekil = false } = options;
   let lastId = after?.toString();
@@ -76,7 +87,7 @@ export async function* streamEvents<Event>(
   };
 
   while (!signal.aborted) {
-    for await (const received of listen(connection, { ...options, signal }, lastId, route)) {
+    for await (const received of listen(connection, { ...options, signal }, lastId, route, format)) {
       if ('cause' in received) {
         await pauseAfter(received);
       } else {
@@ -102,21 +113,22 @@ async function* listen(
   { allAccounts, signal }: EventOptions & { readonly signal: AbortSignal },
   lastId: string | undefined,
   route: string,
+  format: StreamFormat,
 ): AsyncGenerator<Message | Failure, void, undefined> {
   const path = allAccounts === true ? `/v1/operator/${route}` : `/v1/${route}`;
-  const position = lastId === undefined ? {} : { 'last-event-id': lastId };
+  const position = lastId === undefined || !format.hasIds ? {} : { 'last-event-id': lastId };
   const lost = new AbortController();
   let hasReached = false;
   try {
     const request = { headers: { ...headers, ...position }, signal: AbortSignal.any([lost.signal, signal]) };
-    const response = await unlessSilent(fetch(url + path, request), lost);
+    const response = await unlessSilent(fetch(url + path, request), lost, format);
     const isStream = /^text\/event-stream/i.test(response.headers.get('content-type') ?? '');
     if (response.ok && isStream && response.body !== null) {
       hasReached = true;
-      yield* messagesIn(response.body, lost);
-      yield { cause: new Error('the stream has ended'), hasReached };
+      yield* messagesIn(response.body, lost, format);
+      yield { cause: new StreamEndedError('the stream has ended'), hasReached };
     } else {
-      yield await unlessSilent(failureOf(path, response), lost);
+      yield await unlessSilent(failureOf(path, response), lost, format);
     }
   } catch (cause) {
     yield { cause, hasReached };
@@ -136,10 +148,14 @@ async function failureOf(path: string, response: Response): Promise<Failure> {
   return { cause, retryAfter: answer.retryAfter, hasReached: true };
 }
 
-function unlessSilent<T>(waiting: Promise<T>, lost: AbortController): Promise<T> {
+function unlessSilent<T>(
+  waiting: Promise<T>,
+  lost: AbortController,
+  { maxSilenceMs }: StreamFormat,
+): Promise<T> {
   const timer = setTimeout(() => {
-    lost.abort(new Error(`nothing has arrived for ${MAX_SILENCE_MS} ms`));
-  }, MAX_SILENCE_MS);
+    lost.abort(new Error(`nothing has arrived for ${maxSilenceMs} ms`));
+  }, maxSilenceMs);
   return waiting.finally(() => {
     clearTimeout(timer);
   });
@@ -149,18 +165,19 @@ function unlessSilent<T>(waiting: Promise<T>, lost: AbortController): Promise<T>
 async function* messagesIn(
   body: ReadableStream<Uint8Array>,
   lost: AbortController,
+  format: StreamFormat,
 ): AsyncGenerator<Message, void, undefined> {
   const reader = body.getReader();
   const decoder = new TextDecoder();
   let text = '';
   for (;;) {
-    const { done, value } = await unlessSilent(reader.read(), lost);
+    const { done, value } = await unlessSilent(reader.read(), lost, format);
     if (done) return;
     const parts = (text + decoder.decode(value, { stream: true })).split(/\r?\n\r?\n/);
     text = parts.pop() ?? '';
     for (const part of parts) {
       // A comment without an id only shows that the connection is alive.
-      const id = fieldOf(part, 'id:');
+      const id = format.hasIds ? fieldOf(part, 'id:') : 'without an id';
       if (id !== undefined) yield { id, event: parseEvent(id, fieldOf(part, 'data:')) };
     }
   }

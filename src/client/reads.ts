@@ -17,7 +17,7 @@ export abstract class Reads {
     );
   }
 
-  /** Reads the trading state and the limits of the account in a symbol. @throws {RefusalError | OutcomeUnknownError} */
+  /** Reads the trading state, the limits and the terms of the account in a symbol. @throws {RefusalError | OutcomeUnknownError} */
   async limits(symbol: string, options?: CallOptions): Promise<Schemas['AccountLimits']> {
     return dataOf(
       await this.request('GET', '/v1/limits/{symbol}', { params: { path: { symbol } } }, options),
@@ -75,6 +75,20 @@ export abstract class Reads {
       const body = dataOf(await this.request('GET', '/v1/balances', { params: { query } }, options));
       return [body.balances, body.nextCursor];
     });
+  }
+
+  /** Reads the margin, balances and positions of the account at one moment. @throws {RefusalError | OutcomeUnknownError} */
+  async account(options?: CallOptions): Promise<Schemas['AccountSnapshot']> {
+    return dataOf(await this.request('GET', '/v1/account', {}, options));
+  }
+
+  /** Reads the margin that an order would require, and its commission. @throws {RefusalError | OutcomeUnknownError} */
+  async orderCost(
+    { symbol, side, quantity, price }: Filter<'/v1/order-cost'>,
+    options?: CallOptions,
+  ): Promise<Schemas['OrderCost']> {
+    const query = { symbol, side, quantity, ...(price === undefined ? {} : { price }) };
+    return dataOf(await this.request('GET', '/v1/order-cost', { params: { query } }, options));
   }
 
   /** Reads the equity, margin and level of the account. @throws {RefusalError | OutcomeUnknownError} */

@@ -19,6 +19,7 @@ import type {
 import { readUntilEnd, StillOpenError } from './order-end';
 import { dataOf, named, OutcomeUnknownError, RefusalError, type Answered, type Outcome } from './outcome';
 import { pages } from './pages';
+import { streamQuotes, type QuoteOptions } from './quote-stream';
 import { Reads } from './reads';
 import type { EventType, TypedEvent } from './typed-events';
 
@@ -32,6 +33,7 @@ export type {
   Method,
   NewOrder,
   PathOf,
+  QuoteOptions,
   Rest,
   Schemas,
   StrictOrder,
@@ -211,6 +213,23 @@ export class Tekil extends Reads {
       const { groups, nextCursor } = dataOf(await this.request('GET', GROUPS, { params }, options));
       return [groups, nextCursor];
     });
+  }
+
+  /**
+   * Yields the quotes of up to 100 symbols: at once, and then as they change. While the connection is lost, they have no prices and
+   * the code `STALE_QUOTE`.
+   * @throws {Error} like `events`
+   */
+  quotes(symbols: readonly string[], options: QuoteOptions = {}): AsyncIterable<Schemas['Quote']> {
+    return streamQuotes(this.#connection, symbols, options, this.#timeoutMs);
+  }
+
+  /**
+   * Like `events`, for the entries of balances. They have their own numbers.
+   * @throws {RefusalError} with `problem.resumeAfter` if a restore has lost the events above that number
+   */
+  moneyEvents(options: EventOptions = {}): AsyncIterable<Schemas['MoneyEvent']> {
+    return streamEvents(this.#connection, options, this.#timeoutMs, 'money/events');
   }
 
   /** Like `events`, for the changes of the margin level. They need no order, and have their own numbers. */

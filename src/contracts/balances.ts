@@ -18,7 +18,7 @@ const profitFields = {
   netProfit: amountField.meta({ description: 'Net P&L: the sum of `realisedProfit`, `fees` and `income`.' }),
 };
 
-const balanceBody = z
+export const balanceBody = z
   .strictObject({
     accountId: accountIdField,
     currency: currencyField,
@@ -71,6 +71,22 @@ const entryBody = z
   .meta({ id: 'MoneyEntry', description: 'A change of a balance. Entries never change.' });
 
 export type EntryBody = z.output<typeof entryBody>;
+
+export const moneyEvent = z
+  .strictObject({
+    number: z.int().positive().meta({
+      description: 'Place in the stream. There are gaps, and no number is used twice, even after a restore.',
+    }),
+    accountId: accountIdField,
+    currency: currencyField,
+    ...entryBody.shape,
+  })
+  .meta({
+    id: 'MoneyEvent',
+    description: 'An entry in the stream. Those of a balance come in their sequence.',
+  });
+
+export type MoneyEvent = z.output<typeof moneyEvent>;
 
 export const entryPageBody = z
   .strictObject({ entries: z.array(entryBody), nextCursor: nextCursorField })

@@ -178,6 +178,10 @@ export const problemBody = z
       description:
         'IDEMPOTENCY_KEY_REUSED, REPLACE_ID_REUSED and TRANSFER_ID_REUSED: the fields that differ from the first request.',
     }),
+    resumeAfter: z.int().optional().meta({
+      description:
+        'INVALID_REQUEST of a stream of money events, after a restore: discard the events above this number, and continue after the last one that you keep.',
+    }),
     undecided: z.boolean().optional().meta({
       description:
         'ORDER_NOT_FOUND: true if the order may be in progress, and may still be accepted. Ask again.',

@@ -1,6 +1,8 @@
 import { z } from 'zod';
+import { TRIPLE_DAYS } from '../domain/nights/swap';
+import { SYMBOL } from '../domain/order';
 import { GATE_CODES } from '../domain/quote-gate';
-import { amountField, nextCursorField, pageQuery, symbolField } from './fields';
+import { amountField, currencyField, nextCursorField, pageQuery, symbolField } from './fields';
 import { instrumentBody } from './operator-views';
 import { tradingRuleBody } from './trading';
 
@@ -19,6 +21,24 @@ export const quoteBody = z
   })
   .meta({ id: 'Quote' });
 
+export type QuoteBody = z.output<typeof quoteBody>;
+
+const MAX_STREAMED_SYMBOLS = 100;
+const SYMBOLS_MESSAGE = `must be 1 to ${MAX_STREAMED_SYMBOLS} symbols separated by commas, such as "EURUSD,BTC/USD"`;
+
+export const quoteStreamQuery = z.strictObject({
+  symbols: z
+    .string({ error: SYMBOLS_MESSAGE })
+    .refine((text) => {
+      const symbols = text.split(',');
+      return symbols.length <= MAX_STREAMED_SYMBOLS && symbols.every((symbol) => SYMBOL.test(symbol));
+    }, SYMBOLS_MESSAGE)
+    .meta({
+      description: `Up to ${MAX_STREAMED_SYMBOLS}, separated by commas.`,
+      examples: ['EURUSD,GBPUSD'],
+    }),
+});
+
 export const instrumentQuery = pageQuery.extend({
   symbol: symbolField.optional().meta({ description: 'Only this symbol.' }),
 });
@@ -29,6 +49,23 @@ export const instrumentPageBody = z
     nextCursor: nextCursorField,
   })
   .meta({ id: 'InstrumentPage', description: 'Instruments, ordered by symbol.' });
+
+const ownCommission = z.strictObject({
+  perUnit: amountField,
+  percent: amountField.meta({ description: 'Percent of the notional.' }),
+  minimum: amountField.meta({ description: 'For each order that has a fill.' }),
+  currency: currencyField,
+});
+
+const ownSwap = z.strictObject({
+  long: amountField,
+  short: amountField,
+  pointSize: amountField
+    .optional()
+    .meta({ description: 'The rates are points of this size for each night.' }),
+  daysPerYear: z.int().optional().meta({ description: 'The rates are in percent a year of this many days.' }),
+  tripleDay: z.enum(TRIPLE_DAYS).optional().meta({ description: 'Its night also counts for the weekend.' }),
+});
 
 export const accountLimitsBody = tradingRuleBody
   .pick({
@@ -50,6 +87,15 @@ export const accountLimitsBody = tradingRuleBody
     reservePercent: amountField
       .nullable()
       .meta({ description: 'What the cash check adds to the price. Null: the account has no cash check.' }),
+    marginRate: amountField.optional().meta({
+      description: "The account's initial margin as a share of the notional. Absent if none applies.",
+    }),
+    commission: ownCommission
+      .optional()
+      .meta({ description: 'What a new order costs. Absent if it is free.' }),
+    swap: ownSwap.optional().meta({
+      description: 'The rates of the coming night. A cost is negative. Absent if no swap is booked.',
+    }),
   })
   .meta({ id: 'AccountLimits', description: 'What all rules together allow. Null: no limit.' });
 

@@ -23,6 +23,7 @@ const CONDITIONS = {
   planChanges: `exists (select from plans where copied_to is not null) or exists (${failedAccounts('plan_changes')})`,
   aftermath: `exists (select from close_out_watches where state <> 'settled')`,
   events: `exists (select from order_events where number is null) or (select max(number) from order_events) > last_number`,
+  moneyEvents: 'exists (select from money_entries where number = 0)',
   actions: 'actions_end is null or exists (select from audit_log where not is_published)',
   doubtfulBooks: `${BOOKS_STATE} <> 'complete'`,
 } as const;

@@ -35,6 +35,7 @@ export const LOCKS = {
 /** Work that one process does at a time. The others don't wait for these, so they have no order. */
 export const TURNS = {
   eventNumbers: key(`'event numbers'`, 4),
+  moneyNumbers: key(`'money numbers'`, 4),
   publishedActions: key(`'published actions'`, 5),
   protection: key(`'protection'`, 7),
   marginLevels: key(`'margin levels'`, 7),

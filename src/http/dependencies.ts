@@ -7,7 +7,6 @@ import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import type { OrderKey, OrderRequest } from '../domain/order';
 import type { GroupKey, GroupRequest } from '../domain/order-groups/group';
-import type { GateVerdict } from '../domain/quote-gate';
 import type { Routed } from '../domain/venue';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
@@ -15,6 +14,8 @@ import type { ExecutionDelivery } from '../temporal/interfaces';
 import type { EventStreams } from './orders/event-streams';
 import type { SubmitOrderDeps } from './orders/submit-order';
 import type { RequestLimits } from './request-limits';
+import type { QuoteStreams } from './trading/quote-streams';
+import type { QuotesOf } from './trading/watched-quotes';
 
 /** The parts of every API. */
 export interface ApiDeps {
@@ -75,8 +76,8 @@ export interface OperatorDeps extends OrderDeps {
 
 /** The parts of the public API. */
 export interface AppDeps extends ApiDeps, OperatorDeps {
-  /** Reads the quotes of these symbols. Rejects if no gate answers. */
-  readonly quotesOf: (symbols: readonly string[]) => Promise<ReadonlyMap<string, GateVerdict>>;
+  readonly quotesOf: QuotesOf;
+  readonly quoteStreams: QuoteStreams;
   /** For requests with several orders. */
   readonly batchBodyLimitBytes: number;
 }

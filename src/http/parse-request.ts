@@ -44,9 +44,9 @@ export async function refusingUnknownNames<T>(work: Promise<T>): Promise<T> {
   }
 }
 
-export function invalidRequest(errors: readonly FieldFault[]): ProblemError {
+export function invalidRequest(errors: readonly FieldFault[], facts: object = {}): ProblemError {
   const detail = errors.map(({ field, message }) => `${field} ${message}`).join('; ');
-  return new ProblemError('INVALID_REQUEST', detail, { facts: { errors } });
+  return new ProblemError('INVALID_REQUEST', detail, { facts: { errors, ...facts } });
 }
 
 /** @throws {ProblemError} INVALID_REQUEST */

@@ -8,6 +8,7 @@ import { EventStreams } from './orders/event-streams';
 import { createKeyLookups } from './orders/key-lookups';
 import { OrderQueue } from './orders/order-queue';
 import { RequestLimits } from './request-limits';
+import { QuoteStreams } from './trading/quote-streams';
 
 /** Time for a request's database and Temporal calls, in addition to the wait for the answer to an order. */
 const REQUEST_DEADLINE_SLACK_MS = 5_000;
@@ -24,6 +25,7 @@ type Configured =
   | 'bodyLimitBytes'
   | 'batchBodyLimitBytes'
   | 'eventStreams'
+  | 'quoteStreams'
   | 'requestLimits'
   | 'trustedProxies';
 
@@ -70,12 +72,14 @@ export async function startApiServer({
   ...parts
 }: ApiServerParts): Promise<Listening & { readonly deps: AppDeps }> {
   const eventStreams = new EventStreams(parts.pool, parts.logger);
+  const quoteStreams = new QuoteStreams(parts.quotesOf);
   const deps = {
     ...parts,
     ...orderSettingsOf(config),
     trustedProxies: config.API_TRUSTED_PROXIES,
     requestLimits: requestLimitsOf(config),
     eventStreams,
+    quoteStreams,
     requestDeadlineMs: requestDeadlineOf(config),
     bodyLimitBytes: config.API_BODY_LIMIT_BYTES,
     batchBodyLimitBytes: config.API_BATCH_BODY_LIMIT_BYTES,
@@ -90,7 +94,7 @@ export async function startApiServer({
     ...listening,
     deps,
     close: async () => {
-      await eventStreams.close();
+      await Promise.all([eventStreams.close(), quoteStreams.close()]);
       await listening.close();
     },
   };

@@ -5,6 +5,7 @@ import { createLogger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
 import { connectWorker } from '../temporal/worker-connection';
 import { discardNoticesOfLateFills } from '../db/executions/late-fills';
+import { numberMoneyEntries } from '../db/money/money-events';
 import { copyNextBatch, retryFailedMembers } from '../db/plans/members';
 import { storeDayEnd } from '../db/trading-days';
 import { storeGuardSetting } from '../db/valuation/guard';
@@ -85,6 +86,7 @@ export async function runOrderWorker(
     startTask(lifecycle, { ...parts, watch: commands.watch }, 'plan_changes', async () => {
       if (!(await copyNextBatch(pool))) await retryFailedMembers(pool);
     });
+    startTask(lifecycle, { ...parts, watch: commands.watch }, 'money_events', () => numberMoneyEntries(pool));
     startTask(lifecycle, parts, 'late_fills', () => discardNoticesOfLateFills(pool));
     startVenueHealth(lifecycle, config, metrics, logger);
     startQuoteRecorder(lifecycle, config, metrics, logger);

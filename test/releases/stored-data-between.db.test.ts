@@ -21,15 +21,7 @@ test('the service role of 0.3.0 can use every table as soon as the migration has
              order by tablename`,
       values: [role],
     });
-    const insertOnly = [
-      'charges',
-      'money_entries',
-      'movements',
-      'nights',
-      'plan_conversions',
-      'plan_members',
-      'transfers',
-    ];
+    const insertOnly = ['charges', 'movements', 'nights', 'plan_conversions', 'plan_members', 'transfers'];
     expect(missing).toEqual(insertOnly.map((tablename) => ({ tablename, privilege: 'update' })));
   } finally {
     await database.pool.query(`drop owned by ${role}; drop role ${role}`);

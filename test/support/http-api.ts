@@ -11,6 +11,7 @@ import { EventStreams } from '../../src/http/orders/event-streams';
 import { createKeyLookups } from '../../src/http/orders/key-lookups';
 import { OrderQueue } from '../../src/http/orders/order-queue';
 import { RequestLimits, type RequestLimitRules } from '../../src/http/request-limits';
+import { QuoteStreams } from '../../src/http/trading/quote-streams';
 import { readPayload } from '../../src/kafka/parse-execution';
 import { serve } from '../../src/platform/http-server';
 import { createMetrics } from '../../src/platform/metrics';
@@ -106,6 +107,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     keyPool: pool,
     requestLimits: new RequestLimits(GENEROUS_LIMITS),
     eventStreams: new EventStreams(pool, logger),
+    quoteStreams: new QuoteStreams((symbols) => deps.quotesOf(symbols)),
     trustedProxies: [],
     adjustmentsNeedFunds: false,
     marginNeedsFunds: false,
@@ -131,7 +133,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     client: (...key) => createClient(database.pool, listening.port, ...key),
     stop: async () => {
       await deps.duplicates.close();
-      await deps.eventStreams.close();
+      await Promise.all([deps.eventStreams.close(), deps.quoteStreams.close()]);
       await listening.close();
       await Promise.all([pool.end(), cancelPool.end()]);
       await database.drop();

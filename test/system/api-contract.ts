@@ -22,8 +22,8 @@ const CHECKS = [
 
 /** The paths that a key of each kind is for. The answers of event streams never end; `orders/event-streams.db` tests them. */
 const PATHS = {
-  trade: /^\/v1\/(?!operator\/|events$)/,
-  operator: /^\/v1\/operator\/(?!events$)/,
+  trade: /^\/v1\/(?!operator\/|(money\/)?events$|quote-stream$)/,
+  operator: /^\/v1\/operator\/(?!(money\/)?events$)/,
 } satisfies Partial<Record<ApiKeyScope, RegExp>>;
 
 /** Runs Schemathesis. Returns undefined if it succeeds, otherwise what it printed. */

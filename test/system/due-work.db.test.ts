@@ -1,5 +1,6 @@
 import { findPublicationState, recordChecked } from '../../src/db/books';
 import { findDueWork } from '../../src/db/due-work';
+import { numberMoneyEntries } from '../../src/db/money/money-events';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
 import { wakeGroups } from '../../src/db/order-groups/wakes';
 import { numberEvents, publishNextEvents } from '../../src/db/orders/event-stream';
@@ -19,6 +20,7 @@ async function awakeTasks(): Promise<string[]> {
 /** Publishes the events and the audit log, and returns the tasks that still have work. */
 async function remainingTasks(): Promise<string[]> {
   await numberEvents(database.pool);
+  await numberMoneyEntries(database.pool);
   await publishNextEvents(database.pool, 100, () => Promise.resolve(1));
   await publishNextActions(database.pool, 100, () => Promise.resolve(1));
   return awakeTasks();
@@ -57,6 +59,7 @@ test('a stop loss and a close-out are work for their tasks', async () => {
   const { pool } = database;
   const market = await Market.open(pool);
   const key = { accountId: (await market.accountA()).accountId, groupId: 'g' };
+  expect(await awakeTasks()).toContain('money_events');
   expect(await remainingTasks()).toEqual([]);
   await acceptGroup(
     { ...market.parts, maxOpenGroups: 1 },

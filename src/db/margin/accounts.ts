@@ -37,8 +37,13 @@ export interface MarginFilter {
 }
 
 /** Values an account now. One that Tekil doesn't know has no figures. */
-export async function findMargin(pool: Pool, accountId: string): Promise<AccountMargin> {
-  const [row] = await readByKey<MarginRow>(pool, {
+export function findMargin(pool: Pool, accountId: string): Promise<AccountMargin> {
+  return inTransaction(pool, (connection) => readMargin(connection, accountId), { readsByKey: true });
+}
+
+/** `findMargin` in a transaction that reads by key. */
+export async function readMargin(connection: Queryable, accountId: string): Promise<AccountMargin> {
+  const row = await firstRow<MarginRow>(connection, {
     name: 'find-margin',
     text: `with a as (select $1::text as account_id) ${MARGINS}`,
     values: [accountId],

@@ -1,5 +1,5 @@
 import type { MarginEvent, MarginHistoryEntry } from '../../contracts/margin';
-import type { EventFeed } from '../orders/event-stream';
+import type { EventFeed } from '../event-feed';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 
 /** The changes of level and the closing orders of accounts, read from the audit log. */

@@ -152,7 +152,7 @@ async function judge(
 }
 
 /** Says why no money may leave an account now. Undefined if its trading rule allows it. */
-async function findStop(queryable: Queryable, accountId: string): Promise<string | undefined> {
+export async function findStop(queryable: Queryable, accountId: string): Promise<string | undefined> {
   const rule = await firstRow<{ stop: string; debts: string | null }>(queryable, {
     text: `
       select stop_withdrawals as "stop",

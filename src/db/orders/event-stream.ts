@@ -1,6 +1,7 @@
 import type { StreamedEvent } from '../../contracts/event-stream';
 import { assert } from '../../domain/assert';
 import { BOOKS_STATE } from '../books';
+import type { EventFeed, EventPage } from '../event-feed';
 import { allRows, firstRow, rfc3339, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 
@@ -27,13 +28,6 @@ export async function lastEventNumber(queryable: Queryable): Promise<number> {
       from event_publication`,
   });
   return Number(row?.number ?? 0);
-}
-
-export interface EventPage {
-  /** Only events of this account. */
-  readonly accountId?: string;
-  readonly afterNumber: number;
-  readonly limit: number;
 }
 
 /** Lists events by number. */
@@ -67,13 +61,6 @@ export async function listAccountsWithNews(
     values: [afterNumber],
   });
   return rows.map(({ accountId, number }) => ({ accountId, number: Number(number) }));
-}
-
-/** Numbered events that a stream can send. */
-export interface EventFeed {
-  readonly lastNumber: typeof lastEventNumber;
-  readonly list: (queryable: Queryable, page: EventPage) => Promise<{ readonly number: number }[]>;
-  readonly listNews: typeof listAccountsWithNews;
 }
 
 export const ORDER_FEED: EventFeed = {

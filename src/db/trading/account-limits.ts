@@ -11,8 +11,10 @@ export async function findAccountLimits(
   queryable: Queryable,
   { accountId, symbol }: PositionKey,
 ): Promise<AccountLimits> {
-  const limits = await firstRow<AccountLimits>(queryable, {
-    text: `
+  const row = await firstRow<AccountLimits & { terms: Pick<AccountLimits, 'marginRate' | 'commission'> }>(
+    queryable,
+    {
+      text: `
       with matching as (
         select account_id, symbol, max_order_value, value_currency, exceptions from trading_rules
         where account_id in ('', $1::text) and symbol in ('', $2::text)
@@ -29,10 +31,16 @@ export async function findAccountLimits(
              trim_scale(max_price_difference)::text as "maxPriceDifference",
              trim_scale(max_open_quantity)::text as "maxOpenQuantity", trim_scale(max_position)::text as "maxPosition",
              max_open_orders as "maxOpenOrders", max_open_orders_of_symbol as "maxOpenOrdersInSymbol",
-             trim_scale(reserve_percent)::text as "reservePercent"
+             trim_scale(reserve_percent)::text as "reservePercent",
+             jsonb_strip_nulls(jsonb_build_object(
+               'marginRate', (select trim_scale(m.rate)::text from trading_rules r, margin_rates($1::text, $2::text) m
+                              where r.account_id = $1::text and r.symbol = '' and r.margin_currency is not null),
+               'commission', commission_terms($1::text, $2::text) - 'multiplier' - 'decimals')) as "terms"
       from combined_rule($1::text, $2::text, null, '{}')`,
-    values: [accountId, symbol],
-  });
-  assert(limits !== undefined, 'combined_rule returns one row');
-  return limits;
+      values: [accountId, symbol],
+    },
+  );
+  assert(row !== undefined, 'combined_rule returns one row');
+  const { terms, ...limits } = row;
+  return { ...limits, ...terms };
 }

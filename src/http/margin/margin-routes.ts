@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { accountSnapshotBody } from '../../contracts/account-snapshot';
 import { pageQuery } from '../../contracts/fields';
 import {
   closeOutPriceBody,
@@ -12,6 +13,7 @@ import {
   orderCostQuery,
   type MarginHistoryEntry,
 } from '../../contracts/margin';
+import { findAccountSnapshot } from '../../db/margin/account-snapshot';
 import { findMargin, findOrderCost, listMargins } from '../../db/margin/accounts';
 import { findCloseOutPrice } from '../../db/margin/close-out-price';
 import { listMarginHistory } from '../../db/margin/history';
@@ -31,7 +33,29 @@ const EXAMPLE_MARGIN = {
   closeOut: true,
 };
 
+const ORDER_COST = {
+  summary: 'Get the margin that an order would require, and its commission',
+  description:
+    'It reserves nothing. An order that only reduces a position is accepted whatever is available.',
+  answer: { schema: orderCostBody },
+};
+
 export const MARGIN_OPERATIONS = {
+  getAccountSnapshot: operation({
+    route: 'GET /v1/account',
+    permission: 'read',
+    summary: 'Get the margin, balances and positions of the account at one moment',
+    answer: { description: 'The account', schema: accountSnapshotBody },
+    handle: ({ pool }, { response }) => findAccountSnapshot(pool, accountOf(response)),
+  }),
+  getOwnOrderCost: operation({
+    route: 'GET /v1/order-cost',
+    permission: 'read',
+    ...ORDER_COST,
+    query: orderCostQuery.omit({ accountId: true }),
+    handle: ({ pool }, { query, response }) =>
+      findOrderCost(pool, { ...query, accountId: accountOf(response) }),
+  }),
   getMargin: operation({
     route: 'GET /v1/margin',
     permission: 'read',
@@ -90,11 +114,8 @@ export const OPERATOR_MARGIN_OPERATIONS = {
   getOrderCost: operation({
     route: 'GET /v1/operator/order-cost',
     permission: 'observe',
-    summary: 'Get the margin that an order would require, and its commission',
-    description:
-      'It reserves nothing. An order that only reduces a position is accepted whatever is available.',
+    ...ORDER_COST,
     query: orderCostQuery,
-    answer: { schema: orderCostBody },
     handle: ({ pool }, { query }) => findOrderCost(pool, query),
   }),
 };

@@ -1,5 +1,6 @@
 import type { Request, Response } from 'express';
 import { z } from 'zod';
+import { moneyEvent } from '../../contracts/balances';
 import { operatorEventQuery, streamedEvent } from '../../contracts/event-stream';
 import { marginEvent } from '../../contracts/margin';
 import { accountOf, releaseRequest } from '../authentication';
@@ -63,6 +64,30 @@ const MARGIN_STREAM = {
   },
 };
 
+const MONEY_STREAM = {
+  description:
+    'Like `GET /v1/events`, but the `data` is a `MoneyEvent`, with numbers of its own. After a restore, a `Last-Event-ID` that was lost is refused with `resumeAfter`.',
+  headers: position,
+  answer: {
+    ...STREAM.answer,
+    schema: moneyEvent,
+    example: {
+      number: 177_348_041_358_901,
+      accountId: 'acme',
+      currency: 'USD',
+      sequence: 1,
+      amount: '1000',
+      balance: '1000',
+      kind: 'DEPOSIT',
+      source: null,
+      reference: 'wire-1',
+      symbol: null,
+      occurredAt: EXAMPLE_EVENT.recordedAt,
+      recordedAt: EXAMPLE_EVENT.recordedAt,
+    },
+  },
+};
+
 export const EVENT_OPERATIONS = {
   streamEvents: operation({
     route: 'GET /v1/events',
@@ -77,6 +102,13 @@ export const EVENT_OPERATIONS = {
     summary: 'Receive the changes of the margin level as they happen',
     ...MARGIN_STREAM,
     respond: (deps, { request, response }) => stream(deps, accountOf(response), request, response, 'margin'),
+  }),
+  streamMoneyEvents: operation({
+    route: 'GET /v1/money/events',
+    permission: 'read',
+    summary: 'Receive the entries of all balances as they are booked',
+    ...MONEY_STREAM,
+    respond: (deps, { request, response }) => stream(deps, accountOf(response), request, response, 'money'),
   }),
 };
 
@@ -99,6 +131,16 @@ export const OPERATOR_EVENT_OPERATIONS = {
     ...MARGIN_STREAM,
     respond: (deps, { query, request, response }) =>
       stream(deps, query.accountId, request, response, 'margin'),
+  }),
+  streamAllMoneyEvents: operation({
+    route: 'GET /v1/operator/money/events',
+    permission: 'observe',
+    backend: 'events',
+    summary: 'Receive the entries of all accounts as they are booked',
+    query: operatorEventQuery,
+    ...MONEY_STREAM,
+    respond: (deps, { query, request, response }) =>
+      stream(deps, query.accountId, request, response, 'money'),
   }),
 };
 

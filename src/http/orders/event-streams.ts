@@ -1,25 +1,21 @@
 import { once } from 'node:events';
 import type { Response } from 'express';
 import { MARGIN_FEED } from '../../db/margin/history';
+import { MONEY_FEED } from '../../db/money/money-events';
 import { ORDER_FEED } from '../../db/orders/event-stream';
 import type { Queryable } from '../../db/pool';
 import type { Logger } from '../../platform/logger';
 import { repeat, type Repetition } from '../../platform/repeat';
 import { invalidRequest } from '../parse-request';
-import { tooManyAtOnce } from '../request-limits';
 import { openEventStream } from '../responses';
+import { MAX_STALL_MS, MAX_STREAM_MS, requirePlace } from '../stream-limits';
 
 const POLL_INTERVAL_MS = 200;
 const PAGE_EVENTS = 200;
-const MAX_STREAMS = 2_000;
-const MAX_STREAMS_OF_ACCOUNT = 1_000;
 /** Proxies close connections on which nothing is sent for a minute. */
 const HEARTBEAT_INTERVAL_MS = 15_000;
-const MAX_STALL_MS = 10_000;
-/** The client then connects again with its API key, which may have been revoked. */
-const MAX_STREAM_MS = 10 * 60_000;
 
-const FEEDS = { orders: ORDER_FEED, margin: MARGIN_FEED };
+const FEEDS = { orders: ORDER_FEED, margin: MARGIN_FEED, money: MONEY_FEED };
 export type FeedName = keyof typeof FEEDS;
 
 /** A client that listens to the events of an account, or of all. */
@@ -53,7 +49,7 @@ export class EventStreams {
   /** Queries in progress. Listeners at the same place share one. */
   readonly #pages = new Map<string, Promise<Page | undefined>>();
   readonly #polling: Partial<Record<FeedName, Repetition>> = {};
-  readonly #polledNumbers = { orders: 0, margin: 0 };
+  readonly #polledNumbers: Partial<Record<FeedName, number>> = {};
 
   /** @param maxStallMs a client that doesn't read for this long is disconnected */
   constructor(queryable: Queryable, logger: Logger, maxStallMs = MAX_STALL_MS) {
@@ -74,13 +70,14 @@ export class EventStreams {
     lastNumber: number | undefined,
     feed: FeedName,
   ): Promise<void> {
-    this.#requirePlace(accountId);
+    requirePlace('event streams', this.#listeners, accountId);
     const listener = { feed, accountId, response, lastNumber: 0, hasNews: false, wake: () => undefined };
     this.#listeners.add(listener);
     response.once('close', () => {
       this.#listeners.delete(listener);
       notify(listener);
     });
+    await this.#requireKept(feed, lastNumber ?? 0);
     const latest = await FEEDS[feed].lastNumber(this.#queryable);
     if (lastNumber !== undefined && lastNumber > latest) {
       // Waiting for it would hide all events until then, for example after the database was restored from a backup.
@@ -92,6 +89,7 @@ export class EventStreams {
     openEventStream(response);
     // An id without data sends no event, but the client then knows where to continue.
     response.write(`id: ${listener.lastNumber}\n\n`);
+    this.#polledNumbers[feed] ??= latest;
     this.#polling[feed] ??= repeat(() => this.#poll(feed), POLL_INTERVAL_MS);
     try {
       await this.#send(listener);
@@ -108,10 +106,13 @@ export class EventStreams {
     await Promise.all(Object.values(this.#polling).map((each) => each.stop()));
   }
 
-  #requirePlace(accountId: string | undefined): void {
-    const own = [...this.#listeners].filter((listener) => listener.accountId === accountId);
-    if (this.#listeners.size < MAX_STREAMS && own.length < MAX_STREAMS_OF_ACCOUNT) return;
-    throw tooManyAtOnce('event streams', own.length);
+  /** Refuses to continue after an event that a restore has lost: the reader would count its successor as well. */
+  async #requireKept(feed: FeedName, number: number): Promise<void> {
+    if (number === 0) return;
+    const resumeAfter = await FEEDS[feed].lastNumberUpTo?.(this.#queryable, number);
+    if (resumeAfter === undefined || resumeAfter === number) return;
+    const message = `is not the number of an event, perhaps because of a restore: discard the events above ${resumeAfter}, and continue after the last one that you keep`;
+    throw invalidRequest([{ field: 'Last-Event-ID', message }], { resumeAfter });
   }
 
   async #send(listener: Listener): Promise<void> {
@@ -138,7 +139,11 @@ export class EventStreams {
     const account = accountId === undefined ? {} : { accountId };
     const query = FEEDS[feed]
       .list(this.#queryable, { ...account, afterNumber: lastNumber, limit: PAGE_EVENTS })
-      .then(pageOf)
+      .then(async (events) => {
+        // Afterwards, so that a restore between the two statements is noticed.
+        await this.#requireKept(feed, lastNumber);
+        return pageOf(events);
+      })
       .finally(() => this.#pages.delete(place));
     this.#pages.set(place, query);
     return query;
@@ -147,7 +152,7 @@ export class EventStreams {
   /** Wakes the listeners of the accounts that have new events. */
   async #poll(feed: FeedName): Promise<void> {
     try {
-      const polled = this.#polledNumbers[feed];
+      const polled = this.#polledNumbers[feed] ?? 0;
       const news = await FEEDS[feed].listNews(this.#queryable, polled);
       this.#polledNumbers[feed] = news.reduce((latest, { number }) => Math.max(latest, number), polled);
       const accounts = new Set(news.map(({ accountId }) => accountId));

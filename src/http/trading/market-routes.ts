@@ -5,22 +5,27 @@ import {
   instrumentPageBody,
   instrumentQuery,
   quoteBody,
+  quoteStreamQuery,
   unrealisedProfitPageBody,
   type UnrealisedProfit,
 } from '../../contracts/market-api';
+import { findAccountSwap } from '../../db/nights/account-swap';
 import { listOpenPositions, type OpenPosition } from '../../db/positions/open-positions';
 import { findAccountLimits } from '../../db/trading/account-limits';
 import { listInstrumentsWithTerms } from '../../db/trading/instruments';
 import { decimalText } from '../../domain/decimal';
 import { SYMBOL } from '../../domain/order';
-import { closingPrice, quoteText } from '../../domain/price';
-import { quoteOf, type GateVerdict } from '../../domain/quote-gate';
-import { accountOf } from '../authentication';
+import { closingPrice } from '../../domain/price';
+import type { GateVerdict } from '../../domain/quote-gate';
+import { accountOf, holderOf, releaseRequest } from '../authentication';
 import type { AppDeps } from '../dependencies';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
 import { invalidRequest } from '../parse-request';
 import { ProblemError } from '../responses';
+import { quoteBodyOf } from './watched-quotes';
+
+const EXAMPLE_QUOTE = { symbol: 'EURUSD', bid: '1.08444', ask: '1.08456', code: null, ageMs: 42 };
 
 const symbolPath = z.object({ symbol: symbolField });
 
@@ -33,17 +38,32 @@ export const MARKET_OPERATIONS = {
     answer: {
       description: 'The quote',
       schema: quoteBody,
-      example: { symbol: 'EURUSD', bid: '1.08444', ask: '1.08456', code: null, ageMs: 42 },
+      example: EXAMPLE_QUOTE,
     },
     errors: ['GATE_UNAVAILABLE'],
     async handle(deps: AppDeps, { params }) {
       const symbol = symbolOf(params);
       const verdict = (await readVerdicts(deps, [symbol])).get(symbol);
-      const quote = quoteOf(verdict);
-      const ageMs = verdict?.sourceAgeMs ?? null;
-      return quote === undefined
-        ? { symbol, bid: null, ask: null, code: verdict?.code ?? 'NO_QUOTE', ageMs }
-        : { symbol, ...quoteText(quote), code: null, ageMs };
+      return quoteBodyOf(symbol, verdict);
+    },
+  }),
+  streamQuotes: operation({
+    route: 'GET /v1/quote-stream',
+    permission: 'read',
+    summary: 'Receive quotes as they change',
+    description:
+      'Sends each `Quote` as a server-sent event: at once, and then up to four times a second if its prices or its `code` change. A comment comes every second. After three seconds of silence, treat all prices as stale.',
+    query: quoteStreamQuery,
+    answer: {
+      description: 'The stream. The schema is that of the `data` of each event',
+      schema: quoteBody,
+      example: EXAMPLE_QUOTE,
+      isStream: true,
+    },
+    async respond({ quoteStreams }: AppDeps, { query, response }) {
+      const symbols = [...new Set(query.symbols.split(','))];
+      await quoteStreams.serve(response, holderOf(response).accountId, symbols);
+      releaseRequest(response);
     },
   }),
   listTradableInstruments: operation({
@@ -66,11 +86,14 @@ export const MARKET_OPERATIONS = {
   getAccountLimits: operation({
     route: 'GET /v1/limits/{symbol}',
     permission: 'read',
-    summary: 'Get the trading state and the limits of the account in a symbol',
+    summary: 'Get the trading state, the limits and the terms of the account in a symbol',
     params: symbolPath,
     answer: { description: 'The limits', schema: accountLimitsBody },
-    handle: ({ pool }, { params, response }) =>
-      findAccountLimits(pool, { accountId: accountOf(response), symbol: symbolOf(params) }),
+    async handle({ pool, tradingDayEnd }, { params, response }) {
+      const key = { accountId: accountOf(response), symbol: symbolOf(params) };
+      const limits = await findAccountLimits(pool, key);
+      return { ...limits, swap: await findAccountSwap(pool, key, tradingDayEnd) };
+    },
   }),
   listUnrealisedProfits: operation({
     route: 'GET /v1/unrealised-profits',

@@ -137,6 +137,14 @@ export const TASKS = {
     awaits: ['actions'],
     alert: 'page',
   },
+  money_events: {
+    process: 'order-worker',
+    work: 'number the entries of balances',
+    pauseMs: 250,
+    maxPauseMs: 2_000,
+    awaits: ['moneyEvents'],
+    alert: 'ticket',
+  },
 
   workflow_failures: {
     process: 'worker',
