@@ -1,5 +1,6 @@
+import { cancellationSignal } from '@temporalio/activity';
 import type { ApplyExecutionsCommand, ApplyExecutionsResult } from '../src/contracts/order-messages';
-import type { ApplyExecutionsOutcome, ExecutionVerdict } from '../src/db/executions/apply-executions';
+import type { ApplyExecutionsOutcome, ExecutionVerdict } from '../src/db/executions/order-effect';
 import type { BookingQueue } from '../src/db/executions/booking-queue';
 import { isSurprising } from '../src/domain/attention';
 import { OPERATOR_END } from '../src/domain/execution';
@@ -16,7 +17,7 @@ export async function applyExecutions(
   command: ApplyExecutionsCommand,
 ): Promise<ApplyExecutionsResult> {
   const outcome = await runNamed(`applying ${command.executions.length} executions`, () =>
-    bookings.apply(command),
+    bookings.apply(command, cancellationSignal()),
   );
   for (const verdict of outcome.verdicts) countVerdict(deps, verdict);
   countOrder(deps.metrics, outcome);

@@ -1,6 +1,6 @@
 import { assert } from '../domain/assert';
 import { planByKey } from '../platform/postgres-pool';
-import { databaseFault } from './errors';
+import { databaseFault, followsFailure } from './errors';
 import type { Pool, PoolClient } from './pool';
 
 /** Called around the commit. Fault tests use them to kill the process at that point. */
@@ -35,20 +35,35 @@ export function hasDeferred<T>(connection: PoolClient, step: LastStep<T>): boole
 
 /** Runs `work`, and then at once what it has deferred, so that the transaction can read its whole effect. */
 export async function withoutDeferring<T>(connection: PoolClient, work: () => Promise<T>): Promise<T> {
-  const waiting = deferred.get(connection) ?? [];
-  const { length } = waiting;
+  const { length } = deferred.get(connection) ?? [];
   const result = await work();
-  await runDeferred(connection, waiting.splice(length));
+  await runDeferred(connection, length);
   return result;
 }
 
-async function runDeferred(connection: PoolClient, waiting = deferred.get(connection) ?? []): Promise<void> {
+/** Runs what was deferred, apart from the first `kept` items. */
+export async function runDeferred(connection: PoolClient, kept = 0): Promise<void> {
+  const waiting = deferred.get(connection)?.splice(kept) ?? [];
   for (const step of new Set(waiting.map((each) => each.step))) {
     await step(
       connection,
       waiting.filter((each) => each.step === step).map(({ item }) => item as never),
     );
   }
+}
+
+/**
+ * Awaits statements that were begun on one connection, and so share a round trip. PostgreSQL runs them in the sequence in which
+ * they were sent. Unlike `Promise.all`, this leaves none running behind a rollback, and throws the error that caused the others.
+ */
+export async function together<T extends readonly unknown[] | []>(
+  statements: T,
+): Promise<{ -readonly [K in keyof T]: Awaited<T[K]> }> {
+  const results: PromiseSettledResult<unknown>[] = await Promise.allSettled([...statements]);
+  for (const result of results) {
+    if (result.status === 'rejected' && !followsFailure(result.reason)) throw result.reason;
+  }
+  return Promise.all(statements);
 }
 
 /** Sets a savepoint. The result undoes what was done or deferred since. */
@@ -84,17 +99,36 @@ export async function atomically<T>(
  * Runs `work` in one transaction. An error rolls the transaction back and is rethrown. If the rollback also fails, the
  * connection is closed instead of being returned to the pool.
  */
-export async function inTransaction<T>(
+export function inTransaction<T>(
   pool: Pool,
   work: (connection: PoolClient) => Promise<T>,
+  options: TransactionOptions = {},
+): Promise<T> {
+  return inTransactionAfter(
+    pool,
+    () => Promise.resolve(),
+    (connection) => work(connection),
+    options,
+  );
+}
+
+/**
+ * Like `inTransaction`, but `read` shares the round trip of `begin`, and `work` gets its result.
+ * @param read may lock rows, but must not write: it also runs if `begin` fails
+ */
+export async function inTransactionAfter<R, T>(
+  pool: Pool,
+  read: (connection: PoolClient) => Promise<R>,
+  work: (connection: PoolClient, found: R) => Promise<T>,
   { readsByKey = false, ...hooks }: TransactionOptions = {},
 ): Promise<T> {
   const connection = await pool.connect();
   let broken: Error | undefined;
   deferred.set(connection, []);
   try {
-    await connection.query(readsByKey ? `begin; ${planByKey('local')}` : 'begin');
-    const result = await work(connection);
+    const begin = readsByKey ? `begin; ${planByKey('local')}` : 'begin';
+    const [, found] = await together([connection.query(begin), read(connection)]);
+    const result = await work(connection, found);
     await runDeferred(connection);
     await hooks.beforeCommit?.();
     await connection.query('commit');

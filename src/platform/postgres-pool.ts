@@ -59,6 +59,8 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
     query_timeout: options.statementTimeoutMs + 1_000,
     application_name: options.applicationName,
     keepAlive: true,
+    // A statement is sent without waiting for the answers to earlier ones, so several can share a round trip.
+    pipeline: true,
     // eslint-disable-next-line typescript/no-misused-promises -- the pool waits for it, although its type says otherwise
     onConnect: async (connection) => {
       await connection.query(sessionSettings(options));

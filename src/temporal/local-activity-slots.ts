@@ -1,5 +1,9 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
+import type { Activities } from '../../activities';
 import { createLimiter } from '../platform/limiter';
+
+/** A booking takes no slot, because it would hold it while it waits for its position. `BookingQueue` limits those that run. */
+const BOOKING: keyof Activities = 'applyExecutions';
 
 /**
  * Runs at most `slots` local activities at once. The SDK can do that too, but it doesn't count the wait for a slot towards an
@@ -8,7 +12,7 @@ import { createLimiter } from '../platform/limiter';
 export function limitLocalActivities(slots: number): ActivityInterceptorsFactory {
   const inTurn = createLimiter(slots);
   return (context) => {
-    if (!context.info.isLocal) return {};
+    if (!context.info.isLocal || context.info.activityType === BOOKING) return {};
     return {
       inbound: {
         execute: async (input, next) => {

@@ -72,7 +72,7 @@ const ORDER_WORKER_POLLS = { maxConcurrentWorkflowTaskPolls: 12, nonStickyToStic
 
 /** Creates the worker that runs orders, their groups and late executions, in order-api and in order-worker. */
 export async function createOrderWorker(options: OrderWorkerOptions): Promise<Worker> {
-  // Local and regular activities together never need more connections than the pool has.
+  // Local activities get half of the pool. Bookings, which their queue limits, and the rare regular activities use the rest.
   const slots = Math.max(1, Math.floor(options.poolSize / 2));
   const { taskSlots, maxCachedWorkflows } = options;
   const all = {

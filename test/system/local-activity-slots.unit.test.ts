@@ -11,7 +11,7 @@ function setup() {
     const cancelled = new Promise((resolve) => {
       aborting.signal.addEventListener('abort', resolve);
     });
-    const context = { info: { isLocal }, cancellationSignal: aborting.signal, cancelled };
+    const context = { info: { isLocal, activityType: name }, cancellationSignal: aborting.signal, cancelled };
     let end = (): void => undefined;
     const run = (): Promise<string> => {
       begun.push(name);
@@ -47,6 +47,13 @@ describe('local activities', () => {
     first.end();
     expect(await first.result).toBe('first');
     expect(await begun()).toEqual(['first', 'regular', 'second']);
+  });
+
+  test('that book executions neither hold a slot nor wait for one', async () => {
+    const { start, begun } = setup();
+    const names = ['applyExecutions', 'acceptOrder', 'applyExecutions'];
+    for (const name of names) start(name);
+    expect(await begun()).toEqual(names);
   });
 
   test('whose time is over free their slot, or never begin', async () => {

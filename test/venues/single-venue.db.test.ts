@@ -29,7 +29,7 @@ const RELEASED = {
   statements: [
     'insert-order',
     'acknowledge-orders',
-    'begin lock-order claim-executions lock-position create-position lock-position insert-fills find-amendments',
+    'begin lock-orders claim-executions lock-position create-position lock-position insert-fills',
     'update-position update-order commit',
   ].join(' '),
 };

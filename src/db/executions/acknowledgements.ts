@@ -4,8 +4,8 @@ import { reportOf } from '../../domain/order-state';
 import { MAIN_VENUE } from '../../domain/venue';
 import { withNamedParameters } from '../named-parameters';
 import { allRows, type Pool } from '../pool';
-import { timelineDetail } from './apply-executions';
 import { firstsByIdentity, insertClaims } from './dedup';
+import { timelineDetail } from './order-effect';
 
 /**
  * Has the same effect as `advanceOrder` with a NEW for an order that is PENDING_NEW. Locked orders are skipped, so they can't cause

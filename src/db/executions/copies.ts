@@ -11,9 +11,9 @@ export async function hasCopiedFill(
   queryable: Queryable,
   { accountId, clientOrderId }: OrderKey,
   executions: readonly Execution[],
-  { mayHaveCopies }: BookedFills,
+  { possibleCopies }: BookedFills,
 ): Promise<boolean> {
-  if (mayHaveCopies !== true) return false;
+  if (!executions.some((execution) => possibleCopies.has(execution))) return false;
   const fills = executions.filter(({ type, fromStatement }) => type === 'FILL' && fromStatement !== true);
   const row = await firstRow(queryable, {
     text: `

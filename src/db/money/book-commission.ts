@@ -1,8 +1,6 @@
 import { COMMISSION_SOURCE, type MoneyEntry } from '../../domain/money';
 import type { OrderKey } from '../../domain/order';
 import { allRows, rfc3339, type PoolClient } from '../pool';
-import { deferToCommit } from '../transaction';
-import { postEntries } from './entries';
 
 /**
  * A fill's share is what it adds to the commission of the fills that were executed before it, in whatever order they have arrived. An order
@@ -37,23 +35,26 @@ const UPDATE_SHARES = `
   from changed where difference <> 0 order by executed_at, source, execution_id`;
 
 /**
- * Makes the commission of an order follow its present fills, and posts the differences. Each entry has the time of its fill, so a refund
+ * Makes the commission of an order follow its present fills, and returns the entries to post. Each entry has the time of its fill, so a refund
  * belongs to the same day as the bust that causes it. Call it with the order and its position locked.
  * @param isAmended true if a fill that was booked before may count differently now
  */
-export async function bookCommission(
+export async function updateCommission(
   connection: PoolClient,
   order: OrderKey & { readonly symbol: string; readonly hasCommission: boolean },
   { isAmended }: { readonly isAmended: boolean },
-): Promise<void> {
-  if (!order.hasCommission) return;
+): Promise<MoneyEntry[]> {
+  if (!order.hasCommission) return [];
   const { accountId, clientOrderId, symbol } = order;
   const differences = await allRows<Pick<MoneyEntry, 'reference' | 'currency' | 'amount' | 'occurredAt'>>(
     connection,
     { name: 'update-commission-shares', text: UPDATE_SHARES, values: [accountId, clientOrderId, isAmended] },
   );
-  for (const difference of differences) {
-    const entry: MoneyEntry = { accountId, symbol, kind: 'FEE', source: COMMISSION_SOURCE, ...difference };
-    deferToCommit(connection, postEntries, entry);
-  }
+  return differences.map((difference) => ({
+    accountId,
+    symbol,
+    kind: 'FEE',
+    source: COMMISSION_SOURCE,
+    ...difference,
+  }));
 }

@@ -6,7 +6,8 @@ import type { OrderProgress } from '../../domain/order-progress';
 import type { AmendedFills } from '../../domain/order-state';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import { MAIN_VENUE } from '../../domain/venue';
-import { firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+import { withNamedParameters } from '../named-parameters';
+import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { rebuildReports } from './earlier-orders';
 
 /** An order's row, locked until the transaction ends. */
@@ -33,7 +34,7 @@ export interface OrderEvent {
 
 type DecimalColumn = 'quantity' | 'requestedQuantity' | 'cumulativeQuantity' | 'cumulativeCost';
 
-interface RawLockedOrder extends Omit<LockedOrder, keyof OrderKey | DecimalColumn> {
+interface RawLockedOrder extends Omit<LockedOrder, DecimalColumn> {
   readonly quantity: string;
   readonly requestedQuantity: string | null;
   readonly cumulativeQuantity: string;
@@ -46,10 +47,17 @@ export const ALL_REASONS = 'array_remove(array_prepend(attention, further_attent
 
 /** Lock order: a transaction locks the order first and its position second. */
 export async function lockOrder(connection: PoolClient, key: OrderKey): Promise<LockedOrder | undefined> {
-  const raw = await firstRow<RawLockedOrder>(connection, {
-    name: 'lock-order',
+  const [order] = await lockOrders(connection, [key]);
+  return order;
+}
+
+/** Locks those of the orders that exist. Every transaction takes them in the sequence of their keys, which prevents deadlocks. */
+export async function lockOrders(connection: PoolClient, keys: readonly OrderKey[]): Promise<LockedOrder[]> {
+  const rows = await allRows<RawLockedOrder>(connection, {
+    name: 'lock-orders',
     text: `
-      select symbol as "symbol", side as "side", status as "status", quantity::text as "quantity",
+      select account_id as "accountId", client_order_id as "clientOrderId",
+             symbol as "symbol", side as "side", status as "status", quantity::text as "quantity",
              cumulative_quantity::text as "cumulativeQuantity", cumulative_cost::text as "cumulativeCost",
              trim_scale(limit_price)::text as "limitPrice", trim_scale(stop_price)::text as "stopPrice", overfilled as "overfilled",
              ${ALL_REASONS} as "attention", unanswered_cancels as "unansweredCancels",
@@ -61,16 +69,21 @@ export async function lockOrder(connection: PoolClient, key: OrderKey): Promise<
              closes_out as "closeOut", id::text as "id", (extract(epoch from accepted_at) * 1000)::float8 as "acceptedAtMs",
              commission is not null as "hasCommission",
              array(select to_json(s) from venue_sources s where s.venue <> '${MAIN_VENUE}') as "furtherSources"
-      from orders where account_id = $1::text and client_order_id = $2::text
-      for update`,
-    values: [key.accountId, key.clientOrderId],
+      from (select * from unnest($1::text[], $2::text[]) as k (account, client_order) order by account, client_order) sorted,
+           lateral (select * from orders where account_id = account and client_order_id = client_order for update) locked`,
+    values: [keys.map(({ accountId }) => accountId), keys.map(({ clientOrderId }) => clientOrderId)],
   });
-  if (raw === undefined) return undefined;
+  const orders: LockedOrder[] = [];
+  for (const row of rows) orders.push(await completeOrder(connection, row));
+  return orders;
+}
+
+/** Adds what the row of an order doesn't tell. Most orders need no query for it. */
+async function completeOrder(connection: PoolClient, raw: RawLockedOrder): Promise<LockedOrder> {
   const { reportedThrough, ...row } = raw;
+  const key = { accountId: row.accountId, clientOrderId: row.clientOrderId };
   const order = {
     ...row,
-    accountId: key.accountId,
-    clientOrderId: key.clientOrderId,
     quantity: decimal(row.quantity),
     requestedQuantity: row.requestedQuantity === null ? null : decimal(row.requestedQuantity),
     cumulativeQuantity: decimal(row.cumulativeQuantity),
@@ -112,58 +125,69 @@ export async function findAmendedFills(
   return { tradedQuantity: decimal(row.quantity), at: canonicalTimestamp(row.at) ?? row.at };
 }
 
-/** Updates an order that this transaction has locked, and appends events to its timeline. */
+const UPDATE_ORDER = withNamedParameters({
+  name: 'update-order',
+  text: `
+    with updated as (
+      update orders
+      set status = @status::text, end_reason = @endReason::text, venue_order_id = @venueOrderId::text,
+          quantity = @quantity::numeric, requested_quantity = @requestedQuantity::numeric,
+          limit_price = @limitPrice::numeric, stop_price = @stopPrice::numeric,
+          cumulative_quantity = @cumulativeQuantity::numeric, cumulative_cost = @cumulativeCost::numeric,
+          overfilled = @overfilled::boolean, venue_reports = @reports::jsonb,
+          missing_quantity = case when @reportedQuantity::numeric > @cumulativeQuantity::numeric then (
+            select nullif(greatest(@reportedQuantity::numeric - coalesce(sum(f.quantity), 0), 0), 0) from fills f
+            where f.account_id = @accountId::text and f.client_order_id = @clientOrderId::text) end,
+          attention = (@attention::text[])[1], further_attention = (@attention::text[])[2:],
+          cancel_attempt = @cancelAttempt::integer, cancel_rejections = @cancelRejections::integer,
+          unanswered_cancels = @unansweredCancels::integer,
+          cancel_requested_at = case when @isCancelPending::boolean then coalesce(cancel_requested_at, clock_timestamp()) end,
+          reported_through = last_event_sequence + cardinality(@eventTypes::text[]),
+          last_event_sequence = last_event_sequence + cardinality(@eventTypes::text[]), updated_at = clock_timestamp()
+      where account_id = @accountId::text and client_order_id = @clientOrderId::text
+      returning account_id, client_order_id, last_event_sequence - cardinality(@eventTypes::text[]) as before
+    )
+    insert into order_events (account_id, client_order_id, sequence, type, detail, recorded_at)
+    select updated.account_id, updated.client_order_id, updated.before + event.number, event.type, event.detail,
+           now() + @place::integer * interval '1 microsecond'
+    from updated, unnest(@eventTypes::text[], @eventDetails::jsonb[]) with ordinality as event (type, detail, number)`,
+});
+
+/**
+ * Updates an order that this transaction has locked, and appends events to its timeline.
+ * @param place of the order in a set. Events are numbered by their time, so it keeps a stream's positions in sequence
+ */
 export async function updateOrder(
   connection: PoolClient,
   order: LockedOrder,
   progress: OrderProgress,
   events: readonly OrderEvent[],
+  place = 0,
 ): Promise<void> {
-  await connection.query({
-    name: 'update-order',
-    text: `
-      with updated as (
-        update orders
-        set status = $3::text, cumulative_quantity = $4::numeric, cumulative_cost = $5::numeric,
-            overfilled = $6::boolean, venue_order_id = $8::text, cancel_rejections = $11::integer,
-            cancel_attempt = $12::integer, end_reason = $14::text, quantity = $15::numeric, limit_price = $16::numeric,
-            stop_price = $20::numeric, unanswered_cancels = $21::integer,
-            attention = ($7::text[])[1], further_attention = ($7::text[])[2:],
-            requested_quantity = $17::numeric, venue_reports = $18::jsonb,
-            missing_quantity = case when $19::numeric > $4::numeric then (
-              select nullif(greatest($19::numeric - coalesce(sum(f.quantity), 0), 0), 0) from fills f
-              where f.account_id = $1::text and f.client_order_id = $2::text) end,
-            reported_through = last_event_sequence + cardinality($9::text[]),
-            cancel_requested_at = case when $13::boolean then coalesce(cancel_requested_at, clock_timestamp()) end,
-            last_event_sequence = last_event_sequence + cardinality($9::text[]), updated_at = clock_timestamp()
-        where account_id = $1::text and client_order_id = $2::text
-        returning account_id, client_order_id, last_event_sequence - cardinality($9::text[]) as before
-      )
-      insert into order_events (account_id, client_order_id, sequence, type, detail)
-      select updated.account_id, updated.client_order_id, updated.before + event.number, event.type, event.detail
-      from updated, unnest($9::text[], $10::jsonb[]) with ordinality as event (type, detail, number)`,
-    values: [
-      order.accountId,
-      order.clientOrderId,
-      progress.status,
-      decimalText(progress.cumulativeQuantity),
-      decimalText(progress.cumulativeCost),
-      progress.overfilled,
-      progress.attention,
-      progress.venueOrderId,
-      events.map((event) => event.type),
-      events.map((event) => JSON.stringify(event.detail)),
-      progress.cancelRejections,
-      progress.cancelAttempt,
-      progress.isCancelPending,
-      progress.endReason,
-      decimalText(progress.quantity),
-      progress.limitPrice,
-      progress.requestedQuantity === null ? null : decimalText(progress.requestedQuantity),
-      JSON.stringify(progress.reports),
-      progress.reports.filledQuantity ?? null,
-      progress.stopPrice,
-      progress.unansweredCancels,
-    ],
-  });
+  await connection.query(
+    UPDATE_ORDER({
+      accountId: order.accountId,
+      clientOrderId: order.clientOrderId,
+      status: progress.status,
+      endReason: progress.endReason,
+      venueOrderId: progress.venueOrderId,
+      quantity: decimalText(progress.quantity),
+      requestedQuantity: progress.requestedQuantity === null ? null : decimalText(progress.requestedQuantity),
+      limitPrice: progress.limitPrice,
+      stopPrice: progress.stopPrice,
+      cumulativeQuantity: decimalText(progress.cumulativeQuantity),
+      cumulativeCost: decimalText(progress.cumulativeCost),
+      overfilled: progress.overfilled,
+      reports: JSON.stringify(progress.reports),
+      reportedQuantity: progress.reports.filledQuantity,
+      attention: progress.attention,
+      cancelAttempt: progress.cancelAttempt,
+      cancelRejections: progress.cancelRejections,
+      unansweredCancels: progress.unansweredCancels,
+      isCancelPending: progress.isCancelPending,
+      place,
+      eventTypes: events.map((event) => event.type),
+      eventDetails: events.map((event) => JSON.stringify(event.detail)),
+    }),
+  );
 }

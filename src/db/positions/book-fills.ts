@@ -5,15 +5,19 @@ import {
   type EffectiveTrade,
 } from '../../domain/amendment';
 import { assert } from '../../domain/assert';
+import { DependentBookingsError, isAmendment, movesPosition } from '../../domain/booking-sets';
 import { decimal, fixedPointOf } from '../../domain/decimal';
 import { executionIdentityText, type Execution } from '../../domain/execution';
 import type { Side } from '../../domain/order';
 import type { Totals } from '../../domain/order-progress';
 import { changesOfTotals, type AmendedFill, type CountedFill } from '../../domain/order-totals';
 import type { Trade } from '../../domain/position';
-import { bookCommission } from '../money/book-commission';
+import type { NumberedTrade } from '../../domain/position-steps';
+import { updateCommission } from '../money/book-commission';
+import { postEntries } from '../money/entries';
 import type { LockedOrder } from '../orders/order-updates';
 import type { PoolClient } from '../pool';
+import { deferToCommit, together } from '../transaction';
 import {
   fillIdentityText,
   findAmendments,
@@ -27,9 +31,23 @@ import {
   type FillPlace,
   type FillRow,
 } from './fills';
-import { movePosition, type Correction, type NewFill } from './move-position';
-import { lockPosition, positionText, type LockedPosition, type PositionText } from './positions';
+import { movePosition, type Correction, type PositionBatch } from './move-position';
+import {
+  lockNewPosition,
+  lockPosition,
+  positionText,
+  type LockedPosition,
+  type PositionChange,
+  type PositionText,
+} from './positions';
 import { followRenamings } from './renamings';
+import { postForPosition } from './settle-position';
+
+/** The executions of an order that this transaction has claimed. */
+export interface OrderBatch {
+  readonly order: LockedOrder;
+  readonly claimed: readonly Execution[];
+}
 
 /** The effect of a batch of fills and amendments. */
 export interface BookedFills {
@@ -39,8 +57,8 @@ export interface BookedFills {
   readonly positions: ReadonlyMap<Execution, PositionText>;
   /** Fills and amendments that were booked before and whose dedup rows have been deleted since. They have no effect. */
   readonly outsideWindow: ReadonlySet<Execution>;
-  /** True if another source may have reported one of the new fills, too. */
-  readonly mayHaveCopies?: boolean;
+  /** The new fills that another source may have reported, too. */
+  readonly possibleCopies: ReadonlySet<Execution>;
 }
 
 /** A fill that has amendments, from this batch or from earlier ones. */
@@ -51,64 +69,136 @@ interface AmendedRow extends AmendedFill<Execution> {
   readonly causes: ReadonlySet<Execution>;
 }
 
+const NOTHING: BookedFills = {
+  changes: new Map(),
+  positions: new Map(),
+  outsideWindow: new Set(),
+  possibleCopies: new Set(),
+};
+
 /**
- * Books the fills, busts and corrections of one order and updates its position and its commission.
+ * Books the fills, busts and corrections of a position's orders, and updates the position and their commissions.
+ * @param existing the result of `lockExistingPosition`
+ * @throws {DependentBookingsError} if several orders trade, and one does more than add fills at the end of the position
  */
 export async function bookFills(
   connection: PoolClient,
-  order: LockedOrder,
-  executions: readonly Execution[],
+  batches: readonly OrderBatch[],
+  existing: LockedPosition | undefined,
 ): Promise<BookedFills> {
+  const trading = batches.filter(({ claimed }) => claimed.some(movesPosition));
+  const [first, ...others] = trading.map(({ order }) => order);
+  if (first === undefined) return NOTHING;
+  const executions = trading.flatMap(({ claimed }) => claimed);
   const fills = executions.filter(({ type }) => type === 'FILL');
-  const amendments = executions.filter(({ type }) => type === 'BUST' || type === 'CORRECT');
-  const nothing = { changes: new Map(), positions: new Map() };
-  if (fills.length + amendments.length === 0) return { ...nothing, outsideWindow: new Set() };
 
-  const position = await lockPosition(connection, order);
-  const places = await insertFills(connection, fills, position.lastSequence);
-  const groups = await insertAmendments(connection, amendments);
-  const outsideWindow = new Set([
-    ...fills.filter((fill) => !places.has(fillIdentityText(fill))),
-    ...amendments.filter((amendment) => !groups.has(amendment)),
-  ]);
-  const newFills = fills.filter((fill) => !outsideWindow.has(fill));
+  const position = existing ?? (await lockNewPosition(connection, first));
+  const inserted = await insertFills(connection, fills, position.lastSequence);
+  const onlyAppends =
+    !executions.some(isAmendment) &&
+    inserted.size === fills.length &&
+    [...inserted.values()].every(isAppended);
+  if (!onlyAppends && others.length > 0)
+    throw new DependentBookingsError('an execution concerns earlier fills');
+  const placed: PlacedFills = onlyAppends
+    ? { places: inserted, amended: new Map(), outsideWindow: new Set() }
+    : await placeAmongEarlier(connection, { order: first, claimed: executions }, position, inserted);
+  const { places, amended, outsideWindow } = placed;
+  if (places.size + amended.size === 0) return { ...NOTHING, outsideWindow };
+
+  const moves = await moveAndPost(connection, [first, ...others], position, {
+    ...stepsOf(trading, placed),
+    endSequence: position.lastSequence + BigInt(fills.length),
+    isAmended: amended.size > 0,
+  });
+  const booked = executions.filter((execution) => !outsideWindow.has(execution));
+  const multiplier = position.settled?.terms.multiplier;
+  return {
+    changes: changesOfOrder(booked, amended),
+    positions: new Map(moves.map(({ execution, after }) => [execution, positionText(after, multiplier)])),
+    outsideWindow,
+    possibleCopies: new Set(trading.flatMap((batch) => possibleCopiesOf(batch, placed))),
+  };
+}
+
+/** Where new fills count in their position, and which fills have amendments, both by `fillIdentityText`. */
+interface PlacedFills extends Pick<BookedFills, 'outsideWindow'> {
+  readonly places: ReadonlyMap<string, FillPlace>;
+  readonly amended: ReadonlyMap<string, AmendedRow>;
+}
+
+/** Returns true if a new fill counts as it was reported, and after all earlier ones. */
+function isAppended(place: FillPlace): boolean {
+  return !(isLate(place) || place.isRenamed || place.mayBeAmended);
+}
+
+/** Relates the executions of one order to what was booked before: amendments, symbol changes and forgotten duplicates. */
+async function placeAmongEarlier(
+  connection: PoolClient,
+  { order, claimed }: OrderBatch,
+  position: LockedPosition,
+  inserted: ReadonlyMap<string, FillPlace>,
+): Promise<PlacedFills> {
+  const places = new Map(inserted);
+  const groups = await insertAmendments(connection, claimed.filter(isAmendment));
+  const newFills = newFillsOf(claimed, places);
+  const fresh = new Set([...newFills, ...groups.keys()]);
+  const outsideWindow = new Set(claimed.filter((each) => movesPosition(each) && !fresh.has(each)));
   for (const fill of newFills) {
     const own = placeOf(fill, places);
     if (own.isRenamed)
       places.set(fillIdentityText(fill), { ...own, place: await followRenamings(connection, fill) });
   }
   const amended = await applyAmendments(connection, order, position, { newFills, groups });
-  if (places.size + amended.size === 0) return { ...nothing, outsideWindow };
+  return { places, amended, outsideWindow };
+}
 
-  const late = newFills.filter((fill) => isLate(placeOf(fill, places)));
-  const moves = await movePosition(connection, order, position, {
-    corrections: [
-      ...correctionsOf(amended),
-      ...late.map((execution) => ({
-        execution,
-        sequence: placeOf(execution, places).place,
-        trades: [newFillOf(execution, places, amended).trade],
-      })),
-    ],
-    newFills: newFills
-      .filter((fill) => !isLate(placeOf(fill, places)))
-      .map((fill) => newFillOf(fill, places, amended)),
-    endSequence: position.lastSequence + BigInt(fills.length),
-  });
-  await bookCommission(connection, order, { isAmended: amended.size > 0 });
-  const booked = executions.filter((execution) => !outsideWindow.has(execution));
+function newFillsOf(executions: readonly Execution[], places: PlacedFills['places']): Execution[] {
+  return executions.filter((each) => each.type === 'FILL' && places.has(fillIdentityText(each)));
+}
+
+/** Separates what changes an earlier part of the position from what is added at its end. */
+function stepsOf(batches: readonly OrderBatch[], placed: PlacedFills): Omit<PositionBatch, 'endSequence'> {
+  const fills = batches.flatMap(({ order: { venue }, claimed }) =>
+    newFillsOf(claimed, placed.places).map((execution) => ({
+      execution,
+      venue,
+      trade: countedTrade(execution, placed),
+      at: placeOf(execution, placed.places),
+    })),
+  );
+  const late = fills
+    .filter(({ at }) => isLate(at))
+    .map(({ execution, trade, at }) => ({ execution, sequence: at.place, trades: [trade] }));
   return {
-    changes: changesOfOrder(booked, amended),
-    positions: new Map(
-      moves.map(({ execution, after }) => [
-        execution,
-        positionText(after, position.settled?.terms.multiplier),
-      ]),
-    ),
-    outsideWindow,
-    // The statement that inserts fills doesn't see those of its own batch.
-    mayHaveCopies: idsBySource(newFills).size > 1 || newFills.some((fill) => placeOf(fill, places).mayBeCopy),
+    corrections: [...correctionsOf(placed.amended), ...late],
+    newFills: fills.filter(({ at }) => !isLate(at)),
   };
+}
+
+/** Updates commissions and position. The entries are posted order by order: those of its fills, then its commission. */
+async function moveAndPost(
+  connection: PoolClient,
+  orders: readonly [LockedOrder, ...LockedOrder[]],
+  position: LockedPosition,
+  batch: PositionBatch & { readonly isAmended: boolean },
+): Promise<readonly PositionChange[]> {
+  const [commissions, { moves, payments }] = await together([
+    together(orders.map((order) => updateCommission(connection, order, batch))),
+    movePosition(connection, orders[0], position, batch),
+  ]);
+  for (const [index, order] of orders.entries()) {
+    const own = payments.filter(({ change }) => change.execution.clientOrderId === order.clientOrderId);
+    for (const { change, amounts } of own) postForPosition(connection, order, change.cause, amounts);
+    for (const entry of commissions[index] ?? []) deferToCommit(connection, postEntries, entry);
+  }
+  return moves;
+}
+
+function possibleCopiesOf({ claimed }: OrderBatch, { places }: PlacedFills): Execution[] {
+  const fills = newFillsOf(claimed, places);
+  // The statement that inserts fills doesn't see those of its own batch.
+  return idsBySource(fills).size > 1 ? fills : fills.filter((fill) => placeOf(fill, places).mayBeCopy);
 }
 
 /** Applies all amendments of an order again, in case one of its fills counts for something else than it should. */
@@ -120,8 +210,12 @@ export async function recountFills(connection: PoolClient, order: LockedOrder): 
   const corrections = correctionsOf(amended);
   if (corrections.length === 0) return;
   const endSequence = position.lastSequence;
-  await movePosition(connection, order, position, { corrections, newFills: [], endSequence });
-  await bookCommission(connection, order, { isAmended: true });
+  await moveAndPost(connection, [order], position, {
+    corrections,
+    newFills: [],
+    endSequence,
+    isAmended: true,
+  });
 }
 
 /**
@@ -205,14 +299,10 @@ function isLate({ sequence, place }: FillPlace): boolean {
   return place < sequence;
 }
 
-function newFillOf(
-  execution: Execution,
-  places: ReadonlyMap<string, FillPlace>,
-  amended: ReadonlyMap<string, AmendedRow>,
-): NewFill {
+function countedTrade(execution: Execution, { places, amended }: PlacedFills): NumberedTrade {
   const { sequence } = placeOf(execution, places);
   const counted = amended.get(fillIdentityText(execution))?.effective ?? reportedTrade(execution);
-  return { execution, trade: { ...tradeOf(execution.side, counted), sequence } };
+  return { ...tradeOf(execution.side, counted), sequence };
 }
 
 function tradeOf(side: Side, { quantity, price }: CountedFill): Trade {

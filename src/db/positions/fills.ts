@@ -34,6 +34,8 @@ export interface FillPlace {
   readonly isRenamed: boolean;
   /** True if the account had a fill with this time from another source. */
   readonly mayBeCopy: boolean;
+  /** False if no bust or correction has its id or leads to it, so that `findAmendments` would find nothing. */
+  readonly mayBeAmended: boolean;
 }
 
 /** A key for maps and sets. */
@@ -62,6 +64,13 @@ function sharesTime(comparison: '<' | '>'): string {
     order by n.account_id ${direction}, n.executed_at ${direction}, n.source ${direction} limit 1) is true`;
 }
 
+/** See `FillPlace.mayBeAmended`. */
+const MAY_BE_AMENDED = `exists (
+  select from fill_amendments a where a.source = fills.source and a.root_execution_id = fills.execution_id
+  union all
+  select from fill_amendments a
+  where a.source = fills.source and a.event_type in ('BUST', 'CORRECT') and a.execution_id = fills.execution_id)`;
+
 /**
  * Inserts fills and numbers them from `lastSequence` + 1 in the given order. Returns the places of the new fills by
  * `fillIdentityText`. A fill that is missing there was booked before, and its dedup row has been deleted
@@ -74,7 +83,7 @@ export async function insertFills(
 ): Promise<Map<string, FillPlace>> {
   if (fills.length === 0) return new Map();
   const rows = await allRows<
-    FillIdentity & Record<'sequence' | 'place', string> & Pick<FillPlace, 'isRenamed' | 'mayBeCopy'>
+    FillIdentity & Record<'sequence' | 'place', string> & Omit<FillPlace, 'sequence' | 'place'>
   >(connection, {
     name: 'insert-fills',
     text: `
@@ -94,7 +103,7 @@ export async function insertFills(
       returning source as "source", execution_id as "executionId", position_sequence::text as "sequence",
                 coalesce(counts_after, position_sequence)::text as "place",
                 exists (select from next_renaming(account_id, client_order_id, symbol, null)) as "isRenamed",
-                ${sharesTime('<')} or ${sharesTime('>')} as "mayBeCopy"`,
+                ${sharesTime('<')} or ${sharesTime('>')} as "mayBeCopy", ${MAY_BE_AMENDED} as "mayBeAmended"`,
     values: [
       fills.map((fill) => fill.source),
       fills.map((fill) => fill.executionId),
@@ -116,6 +125,7 @@ export async function insertFills(
         place: BigInt(row.place),
         isRenamed: row.isRenamed,
         mayBeCopy: row.mayBeCopy,
+        mayBeAmended: row.mayBeAmended,
       },
     ]),
   );

@@ -2,8 +2,9 @@ import type { Execution } from '../../domain/execution';
 import { applyTrade, type Position, type Trade } from '../../domain/position';
 import { foldWithCheckpoints, type NumberedTrade, type PositionAt } from '../../domain/position-steps';
 import { MAIN_VENUE } from '../../domain/venue';
-import { settleCorrections, settleFills, type SettledChange } from './settle-position';
+import { settleCorrections, settleFills, type Payment, type SettledChange } from './settle-position';
 import type { PoolClient } from '../pool';
+import { together } from '../transaction';
 import { addVenueQuantity, recountVenueQuantities } from './venue-positions';
 import { correctMoves } from './moved-positions';
 import { updatePosition, type LockedPosition, type PositionChange, type PositionKey } from './positions';
@@ -13,6 +14,7 @@ import { recomputePosition, saveCheckpoints } from './recompute-position';
 export interface NewFill {
   readonly execution: Execution;
   readonly trade: NumberedTrade;
+  readonly venue: string;
 }
 
 /** An execution that changes an earlier part of the position. */
@@ -22,20 +24,31 @@ export interface Correction extends Pick<SettledChange, 'trades'> {
   readonly sequence: bigint;
 }
 
+interface MovedPosition {
+  /** The position after each execution. */
+  readonly moves: readonly PositionChange[];
+  /** The money of the new fills, which is not posted yet. */
+  readonly payments: readonly Payment<PositionChange & SettledChange>[];
+}
+
+/** The corrections belong to one order, and the new fills to any order of the position. */
+export interface PositionBatch {
+  readonly corrections: readonly Correction[];
+  readonly newFills: readonly NewFill[];
+  readonly endSequence: bigint;
+}
+
 /**
  * Applies executions to a locked position and its money. If an earlier part differs now, the position is recomputed from
- * there first; then the new fills are applied. Returns the position after each execution.
+ * there first; then the new fills are applied.
+ * @param order that of the corrections, if there are any
  */
 export async function movePosition(
   connection: PoolClient,
   order: PositionKey & { readonly venue: string },
   position: LockedPosition,
-  batch: {
-    readonly corrections: readonly Correction[];
-    readonly newFills: readonly NewFill[];
-    readonly endSequence: bigint;
-  },
-): Promise<readonly PositionChange[]> {
+  batch: PositionBatch,
+): Promise<MovedPosition> {
   const { corrections, newFills, endSequence } = batch;
   const oldest = leastOf(corrections.map(({ sequence }) => sequence));
   if (oldest !== undefined) await correctMoves(connection, order, oldest);
@@ -48,20 +61,27 @@ export async function movePosition(
   await saveCheckpoints(connection, order, checkpoints);
   const corrected = corrections.map((each) => changeOf(each.execution, each.trades, start.position));
   const filled = changesOfPosition(start.position, newFills);
-  const settled = settleFills(
-    connection,
-    order,
+  const { settled, payments } = settleFills(
     await settleCorrections(connection, order, position, corrected),
     filled,
   );
   const moves = [...corrected, ...filled];
-  await updatePosition(connection, order, { ...after.position, lastSequence: endSequence, settled }, moves);
-  if (order.venue !== MAIN_VENUE) {
-    const added = trades.reduce((sum, { quantity }) => sum + quantity, 0n);
-    if (oldest === undefined) await addVenueQuantity(connection, order, order.venue, added);
-    else await recountVenueQuantities(connection, order);
+  await together([
+    updatePosition(connection, order, { ...after.position, lastSequence: endSequence, settled }, moves),
+    ...[...quantitiesAtFurtherVenues(newFills)].map(([venue, added]) =>
+      addVenueQuantity(connection, order, venue, added),
+    ),
+  ]);
+  if (oldest !== undefined && order.venue !== MAIN_VENUE) await recountVenueQuantities(connection, order);
+  return { moves, payments };
+}
+
+function quantitiesAtFurtherVenues(newFills: readonly NewFill[]): Map<string, bigint> {
+  const quantities = new Map<string, bigint>();
+  for (const { venue, trade } of newFills) {
+    if (venue !== MAIN_VENUE) quantities.set(venue, (quantities.get(venue) ?? 0n) + trade.quantity);
   }
-  return moves;
+  return quantities;
 }
 
 function leastOf(sequences: readonly bigint[]): bigint | undefined {

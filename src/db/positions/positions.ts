@@ -6,6 +6,7 @@ import type { Position } from '../../domain/position';
 import { profitText, type Settled } from '../../domain/settlement';
 import { multiplierOf } from '../money/terms';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable, type Statement } from '../pool';
+import { together } from '../transaction';
 
 export interface PositionKey {
   readonly accountId: string;
@@ -161,16 +162,19 @@ export interface LockedPosition extends Position {
  * every transaction takes the two locks in this sequence, which prevents deadlocks.
  */
 export async function lockPosition(connection: PoolClient, key: PositionKey): Promise<LockedPosition> {
-  const row = (await selectLocked(connection, key)) ?? (await createLocked(connection, key));
-  return { ...positionOf(row), lastSequence: BigInt(row.lastSequence), settled: row.settled };
+  return (await lockExistingPosition(connection, key)) ?? lockNewPosition(connection, key);
 }
 
 interface LockedText extends PositionText, Pick<LockedPosition, 'settled'> {
   readonly lastSequence: string;
 }
 
-async function selectLocked(connection: PoolClient, key: PositionKey): Promise<LockedText | undefined> {
-  return firstRow<LockedText>(connection, {
+/** The first step of `lockPosition`, which creates nothing. */
+export async function lockExistingPosition(
+  connection: PoolClient,
+  key: PositionKey,
+): Promise<LockedPosition | undefined> {
+  const row = await firstRow<LockedText>(connection, {
     name: 'lock-position',
     text: `
       select quantity::text as "quantity", average_price::text as "averagePrice",
@@ -179,19 +183,22 @@ async function selectLocked(connection: PoolClient, key: PositionKey): Promise<L
       for update`,
     values: [key.accountId, key.symbol],
   });
+  if (row === undefined) return undefined;
+  return { ...positionOf(row), lastSequence: BigInt(row.lastSequence), settled: row.settled };
 }
 
-async function createLocked(connection: PoolClient, key: PositionKey): Promise<LockedText> {
-  await connection.query({
+/** The second step. Another transaction may have created the position since the first. */
+export async function lockNewPosition(connection: PoolClient, key: PositionKey): Promise<LockedPosition> {
+  const creating = connection.query({
     name: 'create-position',
     text: `
       insert into positions (account_id, symbol, quantity, settled) values ($1::text, $2::text, 0, nothing_settled($2::text))
       on conflict on constraint positions_pkey do nothing`,
     values: [key.accountId, key.symbol],
   });
-  const row = await selectLocked(connection, key);
-  assert(row !== undefined, 'a position exists after it was created');
-  return row;
+  const [, position] = await together([creating, lockExistingPosition(connection, key)]);
+  assert(position !== undefined, 'a position exists after it was created');
+  return position;
 }
 
 /** What the history of a position shows of an execution, or of an adjustment. */

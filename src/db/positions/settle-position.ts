@@ -31,22 +31,30 @@ export interface SettledChange {
   readonly after: Position;
 }
 
-/** Posts the money of new fills of a locked position. Returns what `updatePosition` has to store. */
-export function settleFills(
-  connection: PoolClient,
-  key: PositionKey,
-  before: Settled | null,
-  changes: readonly SettledChange[],
-): Settled | null {
-  if (before === null) return null;
-  const { terms } = before;
-  return changes.reduce((settled, change) => {
-    const history = terms.settlement === 'profit' ? moneyOfProfit(terms, change.after) : settled.history;
-    return settle(connection, key, settled, { ...change, history });
-  }, before);
+/** A change with the money that it moves. */
+export interface Payment<C extends SettledChange> {
+  readonly change: C;
+  readonly amounts: Amounts;
 }
 
-/** The same for changes of an earlier part of the position, after it was recomputed with all of them. */
+/** Calculates the money of new fills, which the caller posts, and what `updatePosition` has to store. */
+export function settleFills<C extends SettledChange>(
+  before: Settled | null,
+  changes: readonly C[],
+): { readonly settled: Settled | null; readonly payments: readonly Payment<C>[] } {
+  if (before === null) return { settled: null, payments: [] };
+  const { terms } = before;
+  let settled = before;
+  const payments = changes.map((change) => {
+    const history = terms.settlement === 'profit' ? moneyOfProfit(terms, change.after) : settled.history;
+    const { after, amounts } = settle(settled, change.trades, history);
+    settled = after;
+    return { change, amounts };
+  });
+  return { settled, payments };
+}
+
+/** Posts the money of changes of an earlier part of a locked position, after it was recomputed with all of them. */
 export async function settleCorrections(
   connection: PoolClient,
   key: PositionKey,
@@ -58,21 +66,23 @@ export async function settleCorrections(
   // Through a renaming, this transaction may have changed the position since it was locked.
   const before = (await lockPosition(connection, key)).settled ?? known;
   const history = await findMoneyOfHistory(connection, key, before.terms, last.after);
-  return changes.reduce(
-    (settled, change) => settle(connection, key, settled, { ...change, history }),
-    before,
-  );
+  return changes.reduce((settled, { cause, trades }) => {
+    const { after, amounts } = settle(settled, trades, history);
+    postForPosition(connection, key, cause, amounts);
+    return after;
+  }, before);
 }
 
 function settle(
-  connection: PoolClient,
-  key: PositionKey,
   before: Settled,
-  { cause, trades, history }: SettledChange & Pick<Settled, 'history'>,
-): Settled {
+  trades: readonly Trade[],
+  history: Settled['history'],
+): { readonly after: Settled; readonly amounts: Amounts } {
   const paid = moneyOfTrades(before.terms, trades);
-  postForPosition(connection, key, cause, sumOf([paid, history], before.history));
-  return { terms: before.terms, fills: sumOf([before.fills, paid]), history };
+  return {
+    after: { terms: before.terms, fills: sumOf([before.fills, paid]), history },
+    amounts: sumOf([paid, history], before.history),
+  };
 }
 
 /** Posts right before the commit, because positions share balances and a transaction may lock further ones. */
