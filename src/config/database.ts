@@ -4,7 +4,7 @@ import { positiveInt, postgresUrl } from './fields';
 export const databaseSettings = {
   /** The database that stores orders, executions and positions. */
   DATABASE_URL: postgresUrl,
-  /** Size of a process's main pool, beside which it has small ones; a worker runs at most this many activities at once. */
+  /** Size of a process's main pool, beside which it has small ones; fills are booked on at most half of it. */
   DATABASE_POOL_SIZE: positiveInt.default(16),
   /** Time limit for one SQL statement. */
   DATABASE_STATEMENT_TIMEOUT_MS: positiveInt.default(5_000),

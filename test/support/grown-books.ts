@@ -75,7 +75,6 @@ export function stepsOfOrder({ api, bridge, journal }: OrderPools): Record<strin
     },
     'look for duplicates': () => findAlreadyHandled(bridge, fills.map(hashExecution)),
     'acknowledge it': () => applyAcknowledgements(bridge, [hashExecution(anExecutionOf(order, 'NEW'))]),
-    // The second and the third share a transaction.
     'book three fills': () =>
       Promise.all(fills.map((fill) => bookings.apply({ ...keyOf(order), executions: [fill] }))),
   };

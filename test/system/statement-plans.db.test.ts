@@ -123,7 +123,6 @@ describe('no statement of a hot path scans a table:', () => {
     ]);
     const fills = Array.from({ length: 300 }, () => anExecutionOf(order, 'FILL', { quantity: '0.01' }));
     const bookings = new BookingQueue(pool);
-    // While the first booking runs, the others wait and then share a transaction.
     await Promise.all(
       [fills.slice(2), fills.slice(0, 1), fills.slice(1, 2)].map((executions) =>
         bookings.apply({ ...keyOf(order), executions }),

@@ -45,11 +45,11 @@ export const BREAKS: readonly Break[] = [
   {
     name: 'dedup row and fill are written in two transactions',
     file: 'src/db/executions/apply-executions.ts',
-    from: 'const booked = await bookFills(connection, order, claimed);',
+    from: 'const booked = await bookFills(connection, batches, position);',
     to: `await connection.query('commit');
   await new Promise((resolve) => setTimeout(resolve, 200));
   await connection.query('begin');
-  const booked = await bookFills(connection, order, claimed);`,
+  const booked = await bookFills(connection, batches, position);`,
     rule: 'every execution is applied once or set aside',
   },
   {
