@@ -49,6 +49,7 @@ export interface TekilOptions extends CallOptions {
 }
 
 type OrderAnswer = Answered<'order', Schemas['Order']>;
+type AccountAnswer = Answered<'account', Schemas['AccountState']>;
 type GroupAnswer = Answered<'group', Schemas['OrderGroup']>;
 
 /** The outcome of a submitted order. */
@@ -84,6 +85,43 @@ export class Tekil extends Reads {
     this.#connection = { url: url.replace(/\/+$/, ''), headers: { ...headers, ...authorization } };
     this.#timeoutMs = timeoutMs;
     requireValid(this.#connection);
+  }
+
+  /** Returns a client that acts for an opened account. @throws {Error} unless the key is a backend's */
+  forAccount(accountId: string): Tekil {
+    const { url, headers } = this.#connection;
+    const all = new Headers(headers);
+    // A server of version 0.7.0 would ignore the header, and trade for the key's own account.
+    if (!/^bearer +tb_/i.test(all.get('authorization') ?? ''))
+      throw new Error('forAccount needs a key that was created with "tekil api-key create --backend"');
+    return new Tekil({
+      url,
+      headers: { ...headers, 'tekil-account': accountId },
+      timeoutMs: this.#timeoutMs,
+    });
+  }
+
+  /** Opens an account, once for its id. @throws {OutcomeUnknownError} */
+  async openAccount(
+    body: Schemas['AccountOpening'],
+    options?: CallOptions,
+  ): Promise<AccountAnswer & { readonly replayed: boolean }> {
+    const outcome = await this.#call('POST', '/v1/operator/accounts', { body }, options);
+    return { ...named('account', outcome.result()), replayed: outcome.replayed };
+  }
+
+  /** Closes an empty account. @throws {OutcomeUnknownError} */
+  async closeAccount(accountId: string, reason: string, options?: RequestOptions): Promise<AccountAnswer> {
+    const input = { params: { path: { accountId } }, body: { reason } };
+    const answer = await this.request('POST', '/v1/operator/accounts/{accountId}/close', input, options);
+    return named('account', answer);
+  }
+
+  /** Reopens a closed account, with an operator's key. @throws {OutcomeUnknownError} */
+  async reopenAccount(accountId: string, reason: string, options?: RequestOptions): Promise<AccountAnswer> {
+    const input = { params: { path: { accountId } }, body: { reason } };
+    const answer = await this.request('POST', '/v1/operator/accounts/{accountId}/reopen', input, options);
+    return named('account', answer);
   }
 
   /** @throws {OutcomeUnknownError} */

@@ -200,7 +200,12 @@ class KeyDirectory {
     const cached = this.#clients.get(name);
     if (cached?.holder !== undefined && cached.validUntilMs > performance.now()) return cached.holder;
     const validUntilMs = performance.now() + KEY_CACHE_TTL_MS;
-    const holder = await requireClient(this.#queryable, key, accountId);
+    const holder = await requireClient(this.#queryable, key, accountId).catch(async (error: unknown) => {
+      // These share one limit, which slows down a flood of them and none of the key's other requests.
+      const end = await this.#limits.begin({ ...key, accountId: `${key.accountId} refused` }, 'other');
+      end();
+      throw error;
+    });
     this.#clients.delete(name);
     this.#clients.set(name, { holder, validUntilMs });
     return holder;
