@@ -77,6 +77,8 @@ export async function startStoppedOrders() {
   const [metrics, logger, workers] = [createMetrics(), silentLogger(), runningWorkers()];
   const { connection } = harness;
   const parts: RoundParts = { ...connectRepairs(loadConfig(env), harness.client, pool), metrics, logger };
+  // A timer that fires makes Temporal count a task's attempts from 1 again, as a signal does.
+  const patient = loadConfig({ ...env, VENUE_ANSWER_TIMEOUT_MS: '3600000' });
   const lifecycle = new Lifecycle(logger);
   const recordFailure = startFailureLog(lifecycle, parts, pool);
   const { publishCommand, commandsOf } = recordPublications(harness.client);
@@ -153,7 +155,7 @@ export async function startStoppedOrders() {
     /** Starts a limit order, and waits until it is sent and acknowledged. */
     aRestingOrder: async () => {
       const order = aLimitOrder();
-      await parts.workflows.start(order);
+      await connectRepairs(patient, harness.client, pool).workflows.start(order);
       await waitFor('the order to be sent', async () => (await commandsOf(order)).length > 0);
       await awaitRest(order);
       await applyTo(pool, order, anExecutionOf(order, 'NEW'));
