@@ -195,3 +195,23 @@ test('after a restore, a closing order is not placed again, and an order keeps t
   await cash.until('/v1/balances', charged);
   expect(long.sells()).toEqual([`${FIRST} 200000`]);
 });
+
+test('order-worker stores its settings, and a jump beyond the largest one pages and sells nothing', async () => {
+  const account = await setupLong();
+  await worker.stop();
+  worker = await system.start('order-worker', {
+    MARGIN_MAX_JUMP_PERCENT: '1',
+    STRICT_CLOSE_OUT_GUARD: 'on',
+  });
+  await waitFor('the setting', async () => {
+    const { rowCount } = await system.database.pool.query('select from close_out_guard where is_strict');
+    return rowCount === 1;
+  });
+  await awaitSamples(3);
+  quote(1.07);
+  await waitFor('the metric of the alert', async () => (await worker.metric('tekil_jumped_prices')) === 1);
+  await awaitSamples(3);
+  quote(1.1);
+  await account.until('/v1/margin', { equity: '10000', level: 'OK' });
+  expect(account.sells()).toEqual([]);
+});
