@@ -1,5 +1,6 @@
 import type { TradingRule, TradingRuleChange } from '../../contracts/trading';
-import { decimal, decimalText } from '../../domain/decimal';
+import { decimalText } from '../../domain/decimal';
+import { midOf } from '../../domain/margin/certainty';
 import type { PriceSnapshot } from '../../domain/margin/valuation';
 import { allRows, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
@@ -101,9 +102,7 @@ async function findQuoted(
   if (symbol === undefined || accountId !== undefined) return {};
   const [stored] = await beginSample(queryable, [symbol]);
   const quote = stored?.isClosed === false ? stored.history.haltedQuote : undefined;
-  return quote === undefined
-    ? {}
-    : { [symbol]: certain(decimalText(decimal(quote.bid).plus(quote.ask).times('0.5'))) };
+  return quote === undefined ? {} : { [symbol]: certain(decimalText(midOf(quote))) };
 }
 
 /** Leaves out the accounts that another halt certainly protects: one without an exception, and without an operator's price. */
