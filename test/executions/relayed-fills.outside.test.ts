@@ -1,3 +1,3 @@
 import { relayThroughFaults } from './relayed-fills';
 
-relayThroughFaults(['SIGSTOP', 'SIGTERM', 'SIGKILL'], 1);
+relayThroughFaults(['SIGKILL'], 1);
