@@ -26,6 +26,7 @@ import { measureLatency, measureMemory, measureOverload, measureQuiet } from './
 import { anOrderBody, submitOrder, type OrderBody } from './support/order-requests';
 import { installPeers, PEERS, startPeer } from './support/peers';
 import { withCleanup, type Defer, type Env } from './support/processes';
+import { compareRelay } from './support/relay';
 import { measureReplay, prepareReplay } from './support/replay';
 import { startRig, startServers, type Rig, type Servers } from './support/rig';
 import { printStatements } from './support/statement-counts';
@@ -106,6 +107,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
     await compare(bench, 'fills of 150 resting orders, 1 each', (rig) => measureFills(rig, 150, 1));
     await compare(bench, 'fills of 30 resting orders, 50 each', (rig) => measureFills(rig, 30, 50));
   },
+  relay: ({ tekil, orders, rounds }) => compareRelay(tekil, orders, rounds),
   replay: async ({ tekil, rounds }) => {
     await prepareReplay(tekil);
     const cases = (['tekil', 'minimal'] as const).map((name) => ({
@@ -271,7 +273,7 @@ const command = new Command('npm run bench --')
   .option('--minutes <number>', 'length of the part "memory"', positiveNumber, 30)
   .option(
     '--orders <number>',
-    'open orders in the parts of "busy" and in "plain-speed"; orders for each rate in "network", there 200',
+    'open orders in the parts of "busy" and in "plain-speed"; orders of 50 fills in "relay"; orders for each rate in "network", there 200',
     positiveNumber,
     1_000,
   )
