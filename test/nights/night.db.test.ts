@@ -4,6 +4,8 @@ import { bookMovements } from '../../src/db/executions/movements';
 import { bookAccounts } from '../../src/db/nights/book-accounts';
 import { findNight, findNightState } from '../../src/db/nights/night-state';
 import { runNight } from '../../src/db/nights/run-night';
+import { Once } from '../../src/db/once';
+import { closeAccount } from '../../src/db/operators/close-account';
 import { verifyBalances } from '../../src/db/positions/verify-balances';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { inTransaction } from '../../src/db/transaction';
@@ -185,6 +187,18 @@ describe('what is late', () => {
     await broker.givePrices(WED, { US500: '5040' });
     expect(await broker.run()).toMatchObject({ entries: 2, waitingSince: null });
     expect(await client.amounts()).toEqual(['-7.2', '-10.42', '-12.96', '-10.5']);
+  });
+
+  test('keeps an account open while it is missing, and is booked before the account is closed', async () => {
+    const flat = new Client(database.pool);
+    await flat.join('retail', at(MON, '08:00'));
+    await flat.trade('US500', '10', '5000', at(MON));
+    await flat.trade('US500', '-10', '5000', at(TUE));
+    await broker.endDay(MON);
+    const close = () => closeAccount(database.pool, flat.accountId, TESTER, broker.calendar, new Once());
+    await expect(close()).rejects.toThrow('it has a night that has been waiting');
+    await broker.givePrices(MON, { US500: '5000' });
+    await expect(close()).rejects.toThrow('it has a balance of -10.42 USD');
   });
 
   test("can be the sampler's price, which never replaces an operator's", async () => {

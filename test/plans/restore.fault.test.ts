@@ -1,15 +1,29 @@
 import type { PlanChange } from '../../src/contracts/plans';
 import type { TradingRuleChange } from '../../src/contracts/trading';
 import { listSchedules, setSchedule } from '../../src/db/money/commission-schedules';
+import { Once } from '../../src/db/once';
+import { listAccounts } from '../../src/db/operators/accounts';
 import { issueApiKey } from '../../src/db/operators/api-keys';
+import { closeAccount, reopenAccount } from '../../src/db/operators/close-account';
+import { openAccount } from '../../src/db/operators/open-account';
 import { findDefaultPlan, setDefaultPlan } from '../../src/db/plans/default-plan';
 import { listPlans, setPlan } from '../../src/db/plans/plans';
 import { allRows } from '../../src/db/pool';
 import { listWaitingActions } from '../../src/db/recovery/lost-actions';
 import { changeTradingRule, listTradingRules } from '../../src/db/trading/trading-rules';
 import { termsIn } from '../../src/domain/plans';
-import { confirmAll, decideOn, findState, lose, makeBackup, pool, waiting } from '../recovery/stores';
+import {
+  confirmAll,
+  decideOn,
+  findState,
+  lose,
+  makeBackup,
+  pool,
+  publish,
+  waiting,
+} from '../recovery/stores';
 import { TESTER } from '../support/author';
+import { DEADLINE_RULES } from '../support/orders';
 import { RandomTerms } from './random-terms';
 
 const { by, reason } = TESTER;
@@ -37,6 +51,31 @@ async function readAll() {
     ),
   };
 }
+
+test('opened, adopted, closed and reopened accounts come back unasked, with their terms and answers', async () => {
+  await changePlan({ margin: 'USD', closeOut: true });
+  await issueApiKey(pool, { accountId: 'old', scope: 'trade' }, TESTER);
+  const open = (accountId: string, plan = 'retail') =>
+    openAccount(pool, { accountId, plan, displayName: 'Ann' }, TESTER, 0);
+  const close = (accountId: string) => closeAccount(pool, accountId, TESTER, DEADLINE_RULES, new Once());
+  const read = async () => [await readAll(), await listAccounts(pool), await open('new')];
+  await open('back').then(() => close('back'));
+  let before: unknown;
+  const again = await lose(async () => {
+    await open('new');
+    await changePlan({ stopWithdrawals: 'always' });
+    await changePlan({ plan: 'cash', funds: 'cash' });
+    await open('gone', 'cash').then(() => close('gone'));
+    await changeRule('old', { plan: 'cash', reservePercent: '5' });
+    await openAccount(pool, { accountId: 'old', existing: true }, TESTER, 0);
+    await reopenAccount(pool, 'back', TESTER, new Once());
+    await publish();
+    before = await read();
+  });
+  expect([await read(), await waiting()]).toEqual([before, []]);
+  await again();
+  expect([await read(), await waiting()]).toEqual([before, []]);
+});
 
 test('a lost plan comes back with its times, its accounts and the default, and what can close out waits', async () => {
   await issueApiKey(pool, { accountId: 'old', scope: 'trade' }, TESTER);
