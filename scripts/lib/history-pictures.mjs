@@ -19,7 +19,7 @@ const { startOrder } = require(`${ROOT}/dist/client/temporal.js`);
 export async function takeHistories(browser, system) {
   const connection = await Connection.connect({ address: system.temporalAddress });
   try {
-    const page = await browser.newPage({ viewport: { width: 1440, height: 1600 }, colorScheme: 'light' });
+    const page = await browser.newPage({ viewport: { width: 1460, height: 1200 }, colorScheme: 'light' });
     page.setDefaultTimeout(TIMEOUT_MS);
     const scene = { page, system, client: new Client({ connection }) };
     await takeFilled(scene);
@@ -38,7 +38,11 @@ async function takeFilled(scene) {
 
 /** The venue ends an order that can't trade, and then reports a fill after all. */
 async function takeLateFill(scene) {
-  const { key, handle } = await place(scene, 'late', { type: 'limit', limitPrice: '1.05', timeInForce: 'ioc' });
+  const { key, handle } = await place(scene, 'late', {
+    type: 'limit',
+    limitPrice: '1.05',
+    timeInForce: 'ioc',
+  });
   const first = await findRun(handle, isCompleted);
   const execution = {
     ...key,
@@ -60,11 +64,12 @@ async function takeLateFill(scene) {
   const late = await findRun(handle, (run) => run.runId !== first.runId && isCompleted(run));
   await open(scene, late, 'user-metadata');
   await scene.page.frameLocator('#user-metadata-current-details').getByText('filled 4').waitFor();
-  await take(scene.page.getByTestId('user-metadata'), 'temporal-late-fill.png');
+  await take(scene.page.getByTestId('user-metadata').locator('..'), 'temporal-late-fill.png');
 }
 
 /** An order that waits for the quote gate, which is suspended meanwhile. */
 async function takeRetry(scene) {
+  await scene.page.setViewportSize({ width: 1660, height: 1200 });
   const { pid } = scene.system.services['quote-health'];
   process.kill(pid, 'SIGSTOP');
   try {
