@@ -55,7 +55,14 @@ describe('the summary of a step', () => {
       { do: 'publish', command: 'NEW_ORDER', attempt: 1, sendByMs: 1, isDoubtful: true },
     ],
     ['record cancel 1: the order has expired', { do: 'request cancel', attempt: 1 }],
-    ["venue b's answer to cancel 2 is overdue", { do: 'give up', command: 'CANCEL', attempt: 2, sent: true }],
+    [
+      'check whether venue b has acknowledged the order',
+      { do: 'give up', command: 'NEW_ORDER', attempt: 1, sent: true },
+    ],
+    [
+      'check whether venue b has answered cancel 2',
+      { do: 'give up', command: 'CANCEL', attempt: 2, sent: true },
+    ],
     [
       'record that replacement 2 was not sent',
       { do: 'give up', command: 'REPLACE', attempt: 2, sent: false },
@@ -106,6 +113,7 @@ describe('the details', () => {
     ['Not sent to venue `b` yet.', {}],
     ['Not sent to venue `b`.', { status: 'EXPIRED' }],
     ['Possibly sent to venue `b`', { status: 'EXPIRED', dispatch: 'unknown' }],
+    ['It may be acknowledged already', { dispatch: 'sent' }],
     ['Not sent to any venue.', { accepted: { outcome: 'refused' } }],
     ['A retry can still trade.', { accepted: { outcome: 'undecided' } }],
     ['This run has no result yet.', { accepted: undefined }],
@@ -117,11 +125,11 @@ describe('the details', () => {
     const typed = { ...request, symbol: 'A._B_', clientOrderId: `)[a](/b)<i>'"` };
     const accepted = { outcome: 'refused', code: 'HALTED', reason: 'a`\n\n<i>' } as const;
     const [state, , link] = orderDetails({ ...order, request: typed, accepted, status: 'REFUSED' });
-    const id = '%29%5Ba%5D%28%2Fb%29%3Ci%3E%27';
+    const id = '%29%5Ba%5D%28%2Fb%29%3Ci%3E';
     expect(state).toBe('`buy 10 A._B_`: **REFUSED** (HALTED: `a <i>`), filled 0 of 10');
-    expect(link).toContain(`](https://tekil.example/orders/acme/${id}%22) `);
+    expect(link).toContain(`](https://tekil.example/orders/acme/${id}%27%22) `);
     expect(otherRuns(typed, 'https://ui.example')).toContain(
-      `?query=WorkflowId%3D%22order%3Aacme%3A${id}%5C%22%22)`,
+      `?query=WorkflowId%20STARTS_WITH%20%22order%3Aacme%3A${id}%22)`,
     );
   });
 

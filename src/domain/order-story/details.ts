@@ -48,6 +48,8 @@ function dispatchText({ accepted, status, dispatch }: ShownOrder): string {
   if (accepted === undefined) return 'It is sent as soon as it is accepted. This run has no result yet.';
   if (accepted.outcome !== 'accepted') return WITHOUT_ACCEPTANCE[accepted.outcome];
   const venue = `venue ${markdownCode(venueOf(accepted))}`;
+  if (dispatch === 'sent' && status === 'PENDING_NEW')
+    return `Sent to ${venue}. It may be acknowledged already: this run checks that when its timer ends.`;
   if (dispatch === 'sent') return `Sent to ${venue}.`;
   if (dispatch === 'unknown') return `Possibly sent to ${venue}: this run has no confirmation.`;
   return status !== 'UNDECIDED' && isTerminal(status) ? `Not sent to ${venue}.` : `Not sent to ${venue} yet.`;

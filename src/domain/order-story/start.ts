@@ -54,6 +54,10 @@ export function resumeReason(
  */
 export function otherRuns(key: OrderKey, listUrl: string | undefined): string {
   if (listUrl === undefined) return 'Search for this workflow id to see all runs of the order.';
-  const query = encodeURIComponent(`WorkflowId=${JSON.stringify(orderWorkflowId(key))}`);
-  return markdownLink('All runs of this order', `${listUrl}?query=${query}`);
+  const workflowId = orderWorkflowId(key);
+  // The UI's search doesn't understand an escaped quote, so such an id is cut short.
+  const prefix = workflowId.replace(/["'\\%].*/, '');
+  const query = prefix === workflowId ? `WorkflowId="${workflowId}"` : `WorkflowId STARTS_WITH "${prefix}"`;
+  const label = prefix === workflowId ? 'All runs of this order' : 'All runs of orders with a similar id';
+  return markdownLink(label, `${listUrl}?query=${encodeURIComponent(query)}`);
 }

@@ -77,12 +77,20 @@ export function stepSummary(step: CommandStep, context: StepContext): string {
         ? `record cancel ${step.attempt}: the order has expired`
         : `record cancel ${step.attempt}`;
     case 'give up':
-      return step.sent
-        ? `venue ${context.venue}'s answer to ${commandName(step.command, step.attempt)} is overdue`
-        : `record that ${commandName(step.command, step.attempt)} was not sent`;
+      return dueSummary(step, context.venue);
     case 'end':
       return `end the order: ${step.reason}`;
   }
+}
+
+/** fill-bridge books most acknowledgements without the workflow, so a healthy order that rests takes this step, too. */
+function dueSummary(
+  { command, attempt, sent }: Extract<CommandStep, { readonly do: 'give up' }>,
+  venue: string,
+): string {
+  const name = commandName(command, attempt);
+  if (!sent) return `record that ${name} was not sent`;
+  return `check whether venue ${venue} has ${command === 'NEW_ORDER' ? 'acknowledged' : 'answered'} ${name}`;
 }
 
 /** The number of a status request is derived from the time, and would only mislead. */
