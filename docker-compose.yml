@@ -27,6 +27,8 @@ x-environment: &environment
   QUOTE_GATE_URL: http://quote-health:8090
   ADMIN_HOST: 0.0.0.0
   ADMIN_PORT: '9464'
+  CONSOLE_URL: http://127.0.0.1:${TEKIL_CONSOLE_PORT:-8060}
+  TEMPORAL_UI_URL: http://127.0.0.1:${TEKIL_TEMPORAL_UI_PORT:-8233}
 
 x-tekil: &tekil
   image: tekil:0.7.0
@@ -272,7 +274,6 @@ services:
       <<: *environment
       CONSOLE_HOST: 0.0.0.0
       CONSOLE_PORT: '8060'
-      TEMPORAL_UI_URL: http://127.0.0.1:${TEKIL_TEMPORAL_UI_PORT:-8233}
     ports:
       - 127.0.0.1:${TEKIL_CONSOLE_PORT:-8060}:8060
 
