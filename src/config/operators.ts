@@ -29,7 +29,7 @@ export const consoleSettings = {
   CONSOLE_TLS_CERT_FILE: textFile.optional(),
   /** The file with the private key of this certificate. */
   CONSOLE_TLS_KEY_FILE: textFile.optional(),
-  /** The address of the Temporal UI as browsers see it; the console then links to it. */
+  /** The address of the Temporal UI as browsers see it; the console and an order's later runs then link to it. */
   TEMPORAL_UI_URL: z
     .string()
     .regex(/^https?:\/\/[^/\s]/, 'must start with http:// or https://')
@@ -38,7 +38,7 @@ export const consoleSettings = {
   FIX_ADAPTER_URLS: httpUrls
     .optional()
     .transform((text): readonly string[] => text?.split(',').map((url) => url.trim()) ?? []),
-  /** The address of the console as browsers see it; sign-on needs it. */
+  /** The address of the console as browsers see it; sign-on needs it, and orders link to it in the Temporal UI. */
   CONSOLE_URL: z.string().optional(),
   /** The issuer of the OpenID Connect provider at which people sign on; unset means that only keys sign in. */
   OIDC_ISSUER: z.string().optional(),
