@@ -49,6 +49,7 @@ const DB_SUBJECTS = [
   'executions',
   'retention',
   'order-groups',
+  'closes',
   'margin',
   'plans',
   'nights',

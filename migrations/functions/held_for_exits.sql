@@ -1,5 +1,5 @@
 -- What exits can close of a position at a venue. Null while a booking that a restore has lost, and that may change it, waits for a
--- decision.
+-- decision. What a close has reserved is left out, so brackets make room for it, and get back what it doesn't sell.
 --
 -- A spot position follows fees in its base currency only with the next statement, so what its balance lacks because of fees is taken
 -- off. An account with the cash check can only sell what that balance and its other sells leave.
@@ -8,6 +8,7 @@ language plpgsql stable as $body$
 declare
   held record;
   base record;
+  closes record;
 begin
   if exists (
     select from lost_actions
@@ -16,7 +17,8 @@ begin
   then
     return null;
   end if;
-  select coalesce(there, 0) as there into held
+  closes := reserved_for_closes(account, traded, held_side, at_venue);
+  select coalesce(there, 0) - closes.reserved as there into held
   from held_against(account, traded, case held_side when 'buy' then 'sell' else 'buy' end, at_venue);
   select trunc(coalesce(b.balance, 0) / t.multiplier, 18) as balance, round(-coalesce(b.fees, 0) / t.multiplier, 18) as fees into base
   from instrument_terms t left join balances b on b.account_id = account and b.currency = t.base_currency
@@ -28,8 +30,8 @@ begin
   if not exists (select from trading_rules where account_id = account and funds = 'cash') then
     return held.there;
   end if;
-  return least(held.there, base.balance - case when base.fees <= 0 then 0 else (
-    select coalesce(sum(live_quantity(o)), 0) from orders o
+  return least(held.there, base.balance - closes.reserved - case when base.fees <= 0 then 0 else (
+    select coalesce(sum(live_quantity(o)), 0) - closes.ordered from orders o
     where account_id = account and symbol = traded and side = 'sell' and (group_role in ('stopLoss', 'takeProfit')) is not true
       and status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')) end);
 end

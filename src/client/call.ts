@@ -8,6 +8,8 @@ const ROUTES_WITH_OWN_ID = [
   'POST /v1/operator/transfers',
   'POST /v1/operator/charges',
   'POST /v1/order-groups',
+  'POST /v1/positions/{symbol}/close',
+  'POST /v1/operator/positions/{accountId}/{symbol}/close',
 ];
 
 interface Call extends RequestOptions {

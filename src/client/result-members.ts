@@ -2,6 +2,7 @@
 
 /** Members that the result of an operation always has, by method, path and status. */
 export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
+  'GET /v1/account 200': ['accountId', 'plan'],
   'GET /v1/api-key 200': ['keyId', 'accountId'],
   'GET /v1/balances 200': ['balances'],
   'GET /v1/balances/{currency}/entries 200': ['entries'],
@@ -71,6 +72,7 @@ export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'GET /v1/operator/trading-rules 200': ['rules'],
   'GET /v1/operator/unresolved 200': ['accounts'],
   'GET /v1/operator/venues 200': ['venues'],
+  'GET /v1/order-cost 200': ['margin', 'commission'],
   'GET /v1/order-groups 200': ['groups'],
   'GET /v1/order-groups/{groupId} 200': ['accountId', 'groupId'],
   'GET /v1/orders 200': ['orders'],
@@ -139,6 +141,7 @@ export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'POST /v1/operator/plans/default 200': ['defaultPlan', 'joined'],
   'POST /v1/operator/plans/default/dry-run 200': ['notes'],
   'POST /v1/operator/plans/dry-run 200': ['notes'],
+  'POST /v1/operator/positions/{accountId}/{symbol}/close 201': ['closeId', 'symbol'],
   'POST /v1/operator/prices 200': ['symbol', 'price'],
   'POST /v1/operator/prices/dry-run 200': ['notes'],
   'POST /v1/operator/prices/pair 200': ['symbol', 'price'],
@@ -162,6 +165,7 @@ export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'POST /v1/orders/{clientOrderId}/cancel 200': ['accountId', 'clientOrderId'],
   'POST /v1/orders/{clientOrderId}/cancel 202': ['accountId', 'clientOrderId'],
   'POST /v1/orders/{clientOrderId}/replace 202': ['replaceId', 'status'],
+  'POST /v1/positions/{symbol}/close 201': ['closeId', 'symbol'],
 };
 
 /** The operations that take an idempotency key. */

@@ -1,5 +1,6 @@
 import { submitTogether } from './batch';
 import { call } from './call';
+import { repeatUntilEnd, type CloseAnswer } from './close-end';
 import { newId, requireValid, type Connection } from './connection';
 import { streamEvents, type EventOptions } from './event-stream';
 import type {
@@ -216,6 +217,22 @@ export class Tekil extends Reads {
     const read = async (leftMs: number) =>
       dataOf(await this.#readOrder(clientOrderId, { timeoutMs: leftMs }));
     return readUntilEnd(read, timeoutMs);
+  }
+
+  /**
+   * Closes a position or a part of it, once for its `closeId`, and waits for the end. If the time is over first, the close is returned as
+   * `OPEN` and goes on: call it again with the same request.
+   * @throws {OutcomeUnknownError}
+   */
+  closePosition(
+    symbol: string,
+    body: Schemas['PositionCloseRequest'],
+    { timeoutMs = this.#timeoutMs }: CallOptions = {},
+  ): Promise<CloseAnswer> {
+    const input = { params: { path: { symbol } }, body };
+    const send = (leftMs: number) =>
+      this.request('POST', '/v1/positions/{symbol}/close', input, { timeoutMs: leftMs });
+    return repeatUntilEnd(send, timeoutMs);
   }
 
   /** Submits a bracket or a TWAP. To learn an unknown outcome, send it again with the same `groupId`. @throws {OutcomeUnknownError} */

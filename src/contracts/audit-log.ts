@@ -41,6 +41,7 @@ export type AuditAction =
   | 'set closing prices'
   | 'change margin level'
   | 'close out'
+  | 'close position'
   | `${'finish' | 'end'} recovery`
   | `${'apply' | 'dismiss'} lost action`;
 

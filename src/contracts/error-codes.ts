@@ -204,6 +204,13 @@ export const problemBody = z
       .meta({ description: 'VENUE_REQUIRED: what an order can close at each venue.' }),
     replaceId: clientOrderIdField.optional().meta({ description: 'An error of a replacement: its id.' }),
     groupId: groupIdField.optional().meta({ description: 'An error of an order group: its id.' }),
+    closeId: z
+      .string()
+      .optional()
+      .meta({ description: 'DECISION_IMPOSSIBLE: the close that is still open.' }),
+    inTheWay: z.array(z.string()).optional().meta({
+      description: 'REDUCE_ONLY of a close: the first 20 orders and groups that `cancelOrders` would cancel.',
+    }),
     keyId: z
       .string()
       .optional()

@@ -15,6 +15,7 @@ import {
   utcField,
 } from './fields';
 import { checkTradingFields, orderBody, reduceOnlyField, TRADING_FIELDS, type OrderBody } from './order-api';
+import { closeOrigin } from './position-closes';
 import { venueField } from './venues';
 
 /** The requests and answers of `/v1/order-groups`, and what the topics have about a group. */
@@ -243,6 +244,7 @@ export const orderOrigin = z.object({
       acceptedAt: z.iso.datetime(),
     })
     .exactOptional(),
+  close: closeOrigin.exactOptional(),
   closeOut: z.literal(true).exactOptional(),
   commission: z
     .object({

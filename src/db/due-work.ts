@@ -20,6 +20,7 @@ const CONDITIONS = {
   brackets: 'exists (select from open_brackets) or exists (select from protection_gaps)',
   closeOuts: `exists (select from margin_levels where level = 'CLOSE_OUT') or exists (select from margin_levels where has_uncovered_orders)
     or exists (select from margin_levels where obstacle is not null) or exists (select from close_out_claims)`,
+  closes: `exists (select from position_closes where status = 'OPEN')`,
   planChanges: `exists (select from plans where copied_to is not null) or exists (${failedAccounts('plan_changes')})`,
   aftermath: `exists (select from close_out_watches where state <> 'settled')`,
   events: `exists (select from order_events where number is null) or (select max(number) from order_events) > last_number`,

@@ -39,10 +39,11 @@ export const REASONS = {
   group_incomplete: 'the order group was cancelled because a recovery may have missed some of its orders',
 } as const;
 
-/** The reasons that a close-out gives. Metrics count each under the name of the same trouble in a group, for which alerts page. */
+/** The reasons of close-outs and closes. Metrics count each under the name of the same trouble in a group, for which alerts page. */
 export const CLOSE_OUT_REASONS = {
   stop_missing: 'a close-out has cancelled the stop loss, and the position is still open',
   overclosed: 'after a bust or correction, the close-out has closed more than the position',
+  unprotected: 'the venue has not finished the order that closes the position, which has no stop meanwhile',
 } as const;
 
 const SURPRISE = 'arrived when the order was';

@@ -34,12 +34,13 @@ export type HashedField = (typeof ALL_REQUEST_FIELDS)[number];
  */
 export function requestHash(request: Linked<OrderRequest>): string {
   const later = LATER_REQUEST_FIELDS.map((field) => request[field]).filter((value) => value !== undefined);
-  const { venue, reduceOnly, group, closeOut } = request;
+  const { venue, reduceOnly, group, close, closeOut } = request;
   // With their names, so that one can't be taken for another optional field.
   const named = [
     ...(venue === undefined ? [] : [{ venue }]),
     ...(reduceOnly === true ? [{ reduceOnly }] : []),
     ...(group === undefined ? [] : [{ groupId: group.request.groupId }]),
+    ...(close === undefined ? [] : [{ closeId: close.request.closeId }]),
     ...(closeOut === true ? [{ closeOut }] : []),
   ];
   return sha256Hex(

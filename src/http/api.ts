@@ -21,6 +21,7 @@ import { MASS_CANCEL_OPERATIONS, OPERATOR_MASS_CANCEL_OPERATIONS } from './order
 import { OPERATOR_ORDER_OPERATIONS } from './orders/operator-order-routes';
 import { ORDER_OPERATIONS } from './orders/order-routes';
 import { ADJUSTMENT_OPERATIONS } from './positions/adjustment-routes';
+import { CLOSE_OPERATIONS, OPERATOR_CLOSE_OPERATIONS } from './positions/close-routes';
 import { FILL_OPERATIONS } from './positions/fill-routes';
 import { OPERATOR_POSITION_OPERATIONS } from './positions/operator-position-routes';
 import { POSITION_OPERATIONS } from './positions/position-routes';
@@ -38,7 +39,7 @@ import { VENUE_OPERATIONS } from './trading/venue-routes';
 /** All operations of the public API, by their tag in the OpenAPI document. */
 export const API = {
   Orders: [ORDER_OPERATIONS, BATCH_OPERATIONS, GROUP_OPERATIONS, MASS_CANCEL_OPERATIONS, EVENT_OPERATIONS],
-  Positions: [POSITION_OPERATIONS, FILL_OPERATIONS],
+  Positions: [POSITION_OPERATIONS, CLOSE_OPERATIONS, FILL_OPERATIONS],
   Money: [BALANCE_OPERATIONS, MARGIN_OPERATIONS, CLIENT_REPORT_OPERATIONS],
   Market: [MARKET_OPERATIONS],
   Access: [OWN_KEY_OPERATIONS],
@@ -65,6 +66,7 @@ export const API = {
     OPERATOR_ORDER_OPERATIONS,
     OPERATOR_GROUP_OPERATIONS,
     OPERATOR_POSITION_OPERATIONS,
+    OPERATOR_CLOSE_OPERATIONS,
     OPERATOR_VIEW_OPERATIONS,
     RISK_OPERATIONS,
     ACCOUNT_OPERATIONS,

@@ -34,12 +34,13 @@ export async function outgoingCommand(
   { findInstruments, findTerms }: SymbolFinders,
   full: Routed<VenueCommand> & OrderOriginHeader,
 ): Promise<OutgoingCommand & { readonly instruments: VenueInstruments }> {
-  const { symbol, route, reduceOnly, group, closeOut, commission } = full;
+  const { symbol, route, reduceOnly, group, close, closeOut, commission } = full;
   const outgoing = { command: messageOf(full), instruments: await findInstruments(symbol), route };
   if (full.command !== 'NEW_ORDER') return outgoing;
   const origin = {
     ...(reduceOnly === true ? { reduceOnly } : {}),
     ...(group === undefined ? {} : { group }),
+    ...(close === undefined ? {} : { close }),
     ...(closeOut === undefined ? {} : { closeOut }),
     ...(commission === undefined ? {} : { commission }),
   };

@@ -204,6 +204,7 @@ const NEED_NOTHING: ReadonlySet<string> = new Set([
     'refuse transfer',
     'change margin level',
     'close out',
+    'close position',
     'finish recovery',
     'end recovery',
   ],

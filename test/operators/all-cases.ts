@@ -4,6 +4,7 @@ import { COMMISSION_CASES, TRANSFER_CASES } from '../money/action-cases';
 import { NIGHT_CASES } from '../nights/action-cases';
 import { MASS_CANCEL_CASES } from '../orders/action-cases';
 import { PLAN_CASES } from '../plans/action-cases';
+import { CLOSE_CASES } from '../positions/action-cases';
 import { RECOVERY_CASES } from '../recovery/action-cases';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { ACCOUNT_CASES } from './account-cases';
@@ -14,6 +15,7 @@ import { INSTRUMENT_CASES } from './instrument-cases';
 /** Each action, once for each operation or command that leads to it. */
 export const CASES = [
   ...ACTION_CASES,
+  ...CLOSE_CASES,
   ...COMMISSION_CASES,
   ...INSTRUMENT_CASES,
   ...MASS_CANCEL_CASES,

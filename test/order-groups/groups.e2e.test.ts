@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Tekil } from '../../src/client/tekil';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import type { GroupBody } from '../../src/contracts/order-groups';
 import type { VenueCommand } from '../../src/contracts/venue-command';
@@ -259,7 +260,34 @@ test('a TWAP asks about a slice without a total, and places nothing after its ca
   expect(group.ledger()).toEqual(['slice:1 10', 'slice:2 16']);
 });
 
-test('groups that a restore has removed come back with their answers, cancels and orders', async () => {
+/** Closes 40 of a bracket's 100 with the client. The sale has a workflow before the venue answers. */
+async function closeAPart() {
+  const group = await setup({ ...BRACKET, takeProfit: undefined });
+  const { accountId, apiKey } = group.client;
+  const tekil = new Tekil({ url: system.apiUrl, apiKey, timeoutMs: 120_000 });
+  const close = () => tekil.closePosition(SYMBOL, { closeId: 'part', quantity: '40' });
+  await group.submit();
+  await group.fill('entry:1');
+  await group.acknowledge('sl:1');
+  await group.until({ protectedQuantity: '100' });
+  const closing = close();
+  expect((await group.confirmReplacement('sl:1', 1)).quantity).toBe('60');
+  const sale = await system.venue.awaitCommand('close:part:1', 'NEW_ORDER', 1);
+  const workflow = temporal.client.workflow.getHandle(`order:${accountId}:${sale.clientOrderId}`);
+  await waitFor('the workflow of the sale', () => workflow.describe());
+  await group.report(sale, 'FILL', { quantity: '40', price: '100' });
+  const done = { close: { status: 'DONE', orders: [{ clientOrderId: 'close:part:1', status: 'FILLED' }] } };
+  expect(await closing).toMatchObject(done);
+  return {
+    expectOneSale: async () => {
+      expect(await close()).toMatchObject(done);
+      await group.until({ protectedQuantity: '60' });
+      expect(group.ledger()).toHaveLength(3);
+    },
+  };
+}
+
+test('groups and closes that a restore has removed come back with their answers, cancels and orders', async () => {
   const { pool } = system.database;
   const twap = await setup({ twap: { slices: 4, intervalSeconds: 600 } });
   const cancelled = await setup({ twap: { slices: 4, intervalSeconds: 600 } });
@@ -267,6 +295,7 @@ test('groups that a restore has removed come back with their answers, cancels an
   const refused = await setup({ ...BRACKET, stopLoss: { stopPrice: '105' } });
   const groups = [twap, cancelled, bracket, refused];
   const backup = await backUp(system.database);
+  const closed = await closeAPart();
   const answerOf = (group: typeof twap) =>
     waitFor('an answer', async () => {
       const { status, body } = await group.submit();
@@ -300,6 +329,7 @@ test('groups that a restore has removed come back with their answers, cancels an
   expect((await findPublicationState(pool)).books).toBe('complete');
 
   expect(await Promise.all(groups.map(answerOf))).toEqual(first);
+  await closed.expectOneSale();
   await Promise.all([twap.until({ filledQuantity: '25' }), bracket.until({ protectedQuantity: '40' })]);
   await Promise.all([twap.pass(600), cancelled.pass(600), bracket.fill('entry:1', '60')]);
   await Promise.all([twap.got('slice:2'), bracket.confirmReplacement('sl:1', 1)]);

@@ -3,6 +3,7 @@
 export type Action =
   | (typeof TRADING | typeof FAULTS | typeof CANCELS)[number]
   | 'close'
+  | 'closePosition'
   | 'offer'
   | 'buyLate'
   | 'buyHalf'
@@ -70,6 +71,25 @@ export const MIXES: Readonly<Record<string, Mix>> = {
   'failed cancels': { actions: ['enter', 'bracket', 'exit', 'failCancel', 'joinCancel', 'rejectReplace'] },
   'cancel-all': {
     actions: ['enter', 'bracket', 'close', 'close', 'amend', 'amend', 'cancelAll', 'cancelGroup'],
+  },
+  closes: {
+    actions: ['enter', 'enter', 'buy', 'bracket', 'protect', 'closePosition', 'closePosition'],
+    isSmooth: true,
+  },
+  'closes in cash, with rejections': {
+    symbol: 'COIN',
+    cash: CASH,
+    actions: [
+      'enter',
+      'buy',
+      'bracket',
+      'fee',
+      'offer',
+      'reject',
+      'rejectReplace',
+      'closePosition',
+      'closePosition',
+    ],
   },
   everything: { symbol: 'LOTS', actions: [...TRADING, ...FAULTS, ...CANCELS, 'amend', 'buyLate', 'offer'] },
   'everything in cash': {

@@ -3,6 +3,7 @@ import { Desk, unfilled, type Trade, type VenueOrder } from './desk';
 import { findOversized, keptBy, reinstate, roundDown, sum, type Group } from './due-stops';
 import { MIXES, type Mix } from './mixes';
 import { BRACKET, quoteAt, setGate } from './played-venues';
+import { closeAtRandom } from './random-closes';
 
 /** A random day of one position with brackets. Everything is judged by the venue's ledger and by what operators are shown. */
 
@@ -50,6 +51,7 @@ class Walk {
         await this.#withOrder(isExit, (order) => this.#fill(order, 1));
       },
       close: () => this.#atRest(() => this.#withOrder(isExit, (order) => desk.fill(order.id))),
+      closePosition: () => this.#atRest(() => closeAtRandom(desk, this.#random, this.log)),
       buy: () => this.#trade(id, this.#lots(60)),
       sell: () => this.#trade(id, -this.#lots(Math.min(desk.held, 60))),
       offer: () => desk.order(id, -this.#lots(Math.min(desk.held, 60))),

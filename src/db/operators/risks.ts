@@ -14,6 +14,7 @@ const STOP_REASONS = [
   REASONS.stop_unfunded,
   REASONS.unprotected,
   CLOSE_OUT_REASONS.stop_missing,
+  CLOSE_OUT_REASONS.unprotected,
 ];
 
 const CLOSES_OUT = `exists (select from trading_rules r where r.account_id = l.account_id and r.close_out)`;

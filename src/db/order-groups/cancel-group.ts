@@ -41,7 +41,8 @@ export function cancelGroup(
   });
 }
 
-async function markCancelled(connection: PoolClient, { id, request }: GroupRow): Promise<void> {
+/** The transaction must have locked the group. Its next plan cancels its orders. */
+export async function markCancelled(connection: PoolClient, { id, request }: GroupRow): Promise<void> {
   await connection.query({
     text: 'update order_groups set cancel_requested_at = clock_timestamp() where id = $1::bigint',
     values: [id],

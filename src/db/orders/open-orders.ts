@@ -5,6 +5,7 @@ import type { OrderKey } from '../../domain/order';
 import { MAIN_VENUE } from '../../domain/venue';
 import { isOfKindThat } from './group-kinds';
 import { allRows, firstRow, type Queryable } from '../pool';
+import { IS_SALE } from './close-link';
 
 export interface OpenOrder extends OrderKey {
   readonly id: string;
@@ -69,7 +70,7 @@ export async function listOpenOrders(
     text: `
       select account_id as "accountId", client_order_id as "clientOrderId",
              id::text as "id", cancel_requested_at is not null as "isCancelPending",
-             (group_id is not null or closes_out) and (status = 'PENDING_NEW' or exists (
+             (group_id is not null or closes_out or ${IS_SALE}) and (status = 'PENDING_NEW' or exists (
                select from group_commands c where c.order_id = o.id and c.command = 'NEW_ORDER')) as "mayBeUnstarted"
       from orders o where o.${IS_OPEN} and ${IN_SCOPE} and (account_id, client_order_id) > ($7::text, $8::text) and (${IS_DUE})
       order by account_id, client_order_id limit $9::integer`,

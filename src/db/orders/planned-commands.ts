@@ -1,11 +1,13 @@
 import { randomInt } from 'node:crypto';
 import { assert } from '../../domain/assert';
+import type { CloseLink } from '../../domain/closes/close';
 import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
 import type { OrderRequest, OrderTerms } from '../../domain/order';
 import type { GroupLink, Linked } from '../../domain/order-groups/group';
 import type { Routed } from '../../domain/venue';
 import { FREE_STATUS_REQUESTS, type CommandName } from '../../domain/venue-command';
 import { ARE_BOOKS_COMPLETE, THIS_DATABASE } from '../books';
+import { CLOSE_LINK } from './close-link';
 import { IS_OPEN } from './open-orders';
 import { listOrdersById } from './orders';
 import { GROUP_LINK, orderRequestOf } from './resumable-orders';
@@ -125,6 +127,7 @@ interface ClaimedRow extends CommandKey {
   readonly sendBy: Date;
   readonly terms: Partial<OrderTerms> | null;
   readonly group: GroupLink | null;
+  readonly close: CloseLink | null;
 }
 
 /**
@@ -137,7 +140,7 @@ export async function claimCommands(queryable: Queryable, retryAfterMs: number):
     name: 'claim-group-commands',
     text: `
       with due as materialized (
-        select c.order_id, c.command, c.attempt, ${IS_SENDABLE} as is_sendable, ${GROUP_LINK} as link,
+        select c.order_id, c.command, c.attempt, ${IS_SENDABLE} as is_sendable, ${GROUP_LINK} as link, ${CLOSE_LINK} as close_link,
                (select jsonb_strip_nulls(jsonb_build_object(
                          'quantity', trim_scale(r.sent_quantity)::text, 'limitPrice', trim_scale(r.sent_limit_price)::text,
                          'stopPrice', trim_scale(r.sent_stop_price)::text))
@@ -157,16 +160,21 @@ export async function claimCommands(queryable: Queryable, retryAfterMs: number):
           hand_over_at = case when c.command = 'NEW_ORDER' and c.claims = 1 then now() else c.hand_over_at end
       from due where ${KEY} = (due.order_id, due.command, due.attempt) and due.is_sendable
       returning c.order_id::text as "orderId", c.command as "command", c.attempt as "attempt", c.send_by as "sendBy",
-                due.terms as "terms", due.link as "group"`,
+                due.terms as "terms", due.link as "group", due.close_link as "close"`,
     values: [retryAfterMs],
   });
   if (rows.length === 0) return [];
   const ids = rows.map(({ orderId }) => orderId);
   const orders = new Map((await listOrdersById(queryable, ids)).map((order) => [order.id, order]));
-  return rows.map(({ sendBy, terms, group, ...key }) => {
+  return rows.map(({ sendBy, terms, group, close, ...key }) => {
     const order = orders.get(key.orderId);
     assert(order !== undefined, 'orders are never deleted');
-    const request = { ...orderRequestOf(order), ...terms, ...(group === null ? {} : { group }) };
+    const request = {
+      ...orderRequestOf(order),
+      ...terms,
+      ...(group === null ? {} : { group }),
+      ...(close === null ? {} : { close }),
+    };
     return { ...key, sendBy: sendBy.toISOString(), order: request };
   });
 }

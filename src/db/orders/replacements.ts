@@ -18,6 +18,7 @@ import { inTransaction } from '../transaction';
 import { findCountedExit } from './counted-exit';
 import { findRequestedQuantity } from './earlier-orders';
 import { lockOrder, updateOrder, type LockedOrder, type OrderEvent } from './order-updates';
+import { isSale } from './close-link';
 import { explainRefusal } from './explain-refusal';
 
 /** A request to replace an order. Decimals are canonical text; null keeps the value as it is. */
@@ -176,7 +177,7 @@ async function judge(
   gate: GateVerdict | undefined,
   otherQuotes: OtherQuotes,
 ): Promise<string | UnquotedValue | undefined> {
-  const refusal = plannerRefusalOf(order, request) ?? refusalOf(order, request);
+  const refusal = (await plannerRefusalOf(connection, order, request)) ?? refusalOf(order, request);
   if (refusal !== undefined || onlyReduces(order, request)) return refusal;
   if (gate === undefined) return { code: 'UNQUOTED', symbol: order.symbol };
   const quote = quoteOf(gate);
@@ -187,7 +188,13 @@ async function judge(
     : explainRefusal(connection, order, broken);
 }
 
-function plannerRefusalOf({ role, closeOut }: LockedOrder, { quantity }: ReplaceRequest): string | undefined {
+async function plannerRefusalOf(
+  connection: PoolClient,
+  order: LockedOrder,
+  { quantity }: ReplaceRequest,
+): Promise<string | undefined> {
+  const { role, closeOut } = order;
+  if (await isSale(connection, order)) return 'its close decides the terms of this order';
   if (closeOut) return 'the close-out decides the terms of this order';
   return role === null || quantity === undefined ? undefined : 'its group decides the quantity of this order';
 }

@@ -1,3 +1,4 @@
+import { SALE_PREFIX } from '../../domain/closes/close';
 import type { Charged } from '../../domain/commission-terms';
 import type { OrderKey, OrderRequest } from '../../domain/order';
 import type { Linked } from '../../domain/order-groups/group';
@@ -5,6 +6,7 @@ import type { ResumableOrder } from '../../domain/resumed-order';
 import type { Routed } from '../../domain/venue';
 import { IS_UNSENT_COMMAND } from '../books';
 import { firstRow, rfc3339, type Queryable } from '../pool';
+import { CLOSE_LINK } from './close-link';
 import { findOrder, findSubmission, type OrderRow } from './orders';
 
 /** Finds an order, with everything that a new workflow needs to go on with it. */
@@ -24,8 +26,12 @@ export async function findResumableOrder(
     ...(order.venueOrderId === null ? {} : { hasVenueOrderId: true }),
     isCancelPending: order.cancelRequestedAt !== null,
     replacement: await findLatestReplacement(queryable, key),
-    ...(order.groupId === null && !order.closeOut ? {} : await findGroupFacts(queryable, order.id)),
+    ...(mayBePlanned(order) ? await findGroupFacts(queryable, order.id) : {}),
   };
+}
+
+function mayBePlanned({ groupId, closeOut, clientOrderId }: OrderRow): boolean {
+  return groupId !== null || closeOut || clientOrderId.startsWith(SALE_PREFIX);
 }
 
 /** The `GroupLink` of a row `o` of `orders`, as SQL. */
@@ -33,13 +39,13 @@ export const GROUP_LINK = `(
   select json_build_object('request', g.request, 'acceptedAt', ${rfc3339('g.accepted_at')}, 'role', o.group_role)
   from order_groups g where (g.account_id, g.group_id) = (o.account_id, o.group_id))`;
 
-type GroupFacts = Pick<ResumableOrder, 'group' | 'publication'>;
+type GroupFacts = Pick<ResumableOrder, 'group' | 'close' | 'publication'>;
 
 async function findGroupFacts(queryable: Queryable, orderId: string): Promise<GroupFacts | undefined> {
   const row = await firstRow<{ facts: GroupFacts }>(queryable, {
     name: 'find-group-facts',
     text: `
-      select json_strip_nulls(json_build_object('group', ${GROUP_LINK}, 'publication', (
+      select json_strip_nulls(json_build_object('group', ${GROUP_LINK}, 'close', ${CLOSE_LINK}, 'publication', (
         select json_build_object(
           'sendBy', ${rfc3339('c.send_by')}, 'publishedAt', ${rfc3339('c.published_at')},
           'isUnsent', ${IS_UNSENT_COMMAND})

@@ -148,7 +148,7 @@ function fillableOf(order: WatchedOrder): Decimal {
 }
 
 /** True if the order can still change the position. */
-export function isUnfinished(order: WatchedOrder): boolean {
+export function isUnfinished(order: Pick<WatchedOrder, 'status' | 'reports' | 'missingQuantity'>): boolean {
   if (order.reports.ends?.CANCELLED?.reason === OPERATOR_END.reason && isTerminal(order.status)) return false;
   return !isFinal(order) || decimal(order.missingQuantity).gt(ZERO);
 }

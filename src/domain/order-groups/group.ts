@@ -1,3 +1,4 @@
+import type { CloseLink } from '../closes/close';
 import type { Attention } from '../attention';
 import { isClientOrderId, type OrderRequest, type Side } from '../order';
 import type { Reminder } from '../reminder';
@@ -107,12 +108,16 @@ export interface GroupLink {
   readonly acceptedAt: string;
 }
 
-/** An order or a command with what has placed it, unless that was a client: its group, or the close-out of its account. */
-export type Linked<T> = T & { readonly group?: GroupLink; readonly closeOut?: true };
+/** An order or a command with what has placed it, unless that was a client: its group, its close, or the close-out of its account. */
+export type Linked<T> = T & {
+  readonly group?: GroupLink;
+  readonly close?: CloseLink;
+  readonly closeOut?: true;
+};
 
 /** True if Tekil has planned the order. It is stored before its workflow starts, and its commands leave through `group_commands`. */
-export function isPlanned({ group, closeOut }: Linked<object>): boolean {
-  return group !== undefined || closeOut === true;
+export function isPlanned({ group, close, closeOut }: Linked<object>): boolean {
+  return group !== undefined || close !== undefined || closeOut === true;
 }
 
 export const GROUP_STATUSES = [

@@ -1,4 +1,6 @@
 import type { Config } from '../../config/config';
+import { advanceClose } from '../../db/closes/advance-close';
+import { takeDueCloses } from '../../db/closes/closes';
 import { isolateAtOnce } from '../../db/isolation';
 import { advanceCloseOut } from '../../db/margin/close-out';
 import { takeDueCloseOuts } from '../../db/margin/rounds';
@@ -28,6 +30,7 @@ import { startTask, type TaskParts } from './start-task';
 
 /** The deadline of an order runs from its plan on, so no more groups plan than can be published at once. */
 const GROUPS_PER_BATCH = 32;
+const CLOSES_PER_TURN = 64;
 const PARALLEL_PLANS = 3;
 /** Maximum number of batches in one turn, so that the process can stop in between. */
 const MAX_BATCHES = 10;
@@ -61,7 +64,10 @@ export function startGroupPlanner(lifecycle: Lifecycle, pool: Pool, parts: Group
   startTask(lifecycle, parts, 'group_wakes', () => planDueGroups(planning, publishMeanwhile));
   startTask(lifecycle, parts, 'group_commands', turn);
   startTask(lifecycle, parts, 'group_markets', () => watchMarkets(pool, quotesOf));
-  startTask(lifecycle, parts, 'close_outs', () => planCloseOuts(planning, publishMeanwhile));
+  startTask(lifecycle, parts, 'close_outs', async () => {
+    await planCloseOuts(planning, publishMeanwhile);
+    await planCloses(planning, publishMeanwhile);
+  });
   return { publish, publishMeanwhile };
 }
 
@@ -97,6 +103,22 @@ export async function planCloseOuts(parts: GroupParts, publishMeanwhile: () => v
     };
     await isolateAtOnce(parts.pool, 'close_outs', due, (id) => limited(() => round(id)), publishMeanwhile);
   }
+}
+
+/** A turn has one batch, so that closes which wait for a venue hold up no close-out. */
+async function planCloses(parts: GroupParts, publishMeanwhile: () => void): Promise<void> {
+  const due = await takeDueCloses(parts.pool, CLOSES_PER_TURN);
+  if (due.length === 0) return;
+  const limited = createLimiter(PARALLEL_PLANS - 1);
+  const planning = { ...parts, askGate: sharedByBatch(parts.askGate) };
+  const items = due.map((key) => ({ ...key, item: `close ${key.closeId}` }));
+  await isolateAtOnce(
+    parts.pool,
+    'close_outs',
+    items,
+    (key) => limited(() => advanceClose(planning, key)),
+    publishMeanwhile,
+  );
 }
 
 /** Plans that ask about a symbol within this time share the verdict. */

@@ -107,9 +107,9 @@ export const TASKS = {
   },
   close_outs: {
     process: 'worker',
-    work: 'close out margin accounts',
+    work: 'close out margin accounts, and close positions',
     pauseMs: 250,
-    awaits: ['closeOuts'],
+    awaits: ['closeOuts', 'closes'],
     alert: 'page',
   },
 

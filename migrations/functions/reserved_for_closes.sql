@@ -1,0 +1,27 @@
+-- What open closes take of a position at a venue: what their sales may still fill, and while they sell, at least what is unsold. A sale
+-- that has ended without a total counts whole. `ordered` is the part that open sales have.
+create or replace function reserved_for_closes(
+  account text, traded text, held_side text, at_venue text, out reserved numeric, out ordered numeric
+) language plpgsql stable as $body$
+declare
+  c position_closes;
+  sales record;
+begin
+  reserved := 0;
+  ordered := 0;
+  for c in select * from position_closes where account_id = account and symbol = traded and status = 'OPEN' and side <> held_side loop
+    select coalesce(sum(live_quantity(o)), 0) as live, sum(greatest(live_quantity(o), o.missing_quantity, case
+             when o.status in ('CANCELLED', 'EXPIRED') and not o.venue_reports ? 'filledQuantity' and now() < c.lapses_at
+             then o.quantity - o.cumulative_quantity end)) as fillable
+    into sales from orders o
+    where o.account_id = account and o.client_order_id = any (c.sales) and coalesce(o.venue, 'main') = at_venue;
+    ordered := ordered + sales.live;
+    reserved := reserved + greatest(0, sales.fillable, case when c.reason is null and now() < c.lapses_at then
+      -- A bracket takes off the announced fills of its exits by itself.
+      unsold_quantity(c, at_venue) - (
+        select coalesce(sum(missing_quantity), 0) from orders
+        where account_id = account and missing_quantity is not null and symbol = traded and side = c.side
+          and coalesce(venue, 'main') = at_venue and group_role in ('stopLoss', 'takeProfit')) end);
+  end loop;
+end
+$body$;

@@ -1,0 +1,134 @@
+import type { Problem } from '../../contracts/error-codes';
+import type { Sender } from '../../contracts/order-messages';
+import type { AcceptedClose } from '../../domain/closes/acceptance';
+import type { CloseKey, CloseLink, CloseRequest, CloseStatus } from '../../domain/closes/close';
+import { ARE_BOOKS_COMPLETE, THIS_DATABASE } from '../books';
+import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+
+/** The rows of `position_closes`. They are never deleted, so a `closeId` is used once. */
+
+export interface CloseRow extends CloseLink, AcceptedClose {
+  readonly status: CloseStatus;
+  readonly reason: string | null;
+  readonly saleIds: readonly string[];
+  readonly sentBy: Sender | null;
+  readonly hasBegun: boolean;
+  readonly isOverdue: boolean;
+}
+
+interface RefusedRow {
+  readonly status: 'REFUSED';
+  readonly request: CloseRequest;
+  readonly refusal: Problem;
+}
+
+export const BY_KEY = 'c.account_id = $1::text and c.close_id = $2::text';
+/** The sales `o` of a close `c`, as SQL. */
+export const SALES = `unnest(c.sales) s (id),
+  lateral (select * from orders where account_id = c.account_id and client_order_id = s.id offset 0) o`;
+
+const SELECT = `
+  select request as "request", status as "status", refusal as "refusal", side as "side", holdings as "holdings",
+         cancelled as "cancelled", cancelled_groups as "cancelledGroups", reason as "reason", sent_by as "sentBy",
+         has_begun as "hasBegun", is_overdue as "isOverdue", ${rfc3339('accepted_at')} as "acceptedAt",
+         array(select o.id::text from ${SALES}) as "saleIds"
+  from position_closes c where ${BY_KEY}`;
+
+/** A reservation outlasts the deadline by this time, so that no stop comes back while a last sale is being stored. */
+const GRACE = `interval '30 s'`;
+/** If a round fails, or its process dies, the close is due again after this time. */
+const RETRY_AFTER = `interval '3 s'`;
+const PAUSE = `case when c.is_overdue then interval '2 s' else interval '200 ms' end`;
+
+export function findClose(queryable: Queryable, key: CloseKey): Promise<CloseRow | RefusedRow | undefined> {
+  return firstRow(queryable, { name: 'find-close', text: SELECT, values: [key.accountId, key.closeId] });
+}
+
+/** Locks a close, unless it has ended or the database may lack its sales. It is locked before any group, order or account. */
+export function lockOpenClose(connection: PoolClient, key: CloseKey): Promise<CloseRow | undefined> {
+  return firstRow<CloseRow>(connection, {
+    name: 'lock-close',
+    text: `${SELECT} and status = 'OPEN' and ${ARE_BOOKS_COMPLETE} for update of c`,
+    values: [key.accountId, key.closeId],
+  });
+}
+
+interface NewClose extends CloseLink, AcceptedClose {
+  readonly sentBy: Sender;
+  readonly redefinitions: number;
+}
+
+export async function insertClose(queryable: Queryable, close: NewClose, timeoutMs: number): Promise<void> {
+  await queryable.query({
+    text: `
+      insert into position_closes (account_id, close_id, symbol, request, side, holdings, cancelled, accepted_at, status,
+                                   cancelled_groups, sent_by, redefinitions, stored_in, sell_by, lapses_at)
+      select ${LINK_VALUES}, 'OPEN', $9::text[], $10::jsonb, $11::integer, ${THIS_DATABASE}, sell_by, sell_by + ${GRACE}
+      from (select $8::timestamptz + $12::integer * interval '1 ms') deadline (sell_by)`,
+    values: [...linkValues(close), close.cancelledGroups, close.sentBy, close.redefinitions, timeoutMs],
+  });
+}
+
+/** Records that an order is a sale of its close. If a restore has lost the close, it comes back and sells no more. */
+export async function addSale(queryable: Queryable, link: CloseLink, clientOrderId: string): Promise<void> {
+  await queryable.query({
+    text: `
+      insert into position_closes as c (account_id, close_id, symbol, request, side, holdings, cancelled, accepted_at, status,
+                                        sales, has_begun, lapses_at)
+      values (${LINK_VALUES}, 'OPEN', array[$9::text], true, now() + ${GRACE})
+      on conflict on constraint position_closes_pkey do update set sales = c.sales || $9::text, has_begun = true
+      where $9::text <> all (c.sales)`,
+    values: [...linkValues(link), clientOrderId],
+  });
+}
+
+const LINK_VALUES =
+  '$1::text, $2::text, $3::text, $4::jsonb, $5::text, $6::jsonb, $7::text[], $8::timestamptz';
+
+function linkValues({ request, side, holdings, cancelled, acceptedAt }: CloseLink): unknown[] {
+  const { accountId, closeId, symbol } = request;
+  return [accountId, closeId, symbol, request, side, JSON.stringify(holdings), cancelled, acceptedAt];
+}
+
+export async function insertRefusal(
+  queryable: Queryable,
+  request: CloseRequest,
+  refusal: Problem,
+): Promise<void> {
+  await queryable.query({
+    text: `
+      insert into position_closes (account_id, close_id, symbol, request, status, refusal)
+      values ($1::text, $2::text, $3::text, $4::jsonb, 'REFUSED', $5::json)`,
+    values: [request.accountId, request.closeId, request.symbol, request, refusal],
+  });
+}
+
+/** Takes the closes that need a round, the longest waiting first. A time that is too far ahead is from before a change of the clock. */
+export function takeDueCloses(queryable: Queryable, limit: number): Promise<CloseKey[]> {
+  return allRows<CloseKey>(queryable, {
+    name: 'take-due-closes',
+    text: `
+      with next as materialized (
+        select account_id, close_id from position_closes
+        where status = 'OPEN' and round_at not between now() and clock_timestamp() + ${RETRY_AFTER} and ${ARE_BOOKS_COMPLETE}
+        order by round_at limit $1::integer for update skip locked
+      )
+      update position_closes c set round_at = now() + ${RETRY_AFTER}
+      from next where (c.account_id, c.close_id) = (next.account_id, next.close_id)
+      returning c.account_id as "accountId", c.close_id as "closeId"`,
+    values: [limit],
+  });
+}
+
+export async function storeRound(queryable: Queryable, close: CloseRow, hasAsked: boolean): Promise<void> {
+  const { request, status, reason, cancelled, isOverdue } = close;
+  await queryable.query({
+    name: 'store-close-round',
+    text: `
+      update position_closes c
+      set status = $3::text, reason = $4::text, cancelled = $5::text[], is_overdue = $6::boolean, has_begun = true,
+          asked_at = case when $7::boolean then now() else asked_at end, round_at = now() + ${PAUSE}
+      where ${BY_KEY}`,
+    values: [request.accountId, request.closeId, status, reason, cancelled, isOverdue, hasAsked],
+  });
+}

@@ -1,0 +1,124 @@
+import { assert } from '../../domain/assert';
+import type { CloseFacts } from '../../domain/closes/acceptance';
+import type { CloseKey, CloseRequest } from '../../domain/closes/close';
+import type { CloseSituation } from '../../domain/closes/round';
+import { MAIN_VENUE } from '../../domain/venue';
+import { THIS_DATABASE } from '../books';
+import { IS_LIVE, IS_PLANNED } from '../order-groups/groups';
+import { IS_TRADING, millisecondsOf, REDEFINITIONS } from '../order-groups/situation';
+import { IS_OPEN } from '../orders/open-orders';
+import { firstRow, rfc3339, type Queryable } from '../pool';
+import { BY_KEY, SALES } from './closes';
+
+/** Reads a position with its orders in one snapshot. In the SQL, `c` is the close, or a draft of it. */
+
+const listOf = (rows: string): string => `(select coalesce(json_agg(listed), '[]') from (${rows}) listed)`;
+
+const COMMITTED = `committed as materialized (
+  select k.client_order_id, k.is_open, k.venue, k.quantity, o.group_id, o.cancel_requested_at,
+         k.order_id is null or o.group_role in ('stopLoss', 'takeProfit') as is_exit
+  from c cross join commitments(c.account_id) k left join lateral (select * from orders where id = k.order_id offset 0) o on true
+  where (k.symbol, k.side) = (c.symbol, c.side))`;
+
+/** A plan that began before the close may be about to store an exit. Its group has a wake until it has planned again. */
+const IS_PLANNING = `exists (
+  select from group_wakes w join order_groups g using (account_id, group_id)
+  where w.account_id = c.account_id and w.cause in ('order', 'position') and (g.symbol, g.venue) = (c.symbol, q.venue))`;
+
+const VENUES = `
+  select q.venue as "venue", trim_scale(case c.side when 'sell' then q.quantity else -q.quantity end)::text as "held",
+         trim_scale(held_to_close(c.account_id, c.symbol, c.side, q.venue))::text as "sellable", ${IS_PLANNING} as "isPlanning", sums.*,
+         (select ${IS_TRADING} and venue_health(is_up, checked_at) <> 'down'
+          from venues, (select c.account_id, c.symbol, q.venue) g where name = q.venue) as "isTrading"
+  from venue_quantities(c.account_id, c.symbol) q, lateral (
+    select coalesce(sum(k.quantity), 0)::text as "committed", coalesce(sum(k.quantity) filter (where is_exit), 0)::text as "exits"
+    from committed k where k.venue = q.venue) sums
+  order by q.venue`;
+
+/** Leaves out what is being cancelled, and the close's own sales. */
+const OTHER_SELLS = `
+  select null as "groupId", array[client_order_id] as "clientOrderIds", venue as "venue", quantity::text as "quantity"
+  from committed where is_open and group_id is null and cancel_requested_at is null and client_order_id <> all (c.sales || c.cancelled)
+  union all
+  select g.group_id, array(select client_order_id from orders o
+                           where (o.account_id, o.group_id) = (g.account_id, g.group_id) and o.${IS_OPEN}),
+         g.venue, ((g.request ->> 'quantity')::numeric - (g.progress ->> 'filledQuantity')::numeric)::text
+  from order_groups g where (g.account_id, g.symbol, g.side) = (c.account_id, c.symbol, c.side) and g.${IS_LIVE} and ${IS_PLANNED}
+    and g.group_id <> all (c.cancelled_groups)
+  order by 1, 2`;
+
+/** The members of `ClosingPosition`. */
+const POSITION = `
+  ${listOf(VENUES)} as "venues", ${listOf(OTHER_SELLS)} as "sells",
+  trim_scale(i.lot_size)::text as "lotSize", r.count as "redefinitions",
+  trim_scale(floor(i.max_quantity / i.lot_size) * i.lot_size)::text as "maxQuantity",
+  exists (select from close_out_claims where (account_id, symbol, side) = (c.account_id, c.symbol, c.side)) as "isClaimed"
+  from c left join instruments i on i.symbol = c.symbol and not i.is_sample,
+  lateral (select count(*)::integer from ${REDEFINITIONS} r where (r.account_id, r.symbol) = (c.account_id, c.symbol)) r`;
+
+export interface StoredFacts extends CloseFacts {
+  /** RFC 3339. */
+  readonly now: string;
+}
+
+/** Reads what a new close depends on. Take the account's lock first. */
+export async function readCloseFacts(queryable: Queryable, request: CloseRequest): Promise<StoredFacts> {
+  const row = await firstRow<StoredFacts>(queryable, {
+    name: 'read-close-facts',
+    text: `
+      with c as materialized (
+        select $1::text as account_id, $2::text as symbol, case when sum(quantity) < 0 then 'buy' else 'sell' end as side,
+               '{}'::text[] as sales, '{}'::text[] as cancelled, '{}'::text[] as cancelled_groups
+        from venue_quantities($1::text, $2::text)
+      ), ${COMMITTED}
+      select c.side as "side", held_for_exits($1::text, $2::text, 'sell', '${MAIN_VENUE}') is null as "isInDoubt",
+             ${rfc3339('clock_timestamp()')} as "now",
+             (select close_id from position_closes
+              where account_id = $1::text and symbol = $2::text and status = 'OPEN' limit 1) as "openCloseId",
+             ${POSITION}`,
+    values: [request.accountId, request.symbol],
+  });
+  assert(row !== undefined, 'a sum is one row');
+  return row;
+}
+
+const SEEN_ORDER = `
+  o.id::text as "id", o.client_order_id as "clientOrderId", o.status as "status", o.venue_reports as "reports",
+  coalesce(o.venue, '${MAIN_VENUE}') as "venue", trim_scale(greatest(o.quantity, o.requested_quantity))::text as "quantity",
+  trim_scale(o.cumulative_quantity)::text as "cumulativeQuantity", trim_scale(coalesce(o.missing_quantity, 0))::text as "missingQuantity",
+  ${millisecondsOf('o.accepted_at')} as "placedAtMs"`;
+
+/** As in a close-out, an order that has ended without a total a minute before holds up nothing. */
+const ENDED = `
+  select ${SEEN_ORDER} from orders o
+  where o.account_id = c.account_id and o.updated_at >= c.accepted_at - interval '1 minute'
+    and o.status in ('CANCELLED', 'EXPIRED') and not o.venue_reports ? 'filledQuantity'
+    and o.side = c.side and counted_symbol(o.account_id, o.client_order_id, o.symbol) = c.symbol and o.client_order_id <> all (c.sales)`;
+
+const HOLDINGS = `
+  select h.*, trim_scale(unsold_quantity(c.whole_row, h.venue))::text as "unsold"
+  from jsonb_to_recordset(c.holdings) h (venue text, quantity text, stays text)`;
+
+/** The pause between status requests doubles. */
+const ASK_PAUSE = `least(greatest(c.asked_at - c.accepted_at, interval '2 s'), interval '1 hour')`;
+
+export interface StoredSituation extends CloseSituation {
+  readonly mayAsk: boolean;
+}
+
+/** Reads what a round depends on. Lock the close first. */
+export async function readCloseSituation(queryable: Queryable, key: CloseKey): Promise<StoredSituation> {
+  const row = await firstRow<StoredSituation>(queryable, {
+    name: 'read-close-situation',
+    text: `
+      with c as materialized (select c.*, c as whole_row from position_closes c where ${BY_KEY}), ${COMMITTED}
+      select ${listOf(HOLDINGS)} as "holdings", ${listOf(`select ${SEEN_ORDER} from ${SALES} order by o.id`)} as "sales",
+             ${listOf(ENDED)} as "ended", c.reason as "reason", ${millisecondsOf('clock_timestamp()')} as "nowMs",
+             clock_timestamp() >= c.sell_by as "isLate", now() >= c.lapses_at as "hasLapsed",
+             (r.count <> c.redefinitions) is true as "isOutdated", c.stored_in is distinct from ${THIS_DATABASE} as "isRestarted",
+             (now() < c.asked_at + ${ASK_PAUSE}) is not true as "mayAsk", ${POSITION}`,
+    values: [key.accountId, key.closeId],
+  });
+  assert(row !== undefined, 'closes are never deleted');
+  return row;
+}

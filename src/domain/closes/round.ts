@@ -1,0 +1,167 @@
+import { decimal, decimalText, smallest, ZERO, type Decimal } from '../decimal';
+import { isRecent, isUnfinished } from '../margin/holdings';
+import { isTerminal } from '../order';
+import { isFinal, type Child } from '../order-groups/children';
+import type { ClosedHolding, CloseStatus } from './close';
+import {
+  findSellsInTheWay,
+  namesOf,
+  saleQuantity,
+  totalOf,
+  type ClosingPosition,
+  type VenuePosition,
+} from './position';
+
+/** One round of an open close. It follows from the position and the orders, so the next round makes up for one that was lost. */
+
+export interface SeenOrder extends Pick<
+  Child,
+  | 'clientOrderId'
+  | 'status'
+  | 'reports'
+  | 'quantity'
+  | 'cumulativeQuantity'
+  | 'missingQuantity'
+  | 'placedAtMs'
+> {
+  readonly id: string;
+  readonly venue: string;
+}
+
+interface Holding extends ClosedHolding {
+  /** What no order has closed yet of `quantity`. */
+  readonly unsold: string;
+}
+
+export interface CloseSituation extends ClosingPosition {
+  readonly holdings: readonly Holding[];
+  /** Oldest first. */
+  readonly sales: readonly SeenOrder[];
+  /** The other orders on that side that have lately ended without a total. */
+  readonly ended: readonly SeenOrder[];
+  /** Why an earlier round has stopped selling. */
+  readonly reason: string | null;
+  readonly nowMs: number;
+  readonly isLate: boolean;
+  /** True once it waits no longer for the total of a sale that has ended. */
+  readonly hasLapsed: boolean;
+  /** True after a split or a symbol change. */
+  readonly isOutdated: boolean;
+  /** True if the database may have forgotten that the close has ended. */
+  readonly isRestarted: boolean;
+}
+
+export type Sale = Readonly<Record<'venue' | 'quantity', string>>;
+
+export interface ClosePlan {
+  readonly status: CloseStatus;
+  /** Why it sells no more. */
+  readonly reason: string | null;
+  readonly sales: readonly Sale[];
+  /** The sales that are unfinished after the deadline. */
+  readonly overdue: readonly SeenOrder[];
+  /** The venue is asked for the status of these orders. */
+  readonly asked: readonly SeenOrder[];
+}
+
+/** A close doesn't end while one of its sales may still fill. A client can then take its end for final. */
+export function planClose(situation: CloseSituation): ClosePlan {
+  const { holdings, sales, ended, hasLapsed } = situation;
+  const awaited = sales
+    .filter(isUnfinished)
+    .filter((sale) => !(hasLapsed && isTerminal(sale.status) && sale.missingQuantity === '0'));
+  const left = holdings.filter((holding) => !isClosed(holding, situation));
+  const unsent = left.filter((holding) => !awaited.some(isAt(holding)));
+  const reason =
+    situation.reason ??
+    findInterruption(situation) ??
+    findFailure(left, situation) ??
+    findObstacle(unsent, situation);
+  const idle = { sales: [], asked: [], overdue: findOverdue(situation) };
+  if (awaited.length === 0 && left.length === 0) return { ...idle, status: 'DONE', reason: null };
+  if (awaited.length === 0 && reason !== null) return { ...idle, status: 'INCOMPLETE', reason };
+  return {
+    ...idle,
+    status: 'OPEN',
+    reason,
+    sales: reason === null ? unsent.flatMap((holding) => nextSale(holding, situation) ?? []) : [],
+    asked: [...awaited, ...ended.filter(isUnfinished)].filter(({ status }) => isTerminal(status)),
+  };
+}
+
+function isAt({ venue }: Pick<Sale, 'venue'>): (other: Pick<Sale, 'venue'>) => boolean {
+  return (other) => other.venue === venue;
+}
+
+/** After a symbol change, nothing is held although nothing was sold. */
+function isClosed(holding: Holding, { sales, isOutdated, maxQuantity }: CloseSituation): boolean {
+  if (holding.unsold === '0' && !isOutdated) return true;
+  const own = sales.filter(isAt(holding));
+  const filled = totalOf(own, (sale) => sale.cumulativeQuantity);
+  // A sale below the maximum was for all that was left.
+  return filled.gte(holding.quantity) || own.some((sale) => isFilled(sale) && sale.quantity !== maxQuantity);
+}
+
+function isFilled({ quantity, cumulativeQuantity }: SeenOrder): boolean {
+  return decimal(cumulativeQuantity).gte(quantity);
+}
+
+function findInterruption({ isOutdated, isClaimed }: CloseSituation): string | null {
+  if (isOutdated) return 'the position was split, or its symbol has changed';
+  return isClaimed ? 'a close-out has taken over the position' : null;
+}
+
+function findFailure(
+  left: readonly Holding[],
+  { sales, isLate, isRestarted }: CloseSituation,
+): string | null {
+  const short = sales.find((sale) => !isUnfinished(sale) && !isFilled(sale) && left.some(isAt(sale)));
+  if (short !== undefined)
+    return `${short.clientOrderId} is ${short.status}, and has filled ${short.cumulativeQuantity} of ${short.quantity}`;
+  if (isRestarted) return 'the database was restarted or restored';
+  if (!isLate) return null;
+  const slow = sales.find(isUnfinished);
+  return slow === undefined
+    ? 'the time was over before other orders had made room and the sale could be sent'
+    : `the venue has not finished ${slow.clientOrderId} in time`;
+}
+
+/** A position has no stop while its close waits, so that only waits for exits and cancels. */
+function findObstacle(unsent: readonly Holding[], situation: CloseSituation): string | null {
+  for (const position of situation.venues) {
+    const holding = unsent.find(isAt(position));
+    if (holding === undefined) continue;
+    if (!position.isTrading) return 'trading is halted, the market is closed, or the venue is down';
+    const stays = decimalText(decimal(position.held).minus(holding.unsold));
+    const sells = findSellsInTheWay([{ ...holding, stays }], situation);
+    if (sells.length > 0) return `other orders are in the way: ${namesOf(sells).join(', ')}`;
+  }
+  return null;
+}
+
+/** A sale from just before the deadline gets a moment, too. */
+function findOverdue({ sales, isLate, nowMs }: CloseSituation): SeenOrder[] {
+  return isLate && !sales.some(({ placedAtMs }) => isRecent(placedAtMs, nowMs))
+    ? sales.filter(isUnfinished)
+    : [];
+}
+
+/** A holding is sold once all of it fits, at its venue and in sum, even if every other order fills. */
+function nextSale(holding: Holding, situation: CloseSituation): Sale | undefined {
+  const { venues, ended, sales } = situation;
+  const doubtful = [...ended, ...sales].filter(
+    (order) => isTerminal(order.status) && isUnfinished(order) && !isFinal(order),
+  );
+  const roomAt = (position: VenuePosition): Decimal =>
+    decimal(position.held)
+      .minus(position.committed)
+      .minus(totalOf(doubtful.filter(isAt(position)), unfilledOf));
+  const own = venues.find(isAt(holding));
+  if (own === undefined || own.isPlanning) return undefined;
+  const spare = smallest(roomAt(own), totalOf(venues, roomAt)).minus(holding.unsold);
+  return spare.lt(ZERO) ? undefined : { venue: own.venue, quantity: saleQuantity(holding.unsold, situation) };
+}
+
+function unfilledOf({ quantity, cumulativeQuantity }: SeenOrder): Decimal {
+  return decimal(quantity).minus(cumulativeQuantity);
+}

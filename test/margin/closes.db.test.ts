@@ -1,0 +1,49 @@
+import { acceptClose, findCloseOutcome } from '../../src/db/closes/accept-close';
+import { advanceClose } from '../../src/db/closes/advance-close';
+import { createTestDatabase, type TestDatabase } from '../support/test-database';
+import { ClosingDesk, openTwinMarket, WHOLE } from './closing-desk';
+
+let database: TestDatabase;
+beforeAll(async () => {
+  database = await createTestDatabase();
+});
+afterAll(() => database.drop());
+
+/** An account whose close of 200,000 EURUSD has just cancelled its plain stop. It also holds 10,000 GBPUSD. */
+async function setup() {
+  const market = await openTwinMarket(database.pool);
+  const account = await market.account('10000');
+  await account.trade('EURUSD', '200000', '1.1');
+  await account.trade('GBPUSD', '10000', '1.1');
+  const desk = new ClosingDesk(market, account);
+  await desk.rest('stop', '200000', { stopPrice: '1' });
+  const parts = { ...market.parts, rules: { ...market.parts.rules, answerTimeoutMs: 3_600_000 } };
+  const request = { accountId: account.accountId, closeId: 'c', symbol: 'EURUSD', cancelOrders: true };
+  const send = (change = {}) => acceptClose(parts, { ...request, ...change }, { keyId: 'k', requestId: '1' });
+  const round = () => advanceClose(parts, request).then(() => findCloseOutcome(database.pool, request));
+  expect(await send({ closeId: 'first', cancelOrders: false })).toMatchObject({
+    body: { inTheWay: ['stop'] },
+  });
+  await send();
+  await round();
+  return { market, desk, send, round };
+}
+
+test('a close-out that begins before the sale takes over, and the position is sold once', async () => {
+  const { market, desk, send, round } = await setup();
+  await market.hold({ EURUSD: '1.07' });
+  await desk.round();
+  await desk.confirmCancel('stop');
+  expect(await round()).toMatchObject({ body: { status: 'INCOMPLETE', orders: [], cancelled: ['stop'] } });
+  expect(await send({ closeId: 'again' })).toMatchObject({ body: { code: 'REDUCE_ONLY' } });
+  expect(await desk.round()).toEqual([WHOLE]);
+});
+
+test('a close-out counts the sale of a close, and takes no other holding', async () => {
+  const { market, desk, round } = await setup();
+  await desk.confirmCancel('stop');
+  expect(await round()).toMatchObject({ body: { orders: [{ quantity: '200000' }] } });
+  await desk.account.list(`update orders set accepted_at = now() - interval '1 min' where account_id = $1`);
+  await market.hold({ EURUSD: '1.07' });
+  expect([await desk.round(), await desk.laterRound(), await desk.claims()]).toEqual([[], [], []]);
+});
