@@ -25,6 +25,7 @@ import { filledOrders, keepBalances, measureFills, newOrders } from './support/o
 import { measureLatency, measureMemory, measureOverload, measureQuiet } from './support/order-loads';
 import { anOrderBody, submitOrder, type OrderBody } from './support/order-requests';
 import { installPeers, PEERS, startPeer } from './support/peers';
+import { measurePriceStreams, STREAM_FEED } from './support/price-streams';
 import { withCleanup, type Defer, type Env } from './support/processes';
 import { compareRelay } from './support/relay';
 import { measureReplay, prepareReplay } from './support/replay';
@@ -39,6 +40,7 @@ interface Options extends BadDayOptions, NetworkOptions {
   readonly set?: readonly string[];
   readonly rate?: number;
   readonly minutes: number;
+  readonly streams: number;
   readonly accounts: number;
 }
 
@@ -97,6 +99,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
   valuation: ({ servers }) => measureValuation(servers.databaseUrl, servers.processes['PostgreSQL'] ?? NaN),
   nights: ({ servers }) => measureNights(servers.databaseUrl),
   halt: ({ servers, env, rounds }) => measureHalts(servers, env, rounds),
+  'price-streams': ({ tekil, streams, seconds }) => measurePriceStreams(tekil, streams, seconds),
   memory: async (bench) =>
     measureMemory(bench.tekil, (await highestRate(bench, bench.tekil)) / 2, bench.minutes),
   groups,
@@ -284,6 +287,7 @@ const command = new Command('npm run bench --')
     200,
   )
   .option('--fills <number>', 'resting orders in "busy-position"', positiveNumber, 400)
+  .option('--streams <number>', 'readers in the part "price-streams", up to 1000', positiveNumber, 1_000)
   .option('--no-idle-minute', 'after a gap, do not wait for a minute to see the machine idle')
   .addHelpText(
     'after',
@@ -311,6 +315,8 @@ if (process.platform !== 'linux') command.error('this benchmark reads /proc, so 
 if (against !== undefined && !existsSync(join(against, 'dist', 'workflow-bundle.js')))
   command.error(`--against must name a built checkout; run "npm ci && npm run build" in ${against}`);
 if (parts.includes('idle') && parts.length > 1) command.error('run "idle" without other parts');
+if (parts.includes('price-streams') && parts.length > 1)
+  command.error('run "price-streams" without other parts');
 const feed = parts.includes('night') ? NIGHT_FEED : {};
 const isBadDay = parts.some((part) => BAD_DAY.includes(part));
 if (isBadDay) {
@@ -339,6 +345,7 @@ runBenchmark(async (defer) => {
   const env = {
     ...SETTINGS,
     ...feed,
+    ...(parts.includes('price-streams') ? STREAM_FEED : {}),
     ...(isBadDay ? DEFAULT_LIMITS : {}),
     ...(parseEnv(set.join('\n')) as Env),
   };
