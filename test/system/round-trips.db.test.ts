@@ -18,11 +18,23 @@ beforeEach(async () => {
 });
 afterAll(() => database.drop());
 
+/** A statement that is sent before an earlier one is answered shares its round trip. */
 async function roundTripsOf(work: () => Promise<unknown>): Promise<number> {
-  const spy = jest.spyOn(Client.prototype, 'query');
+  const query = Reflect.get(Client.prototype, 'query') as (
+    ...args: unknown[]
+  ) => Promise<unknown> | undefined;
+  let answered = 0;
+  function counting(this: Client, ...args: unknown[]): unknown {
+    const number = answered + 1;
+    // A pool passes a callback.
+    return Promise.resolve(query.apply(this, args)).finally(() => {
+      answered = Math.max(answered, number);
+    });
+  }
+  const spy = jest.spyOn(Client.prototype, 'query').mockImplementation(counting as never);
   try {
     await work();
-    return spy.mock.calls.length;
+    return answered;
   } finally {
     spy.mockRestore();
   }
@@ -33,10 +45,10 @@ test('a bracket of a margin account and its stop loss need no further round trip
   const desk = new ClosingDesk(market, account);
   const entry = { type: 'market', timeInForce: 'gtc' } as const;
   const accept = () => desk.group({ quantity: '1000', entry, stopLoss: { stopPrice: '1.06' } });
-  expect(await roundTripsOf(accept)).toBeLessThanOrEqual(20);
+  expect(await roundTripsOf(accept)).toBe(14);
   await account.report('g:entry:1', 'FILL', { quantity: '1000', price: '1.1' });
   const plan = () => advanceDueGroup(market.parts, { accountId: account.accountId, groupId: 'g' });
-  expect(await roundTripsOf(plan)).toBeLessThanOrEqual(17);
+  expect(await roundTripsOf(plan)).toBe(13);
   expect(await desk.planGroup()).toContain('g:sl:1 1000');
 });
 
@@ -44,7 +56,7 @@ test('a closing order and a batch of events need no further round trip', async (
   const account = await market.accountA();
   await market.hold({ EURUSD: '1.07' });
   const close = () => advanceCloseOut(market.parts, account.accountId, ['EURUSD']);
-  expect(await roundTripsOf(close)).toBeLessThanOrEqual(14);
+  expect(await roundTripsOf(close)).toBe(13);
   expect(await account.closingOrders()).toEqual([WHOLE]);
   const publish = async () => {
     await numberEvents(market.pool);

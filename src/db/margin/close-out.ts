@@ -33,7 +33,7 @@ import { withQuotes } from '../order-groups/with-quotes';
 import { storeOrder } from '../orders/accept-order';
 import { CANCELS_PER_BATCH, recordCancels } from '../orders/cancels';
 import { firstRow, type Pool } from '../pool';
-import { setSavepoint } from '../transaction';
+import { setSavepoint, together } from '../transaction';
 import { storeClaims } from '../order-groups/claims';
 import { listEarlierCancels, SENDER } from './earlier-cancels';
 import { endRound } from './rounds';
@@ -72,12 +72,12 @@ interface Round {
 
 async function storeRound(planning: Planning, accountId: string): Promise<Round> {
   const { connection } = planning;
-  await connection.query({
+  const locking = connection.query({
     name: 'lock-close-out',
     text: `select ${checkLocks('$1::text')}`,
     values: [accountId],
   });
-  const situation = await readCloseOut(connection, accountId);
+  const [, situation] = await together([locking, readCloseOut(connection, accountId)]);
   const round = await tryHoldings(planning, accountId, situation);
   await storeClaims(connection, accountId, round.plan);
   const sendBy = new Date(situation.nowMs + PATIENT_WINDOW_MS).toISOString();

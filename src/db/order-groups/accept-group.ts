@@ -14,6 +14,7 @@ import { exclusive, LOCKS } from '../locks';
 import { gateRefusal, type Refusal } from '../orders/accept-order';
 import { findSubmission } from '../orders/orders';
 import { firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+import { together } from '../transaction';
 import { planLockedGroup, type GroupParts, type Planning } from './advance-group';
 import {
   countLiveGroups,
@@ -53,14 +54,16 @@ export async function acceptGroup(
   const { pool, askGate, rules, maxOpenGroups } = parts;
   const decide = async (connection: PoolClient, verdictOf: Planning['verdictOf']): Promise<GroupOutcome> => {
     // The groups of an account are accepted one after the other, so a retry finds the first request, and the limit is exact.
-    await connection.query(`select ${exclusive(LOCKS.groups('$1::text'))}`, [request.accountId]);
-    const earlier = await findGroupOutcome(connection, request);
+    const [, earlier, facts, openGroups] = await together([
+      connection.query(`select ${exclusive(LOCKS.groups('$1::text'))}`, [request.accountId]),
+      findGroupOutcome(connection, request),
+      readFacts(connection, request),
+      countLiveGroups(connection, request.accountId),
+    ]);
     if (earlier !== undefined) return earlier;
-    const facts = await readFacts(connection, request);
     if (facts.books !== 'complete') return { kind: 'books incomplete' };
     const verdict = verdictOf(request.symbol);
     if (verdict === undefined) return { kind: 'no gate' };
-    const openGroups = await countLiveGroups(connection, request.accountId);
     const refusal =
       lateRefusal(facts, notAfterMs) ??
       refusalOf(request, verdict, facts) ??
@@ -179,8 +182,10 @@ async function storeGroup(
     firstPlacement(request, incrementsOf(request.quantity, instrument)),
     { ...checkedDecision(verdict, verdictOf), ...(refusal === undefined ? {} : { refusal }) },
   );
-  await insertGroup(connection, link, venueOf(result));
-  const group = await lockGroup(connection, request);
+  const [, group] = await together([
+    insertGroup(connection, link, venueOf(result)),
+    lockGroup(connection, request),
+  ]);
   assert(group !== undefined, 'the group was just stored');
   await planLockedGroup(planning, group, 'acceptance');
   return group;

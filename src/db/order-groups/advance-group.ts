@@ -14,6 +14,7 @@ import { recordCancels } from '../orders/cancels';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { storeGroupReplacement } from '../orders/replacements';
 import type { Pool, PoolClient } from '../pool';
+import { together } from '../transaction';
 import {
   listOrdersWithCommands,
   statusRequestOf,
@@ -44,9 +45,9 @@ export interface Planning {
 /** Plans a group whose row in `group_wakes` was taken, and stores the steps with their commands in one transaction. */
 export function advanceDueGroup({ pool, askGate, rules }: GroupParts, key: GroupKey): Promise<void> {
   return withQuotes(pool, askGate, async (connection, verdictOf) => {
-    const group = await lockGroup(connection, key);
+    const [group, books] = await together([lockGroup(connection, key), findBooksState(connection)]);
     // A restored database may lack a child, and the group would place it again.
-    if (group !== undefined && (await findBooksState(connection)) === 'complete')
+    if (group !== undefined && books === 'complete')
       await planLockedGroup({ connection, rules, verdictOf }, group, 'task');
   });
 }
@@ -96,15 +97,19 @@ export async function planLockedGroup(
   caller: 'acceptance' | 'task' | 'workflow',
 ): Promise<Planned> {
   const { connection, rules } = planning;
-  await forgetWakes(connection, group.request, caller === 'workflow');
-  const before = await readSituation(connection, group, rules);
+  const [, before] = await together([
+    forgetWakes(connection, group.request, caller === 'workflow'),
+    readSituation(connection, group, rules),
+  ]);
   const { plan, situation, commands } = await carryOut(planning, group, before);
   const earlier = caller === 'acceptance' ? [] : before.children;
   const placed = situation.children.filter(({ id }) => !earlier.some((child) => child.id === id));
-  await storeCommands(connection, [...placed.map((child) => newOrderOf(group, child, rules)), ...commands]);
   const [first] = situation.children;
-  if (first !== undefined) await storePlan(connection, group, plan, first.clientOrderId);
-  const strays = await findStrays(connection, earlier);
+  const [, strays] = await together([
+    storeCommands(connection, [...placed.map((child) => newOrderOf(group, child, rules)), ...commands]),
+    findStrays(connection, earlier),
+    first && storePlan(connection, group, plan, first.clientOrderId),
+  ]);
   const wakesWorkflow = caller !== 'workflow' && (isNews(group, plan) || placed.length + strays.length > 0);
   const dueMs = earliest([plan.wakeAtMs, nextLook(group, situation, rules)]);
   await settleWakes(connection, group.request, { dueMs, wakesWorkflow });

@@ -3,6 +3,7 @@ import { exclusive, LOCKS } from '../locks';
 import type { GroupRow } from './groups';
 import { IS_OPEN } from '../orders/open-orders';
 import { firstRow, type Queryable } from '../pool';
+import { together } from '../transaction';
 
 /** The rows of `close_out_claims`. They are written and read under the account's lock. */
 
@@ -46,8 +47,11 @@ export async function storeClaims(
  */
 export async function isClaimed(queryable: Queryable, { request, acceptedAt }: GroupRow): Promise<boolean> {
   const { accountId, symbol, side } = request;
-  await queryable.query({ text: `select ${exclusive(LOCKS.account('$1::text'))}`, values: [accountId] });
-  const row = await firstRow(queryable, {
+  const locking = queryable.query({
+    text: `select ${exclusive(LOCKS.account('$1::text'))}`,
+    values: [accountId],
+  });
+  const reading = firstRow(queryable, {
     text: `
       with claim as (select claimed_at from close_out_claims where account_id = $1::text and symbol = $2::text and side <> $3::text)
       select from claim where claimed_at >= $4::timestamptz
@@ -58,5 +62,6 @@ export async function isClaimed(queryable: Queryable, { request, acceptedAt }: G
       limit 1`,
     values: [accountId, symbol, side, acceptedAt],
   });
+  const [, row] = await together([locking, reading]);
   return row !== undefined;
 }
