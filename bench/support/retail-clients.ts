@@ -48,9 +48,9 @@ export async function openRetailClients(rig: Rig, root: string, count: number): 
   const keys: string[] = [];
   for (let number = 0; number < count; number += 1) {
     const accountId = accountOf(number);
+    keys.push((await createApiKey(pool, accountId)).key);
     await changeTradingRule(pool, { accountId, margin: 'USD', closeOut: true, reason }, by);
     await decideTransfer(pool, { ...deposit, accountId }, by);
-    keys.push((await createApiKey(pool, accountId)).key);
   }
   await waitForPrice(rig);
   return {
