@@ -57,6 +57,11 @@ const INCIDENTAL = [
   'booked_at',
 ];
 
+const ODD_FIELDS: Record<string, Partial<Execution>> = {
+  copy: { source: 'COPY' },
+  'other side': { side: 'sell' },
+};
+
 function executionOf(
   order: AcceptOrderCommand,
   { type, id, oddity }: Generated<typeof report>,
@@ -68,11 +73,10 @@ function executionOf(
   return anExecutionOf(order, type, {
     executionId: type === 'FILL' ? fillId : `${fillId}-${type}`,
     executedAt: secondText(nowMs - (oddity === 'before the split' ? 20 : id) * 1_000),
-    ...(type === 'FILL' || type === 'CORRECT' ? { quantity: String(id + 1), price } : {}),
-    ...(type === 'BUST' || type === 'CORRECT' ? { refExecutionId: fillId } : {}),
+    ...(['FILL', 'CORRECT'].includes(type) ? { quantity: String(id + 1), price } : {}),
+    ...(['BUST', 'CORRECT'].includes(type) ? { refExecutionId: fillId } : {}),
     ...(clientOrderId === '1' ? { source: 'FURTHER' } : {}),
-    ...(oddity === 'copy' ? { source: 'COPY' } : {}),
-    ...(oddity === 'other side' ? { side: 'sell' } : {}),
+    ...ODD_FIELDS[oddity],
   });
 }
 
@@ -161,7 +165,7 @@ describe.each([
         const nowMs = Date.now();
         expect(await play(scenario, nowMs, inSets)).toEqual(await play(scenario, nowMs, oneByOne));
       }),
-      { numRuns: RUNS, seed, unbiased: true, endOnFailure: true, includeErrorInReport: true },
+      { numRuns: RUNS, seed, plugins: [fc.unbiased()], endOnFailure: true, includeErrorInReport: true },
     );
     expect(commits).toBeLessThan(bookings * 0.8);
   });

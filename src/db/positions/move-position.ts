@@ -11,7 +11,7 @@ import { updatePosition, type LockedPosition, type PositionChange, type Position
 import { recomputePosition, saveCheckpoints } from './recompute-position';
 
 /** A new fill with its effect on the position. The quantity is zero if the fill is busted already. */
-export interface NewFill {
+interface NewFill {
   readonly execution: Execution;
   readonly trade: NumberedTrade;
   readonly venue: string;
