@@ -129,6 +129,13 @@ module.exports = {
       [DOMAIN, CONTRACTS, PLATFORM, KAFKA],
       [DB],
     ),
+    ...layer('fill-relay-needs-only-kafka', '^src/fill-relay/', [
+      DOMAIN,
+      CONTRACTS,
+      PLATFORM,
+      KAFKA,
+      '^src/fill-bridge/',
+    ]),
     ...layer('the-venue-kit-knows-only-the-contract', KIT, [DOMAIN, CONTRACTS, PLATFORM, KAFKA]),
     ...layer('simulated-venue-uses-the-kit-and-a-feed', '^src/venues/simulated/', [
       DOMAIN,

@@ -31,8 +31,6 @@ export async function runFillRelay(): Promise<void> {
     const producer = halvingBatches(createAcknowledgedProducer(kafka, config.KAFKA_REQUEST_TIMEOUT_MS));
     lifecycle.started('producer', () => producer.close());
     const relay = createFillRelay(kafka, settings, { admin, producer, decoder, metrics, logger, onFatal });
-    const checks = { fills: () => relay.check() };
-    await openAdminServer(lifecycle, config, { logger, metrics }, checks, { kafka: () => producer.check() });
 
     await awaitServers(() => admin.use((client) => requireTopics(client, settings)), logger);
     const sampler = startSampler(
@@ -44,6 +42,8 @@ export async function runFillRelay(): Promise<void> {
     lifecycle.started('lag sampler', sampler.stop);
     lifecycle.started('consumer', () => relay.stop());
     await awaitServers(() => relay.start(), logger);
+    const checks = { fills: () => relay.check() };
+    await openAdminServer(lifecycle, config, { logger, metrics }, checks, { kafka: () => producer.check() });
   });
 }
 

@@ -25,7 +25,7 @@ export const decoder = {
     const trade = parseExactJson(message.value);
     if (trade?.fault === 'echoes') return { skip: `${message.key} ${message.headers.desk}` };
     await FAULTS[trade?.fault]?.(trade);
-    const decoded = example.decode(message);
+    const decoded = await example.decode(message);
     return trade?.fee === undefined ? decoded : { ...decoded, movements: [{ ...trade.fee, revision: 1 }] };
   },
 };

@@ -353,7 +353,11 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
     await producer.send(firm.topic, [{ value: aTrade(0) }]);
     await producer.close();
     await firm.startRelay({ ...env, ...kafkaUser('relay') });
-    await firm.awaitEnd().finally(firm.killRelays);
+    try {
+      await firm.awaitEnd();
+    } finally {
+      await firm.killRelays();
+    }
     const tried = await run(
       'relay',
       'executions',

@@ -240,4 +240,5 @@ export const SAMPLES = {
     'lost_data',
   ],
   'fill-bridge': ['fill_bridge_lag'],
+  'fill-relay': ['fill_relay_lag'],
 } as const;
