@@ -317,7 +317,10 @@ if (against !== undefined && !existsSync(join(against, 'dist', 'workflow-bundle.
 if (parts.includes('idle') && parts.length > 1) command.error('run "idle" without other parts');
 if (parts.includes('price-streams') && parts.length > 1)
   command.error('run "price-streams" without other parts');
-const feed = parts.includes('night') ? NIGHT_FEED : {};
+const feed = {
+  ...(parts.includes('night') && NIGHT_FEED),
+  ...(parts.includes('price-streams') && STREAM_FEED),
+};
 const isBadDay = parts.some((part) => BAD_DAY.includes(part));
 if (isBadDay) {
   if (parts.some((part) => part in PARTS))
@@ -345,7 +348,6 @@ runBenchmark(async (defer) => {
   const env = {
     ...SETTINGS,
     ...feed,
-    ...(parts.includes('price-streams') ? STREAM_FEED : {}),
     ...(isBadDay ? DEFAULT_LIMITS : {}),
     ...(parseEnv(set.join('\n')) as Env),
   };

@@ -7,7 +7,7 @@ import { ENTRY_COLUMNS } from './entries';
 
 const ENTRIES_PER_BATCH = 5_000;
 const MAX_BATCHES = 10;
-/** More than PostgreSQL can number, so the numbers don't run ahead of the clock. */
+/** Far more than Tekil books, so the numbers don't stay ahead of the clock. */
 const NUMBERS_PER_MS = 100;
 
 /**
