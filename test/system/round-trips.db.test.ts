@@ -31,7 +31,7 @@ async function roundTripsOf(work: () => Promise<unknown>): Promise<number> {
       answered = Math.max(answered, number);
     });
   }
-  const spy = jest.spyOn(Client.prototype, 'query').mockImplementation(counting as never);
+  const spy = jest.spyOn(Client.prototype, 'query').mockImplementation(counting);
   try {
     await work();
     return answered;
