@@ -147,7 +147,8 @@ describe("a backend's key", () => {
       close('lost'),
       close(accountId),
       open(accountId),
-    ]).finally(() => pool.query('update event_publication set recovery_from = null'));
+    ]);
+    await pool.query('update event_publication set recovery_from = null');
     expect(answers.map(({ status }) => status)).toEqual([503, 503, 503, 503, 503, 201]);
   });
 });

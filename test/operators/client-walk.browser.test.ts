@@ -127,22 +127,23 @@ testWithBrowser(
     });
     await examine('new client');
     await submit();
-    await see('The account ops exists already');
+    await see('ops exists already');
     // A colleague opens the account after a refused attempt.
     await dialog.getByLabel('Account id').fill('alder');
-    await page.route('**/api-keys', (route) => route.continue({ postData: '{}' }), { times: 1 });
-    await Promise.all([page.waitForResponse('**/api-keys'), submit()]);
+    await page.route('**/accounts', (route) => route.continue({ postData: '{}' }), { times: 1 });
+    await Promise.all([page.waitForResponse('**/accounts'), submit()]);
     await createApiKey(system.database.pool, 'alder');
     await submit();
     await see('The account alder exists already');
     await dialog.getByLabel('Account id').fill('birch');
     const loseAnswer = (url: string) =>
       page.route(url, (route) => route.fetch().then(() => route.abort()), { times: 1 });
-    await loseAnswer('**/api-keys');
+    await loseAnswer('**/accounts');
     await submit();
     await see('send the form again to finish it');
     await dialog.getByLabel('Reference').fill('wire-1');
     await loseAnswer('**/transfers');
+    await loseAnswer('**/api-keys');
     await finish();
     const shown = (await page.locator('.secret').innerText()).split('_')[1];
     expect(await listApiKeys(system.database.pool, 'birch')).toMatchObject([
@@ -276,4 +277,19 @@ testWithBrowser("its name, its plan's terms and its plan are changed", async () 
   await begin('Change plan', { Plan: 'unchecked' });
   await finish();
   await see('Plan unchecked');
+});
+
+testWithBrowser('a closed account that is charged shows on Now, and can be reopened', async () => {
+  const { page, open, begin, finish } = opened!;
+  await open('/accounts/alder');
+  await begin('Close account');
+  await finish();
+  await page.locator('.badge', { hasText: 'Closed' }).waitFor();
+  await begin('Charge', { Amount: '7', Currency: 'USD', Reference: 'late-fee' });
+  await finish();
+  await open('/');
+  await page.getByRole('link', { name: /^A closed account holds something.*-7 USD/ }).click();
+  await begin('Reopen account');
+  await finish();
+  await page.getByRole('button', { name: 'Close account' }).waitFor();
 });
