@@ -13,7 +13,15 @@ const STOP_TIMEOUT_MS = 120_000;
 /** A run with a list of faults, none of them in a server. */
 export const SHORT_RUN = {
   ordersPerSecond: 3,
-  leastTraffic: { orders: 60, replacements: 1, groups: 8, filledExits: 1, thirdSlices: 1, closeOuts: 1 },
+  leastTraffic: {
+    orders: 60,
+    replacements: 1,
+    groups: 8,
+    filledExits: 1,
+    thirdSlices: 1,
+    closeOuts: 1,
+    closes: 1,
+  },
   sharesServers: true,
 };
 
@@ -21,7 +29,15 @@ export const SHORT_RUN = {
 export const LONG_RUN = {
   faults: { lengthMs: 180_000 },
   ordersPerSecond: 9,
-  leastTraffic: { orders: 100, replacements: 2, groups: 12, filledExits: 2, thirdSlices: 2, closeOuts: 2 },
+  leastTraffic: {
+    orders: 100,
+    replacements: 2,
+    groups: 12,
+    filledExits: 2,
+    thirdSlices: 2,
+    closeOuts: 2,
+    closes: 2,
+  },
   sharesServers: false,
 };
 

@@ -11,6 +11,8 @@ export interface Traffic {
   readonly filledExits: number;
   readonly thirdSlices: number;
   readonly closeOuts: number;
+  /** The closes whose sale was filled. */
+  readonly closes: number;
 }
 
 /** @param orders Tekil's orders, each named as `account/clientOrderId` */
@@ -22,10 +24,11 @@ export function trafficOf(orders: readonly string[], ledger: Ledger): Traffic {
     orders: ledger.orders.filter(({ terms }) => !settlesProfit(terms.symbol)).length,
     replacements: ledger.orders.filter(({ quantity, terms }) => Number(quantity) !== Number(terms.quantity))
       .length,
-    groups: named(/:(entry|slice):1$/).length,
-    filledExits: named(/:(sl|tp):\d+$/).filter(({ status }) => status === 'FILLED').length,
+    groups: named(/\/g:(entry|slice):1$/).length,
+    filledExits: named(/\/g:(sl|tp):\d+$/).filter(({ status }) => status === 'FILLED').length,
     thirdSlices: named(/:slice:3$/).length,
     closeOuts: named(/\/close-out:/).length,
+    closes: named(/\/close:\w+:1$/).filter(({ status }) => status === 'FILLED').length,
   };
 }
 

@@ -5,6 +5,7 @@ import type { ClientAnswer } from './checker/check';
 import type { Payment } from './checker/money';
 import type { Halt } from './checker/readings';
 import type { MarginAccount } from './checker/valuation';
+import { closePositions } from './closes';
 import { tradeGroups } from './groups';
 import type { RunLog } from './log';
 import { tradeOnMargin } from './margin';
@@ -52,7 +53,7 @@ interface Load {
 
 type Body = Readonly<Record<string, unknown>> & { readonly clientOrderId: string };
 
-/** Starts clients that send orders and groups, and retry, double-click, reuse keys, cancel and replace. Two operators adjust positions, a bank moves money, and prices jump against margin accounts. */
+/** Starts clients that send orders, groups and closes, and retry, double-click, reuse keys, cancel and replace. Two operators adjust positions, a bank moves money, and prices jump against margin accounts. */
 export async function startWorkload(
   system: TestSystem,
   { seed, ordersPerSecond, isImpatient = false }: Load,
@@ -78,7 +79,8 @@ export async function startWorkload(
       isDifferent = false,
     }: { readonly clientOrderId: string; readonly isDifferent?: boolean },
   ): Promise<number | undefined> => {
-    const request = { method, path, order: `${client.accountId}/${clientOrderId}`, isDifferent };
+    const close = 'closeId' in body ? { close: body as { closeId: string } } : {};
+    const request = { method, path, order: `${client.accountId}/${clientOrderId}`, isDifferent, ...close };
     try {
       const answer = await client.request(method, path, body);
       answers.push({ ...request, status: answer.status, body: answer.body, atMs: Date.now() });
@@ -192,6 +194,7 @@ export async function startWorkload(
       return answers.findLast(({ order }) => order === `${client.accountId}/${body.clientOrderId}`)?.body;
     },
   };
+  const closes = closePositions({ system, enter, signal, answers, ...desk });
   const running = [
     tradeOnMargin({
       system,
@@ -204,6 +207,7 @@ export async function startWorkload(
       ...desk,
     }),
     groups.finished,
+    closes.finished,
     movePayments(accountIds, payments, pay, () => signal.aborted),
     // The ledgers, with which quantities by venue are compared, know no splits.
     adjustPositions(operators, accountIds, enter, () => signal.aborted, !hasTwoVenues),
@@ -221,7 +225,7 @@ export async function startWorkload(
     halts,
     workflowIds,
     cancel: async (orders) => {
-      await groups.cancelAll();
+      await Promise.all([groups.cancelAll(), closes.cancelAll()]);
       for (const { client, body } of bodies) {
         const { clientOrderId } = body;
         if (!orders.includes(`${client.accountId}/${clientOrderId}`)) continue;

@@ -1,3 +1,6 @@
 import { LONG_RUN, testTorture } from '../../torture/torture-test';
 
-testTorture({ ...LONG_RUN, protocol: 'rest', seed: 6, isImpatient: true });
+// Under overload, every close may reach its deadline before its sale.
+const leastTraffic = { ...LONG_RUN.leastTraffic, closes: 0 };
+
+testTorture({ ...LONG_RUN, leastTraffic, protocol: 'rest', seed: 6, isImpatient: true });

@@ -1,4 +1,5 @@
 import type { Ledger } from '../venue/ledger';
+import { checkCloses } from './closes';
 import type { Evidence, Message, Row } from './evidence';
 import { checkGroups } from './groups';
 import { idAtVenue, OPEN, VENUE_RULES, waitsForPerson, type Case } from './judge';
@@ -17,6 +18,8 @@ export interface ClientAnswer {
   readonly order: string;
   /** The request had another content than the first one with this key. */
   readonly isDifferent: boolean;
+  /** The request, if it closes a position. */
+  readonly close?: { readonly closeId: string; readonly quantity?: string };
   readonly status?: number;
   readonly body?: string;
   /** When the answer arrived. */
@@ -66,6 +69,7 @@ export function check(evidence: Evidence, observations: Observations): Violation
     ...checkVenue(cases, observations.ledger),
     ...checkRoutes(evidence, cases, observations.ledger),
     ...checkGroups(evidence, cases, answers),
+    ...checkCloses(cases, answers),
     ...observations.deaths.map((detail) => ({ rule: 'no process ends by itself', detail })),
     ...checkAnswers(evidence, observations.answers),
     ...checkErrors(observations),

@@ -34,16 +34,16 @@ export function checkGroups(
 
 const entriesOf = ({ orders }: Group, role: string): LedgerOrder[] =>
   orders.filter(({ row }) => row['order']?.includes(`:${role}:`)).flatMap(({ entries }) => entries);
-const tradedBy = (entries: readonly LedgerOrder[]): bigint =>
+export const tradedBy = (entries: readonly LedgerOrder[]): bigint =>
   entries.flatMap(({ trades }) => trades).reduce((sum, { quantity }) => sum + unitsOf(quantity), 0n);
-const restingOf = (entries: readonly LedgerOrder[]): bigint =>
+export const restingOf = (entries: readonly LedgerOrder[]): bigint =>
   entries
     .filter(({ status }) => status === 'LIVE')
     .reduce(
       (sum, { terms, quantity = terms.quantity, traded }) => sum + unitsOf(quantity) - unitsOf(traded),
       0n,
     );
-const textOf = (units: bigint): string => String(Number(`${units}e-18`));
+export const textOf = (units: bigint): string => String(Number(`${units}e-18`));
 const callsPerson = ({ row, orders }: Group): boolean =>
   [row, ...orders.map((order) => order.row)].some(({ attention }) => attention !== '');
 
@@ -82,6 +82,8 @@ const GROUP_RULES: Readonly<Record<string, (group: Group) => string | undefined>
 
   'a position has its stop or needs attention': (group) => {
     const { row, answers } = group;
+    // The rules for closes judge that stop.
+    if (answers.some(({ close }) => close !== undefined)) return undefined;
     const isCancelled = answers.some(({ path, status = 0 }) => path.endsWith('/cancel') && status < 300);
     if (row['hasStop'] !== 'true' || isCancelled || callsPerson(group)) return undefined;
     const [entries, stops, profits] = ['entry', 'sl', 'tp'].map((role) => entriesOf(group, role)) as [
