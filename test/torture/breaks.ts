@@ -16,6 +16,7 @@ export interface Break extends Edit {
 }
 
 const CLOSE_OUT = 'src/db/margin/close-out.ts';
+const CLOSE = 'src/db/closes/advance-close.ts';
 /** It lasts until the margin accounts have met each wrong price, and no outage hides one. */
 const QUIET_RUN = ['--rate', '1', '--faults', 'repeat signals'];
 
@@ -223,6 +224,15 @@ export const BREAKS: readonly Break[] = [
       },
     ],
     rule: 'a close-out has good prices',
+    options: QUIET_RUN,
+  },
+  {
+    name: 'a close is doubled',
+    file: CLOSE,
+    from: 'const sale of plan.sales',
+    to: 'const sale of [...plan.sales, ...plan.sales]',
+    also: [{ file: CLOSE, from: ', reduceOnly: true', to: '' }],
+    rule: 'no close sells twice',
     options: QUIET_RUN,
   },
   {
