@@ -338,6 +338,15 @@ export function testInstallation(installation: Installation): void {
       await terminal.follow(commands);
       await terminal.run('tekil plan default none --reason done');
     });
+
+    test('runs the example backend as its page shows', async () => {
+      const commands = tutorialCommands('docs/backend.md');
+      expect(commands.length).toBeGreaterThan(0);
+      await terminal.run(
+        'mkdir -p docs/examples && cp node_modules/tekil/docs/examples/backend.mjs docs/examples',
+      );
+      await terminal.follow(commands);
+    });
   });
 
   test(
