@@ -73,6 +73,11 @@ function requestStep({ order, answer, duplicates, actions, nameOf }: Story): rea
     const detail = actions.find(({ action }) => action === 'close out')?.reason ?? '';
     return [{ key: 'request', at: order.acceptedAt, kind: 'warn', title, detail }];
   }
+  const closed = actions.find(({ action }) => action === 'close position');
+  if (closed !== undefined) {
+    const title = `Sent by ${nameOf(closed.by)} to close the position of ${order.accountId}`;
+    return [{ key: 'request', at: closed.at, kind: 'step', title, detail: closed.reason }];
+  }
   if (answer?.receivedAt == null) return [];
   const sent = actions.find(({ action }) => action === 'send order');
   if (sent !== undefined) {

@@ -12,7 +12,7 @@ import {
 } from './figures';
 import { marketPrice, marketText, type MarketQuote } from './market';
 import type { Order, Schemas } from './schemas';
-import { countText, priceTerms, refusalText, sideName } from './words';
+import { priceTerms, refusalText, sideName } from './words';
 
 /** The terms of an order that somebody is about to send. What hasn't been chosen yet is empty. */
 export interface Terms {
@@ -40,8 +40,6 @@ export interface Market {
   readonly nowMs: number;
   /** Undefined until it has been read. */
   readonly held: string | undefined;
-  /** The other orders that can change the position, if their number is known. */
-  readonly openOrders?: number;
   /** The part of the order that is filled, and so is in the position already. */
   readonly filled?: string;
   readonly state?: Schemas['TradingRule']['state'];
@@ -97,11 +95,10 @@ const STOP_REACHED = 'The market is beyond the stop price already, so the order 
 
 /** What somebody who sends the order may have overlooked. */
 export function cautionsAbout(terms: Terms, market: Market): readonly string[] {
-  const { quote, openOrders = 0, state } = market;
+  const { quote, state } = market;
   return [
     isReached(terms, quote) && STOP_REACHED,
     ...stopDoubts(terms, quote),
-    openOrders > 0 && `${countText(openOrders, 'open order')} in ${terms.symbol} can change it as well.`,
     state === 'REDUCE_ONLY' &&
       `${terms.accountId} may only reduce, and its open orders on this side count first.`,
     obstacleTo(terms, market),

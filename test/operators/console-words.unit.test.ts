@@ -224,9 +224,6 @@ test('an order says what it will do before it is sent', () => {
   expect(effectText({ ...terms, side: 'buy', limitPrice: '1.08' }, market)).toContain(
     'at 1.08000 or better; the market is at 1.08451. Completely filled, it takes the position from 1,000 to 1,400.',
   );
-  expect(effectText(terms, { ...market, openOrders: 1 })).toContain(
-    'to 600. 1 open order in EURUSD can change it as well.',
-  );
   const closed = { ...quote, verdict: 'closed', code: 'STALE_QUOTE' } as const;
   expect(effectText(terms, { ...market, quote: closed })).toContain(
     'No order in EURUSD is accepted now: the quotes had stopped.',

@@ -222,7 +222,7 @@ describe('the console', () => {
     await act('Close position', 'too large', {
       fill: async (dialog) => {
         await dialog.getByText('takes the position from 300 to 0').waitFor();
-        await dialog.getByLabel(`First cancel ${clientOrderId}`).uncheck();
+        await dialog.getByText(`can add to the position again: ${clientOrderId}`).waitFor();
       },
     });
     await page.getByRole('heading', { name: `Sell 300 ${SYMBOL} at the market` }).waitFor();

@@ -144,36 +144,38 @@ testWithBrowser('a margin call names the stop in the way, cancels it and closes 
   await see('first allow reducing orders');
   await cancel.check();
   await submit();
-  await see('Nothing was cancelled');
+  await see('Trading is halted: margin');
   await changeTradingRule(system.database.pool, { accountId, state: 'REDUCE_ONLY', reason: 'margin' }, 'ann');
   await see('its open orders on this side count first');
   await cancel.uncheck();
   await submit();
-  await see(`cancel them first: ${stopId} (buy stop)`);
+  await see(`cancel them first: ${stopId}`);
   expect(system.venue.commands(stopId)).not.toContain('CANCEL');
   await cancel.check();
   await submit();
   await system.venue.awaitCommand(stopId, 'CANCEL');
-  await system.venue.report(anAcknowledgement({ ...report(), type: 'CANCELLED' }));
+  await system.venue.report(anAcknowledgement({ ...report(), type: 'CANCELLED', cumulativeQuantity: '0' }));
   await see('Sent by ops');
   await see(`Buy 100,000 ${SYMBOL}`);
 });
 
-testWithBrowser('no closing order is sent if the stop trades while it is being cancelled', async () => {
+testWithBrowser('a close goes on without its page, and sells only what the stop has left', async () => {
   const { client, accountId, stopId, report } = await aProtectedPosition('sell', '1.05');
-  const { begin, see, submit, dialog } = await visit(`/positions/${accountId}/${SYMBOL}`);
+  const { begin, submit, dialog } = await visit(`/positions/${accountId}/${SYMBOL}`);
   await begin('Close position');
   await dialog.getByLabel(`First cancel ${stopId}`).check();
   await submit();
   await system.venue.awaitCommand(stopId, 'CANCEL');
-  await dialog.getByRole('button', { name: 'Cancel' }).click();
-  await dialog.waitFor({ state: 'detached' });
+  await visit('/quotes');
   await system.venue.report(
     anEvent({ ...report(), quantity: '40000' }),
-    anAcknowledgement({ ...report(), type: 'CANCELLED' }),
+    anAcknowledgement({ ...report(), type: 'CANCELLED', cumulativeQuantity: '40000' }),
   );
-  await see('Close position: the position has changed to 60,000, so no closing order was sent');
-  expect((await client.request('GET', '/v1/orders')).json['orders']).toHaveLength(2);
+  const orders = await waitFor('the sale', async () => {
+    const listed = (await client.request('GET', '/v1/orders')).json['orders'] as object[];
+    return listed.length > 2 && listed;
+  });
+  expect(orders).toMatchObject([{ side: 'sell', quantity: '60000', reduceOnly: true }, {}, {}]);
 });
 
 testWithBrowser('a halt is a banner on every page, with who, when and why, as text', async () => {

@@ -1,11 +1,11 @@
 import { importInstruments } from '../../src/db/trading/instruments';
+import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { anInstrument } from '../money/funded-account';
 import { openConsole, WIDE, type OpenConsole } from '../operators/open-console';
 import { TESTER } from '../support/author';
 import { testWithBrowser } from '../support/browser';
 import { anAcknowledgement, anEvent } from '../support/execution-events';
 import { freeTestPort } from '../support/ports';
-import { waitFor } from '../support/wait-for';
 import { aBody, startSystem, SYMBOL, type TestSystem } from '../support/system';
 
 let system: TestSystem;
@@ -142,34 +142,51 @@ testWithBrowser('a refused group says why, and moving an entry beyond its stop i
   await desk.see(/^Refused: side must not be against the position/);
 });
 
-testWithBrowser('closing a position cancels its groups and orders, the stop last', async () => {
-  const { desk, client, accountId, report, submitGroup, openBracket } = await setup();
-  const { page, open, begin, see, submit, dialog } = desk;
-  await openBracket('held');
-  await report('held:sl:1', 'NEW');
-  await submitGroup('slow', { quantity: '600', twap: { slices: 6, intervalSeconds: 600 } });
-  await report('slow:slice:1', 'FILL', { quantity: '100' });
-  await client.submit(aBody({ clientOrderId: 'bid', type: 'limit', limitPrice: '1.07', timeInForce: 'gtc' }));
-  await report('bid', 'NEW');
-  await open(`/positions/${accountId}/${SYMBOL}`);
-  await page.getByRole('row', { name: /slow Buy 600 6 slices, one every 600 s 100/i }).waitFor();
-  await page.getByRole('heading', { name: `200 ${SYMBOL}` }).waitFor();
-  await begin('Close position');
-  await see('First cancel the group slow: may still buy 500');
-  await dialog.getByLabel('First cancel the group slow').uncheck();
-  await see('1 open group can change it as well.');
-  await dialog.getByLabel('First cancel the group slow').check();
-  await submit();
-  await system.venue.awaitCommand('bid', 'CANCEL');
-  await waitFor(
-    'the end of the TWAP',
-    async () => (await client.request('GET', '/v1/order-groups/slow')).json['status'] === 'CANCELLED',
-  );
-  expect((await client.request('GET', '/v1/orders/held:sl:1')).json).not.toHaveProperty('cancelRequestedAt');
-  for (const id of ['bid', 'held:sl:1']) await report(id, 'CANCELLED', { cumulativeQuantity: '0' });
-  await page.getByRole('heading', { name: `Sell 200 ${SYMBOL} at the market` }).waitFor();
-  await open('/groups');
-  await page.getByRole('row', { name: /slow .* Cancelled 500 not filled/ }).waitFor();
+testWithBrowser(
+  'closing a position names the buys that stay, and sells once the stop is cancelled',
+  async () => {
+    const { desk, client, accountId, report, submitGroup, openBracket } = await setup();
+    const { page, open, begin, see, submit, dialog } = desk;
+    await openBracket('held');
+    await report('held:sl:1', 'NEW');
+    await submitGroup('slow', { quantity: '600', twap: { slices: 6, intervalSeconds: 600 } });
+    await report('slow:slice:1', 'FILL', { quantity: '100' });
+    await client.submit(
+      aBody({ clientOrderId: 'bid', type: 'limit', limitPrice: '1.07', timeInForce: 'gtc' }),
+    );
+    await report('bid', 'NEW');
+    await open(`/positions/${accountId}/${SYMBOL}`);
+    await page.getByRole('row', { name: /slow Buy 600 6 slices, one every 600 s 100/i }).waitFor();
+    await page.getByRole('heading', { name: `200 ${SYMBOL}` }).waitFor();
+    await begin('Close position');
+    await see(/can add to the position again: the group slow \(may still buy 500.*, bid \(buy/);
+    await see('The exits of brackets make room first');
+    expect(await dialog.getByRole('checkbox').count()).toBe(0);
+    await submit();
+    await report('held:sl:1', 'CANCELLED', { cumulativeQuantity: '0' });
+    await page.getByRole('heading', { name: `Sell 200 ${SYMBOL} at the market` }).waitFor();
+    await see(`Sent by ops to close the position of ${accountId}`);
+    expect(system.venue.commands('bid')).not.toContain('CANCEL');
+    await client.request('POST', '/v1/order-groups/slow/cancel', {});
+    await open('/groups');
+    await page.getByRole('row', { name: /slow .* Cancelled 500 not filled/ }).waitFor();
+  },
+);
+
+testWithBrowser('reducing a position says why nothing was sold if a halt comes in between', async () => {
+  const { desk, accountId, report, openBracket } = await setup();
+  const setState = (state: 'HALTED' | 'ACTIVE') =>
+    changeTradingRule(system.database.pool, { accountId, state, reason: 'news' }, 'ann');
+  await openBracket('part');
+  await report('part:sl:1', 'NEW');
+  await desk.open(`/positions/${accountId}/${SYMBOL}`);
+  await desk.begin('Reduce', { Quantity: '40' });
+  await desk.submit();
+  expect(await system.venue.awaitCommand('part:sl:1', 'REPLACE')).toMatchObject({ quantity: '60' });
+  await setState('HALTED');
+  await report('part:sl:1', 'REPLACED', { attempt: 1 });
+  await desk.see(/The position is still open: .*halted: news/);
+  await setState('ACTIVE');
 });
 
 testWithBrowser(

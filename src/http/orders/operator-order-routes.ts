@@ -16,6 +16,7 @@ import {
 } from '../../contracts/operator-views';
 import { orderBody, orderResource } from '../../contracts/order-api';
 import { listActions, subjectOfOrder } from '../../db/audit-log';
+import { listCloseActions } from '../../db/closes/close-actions';
 import { listSetAside } from '../../db/executions/set-aside-events';
 import { findAttention, markOrderSeen } from '../../db/orders/attention';
 import { listDuplicates } from '../../db/orders/duplicates';
@@ -108,15 +109,17 @@ export const OPERATOR_ORDER_OPERATIONS = {
       const { pool } = deps;
       const order = await requireOrder(deps, params);
       const { accountId, clientOrderId } = order;
-      const [origin, events, duplicates, setAside, actions, attention] = await Promise.all([
+      const [origin, events, duplicates, setAside, ownActions, closeActions, attention] = await Promise.all([
         findOrderOrigin(pool, order),
         listOrderEvents(pool, order, { afterSequence: 0, limit: SHOWN_EVENTS }),
         listDuplicates(pool, order, SHOWN_DUPLICATES),
         listSetAside(pool, { accountId, clientOrderId, decided: true, limit: SHOWN_SET_ASIDE }),
         listActions(pool, SHOWN_ACTIONS, { subject: subjectOfOrder(order) }),
+        listCloseActions(pool, order),
         findAttention(pool, order),
       ]);
       const unresolved = isUnresolved({ status: order.status, attention });
+      const actions = [...ownActions, ...closeActions];
       const life = { events, duplicates, setAside, actions, attention, unresolved };
       return { order: orderResource(order), answer: null, quote: null, ...origin, ...life };
     },

@@ -1,0 +1,55 @@
+import { useLocation } from 'wouter';
+import { orderPath } from './address';
+import { api, dataOf, type Answer } from './api';
+import { useOwnId } from './own-id';
+import type { Schemas } from './schemas';
+
+type Close = Schemas['PositionClose'];
+type CloseTerms = Omit<Schemas['PositionCloseRequest'], 'closeId'> & { readonly reason: string };
+
+/** Longer than a close waits for the venue's cancels by default. */
+const SALE_WAIT_MS = 45_000;
+const POLL_MS = 500;
+
+/** Returns a function that closes a position, and then shows the order. The close goes on without the browser. */
+export function useSendClose(path: {
+  readonly accountId: string;
+  readonly symbol: string;
+}): (terms: CloseTerms) => Promise<Answer<Close>> {
+  const [, navigate] = useLocation();
+  const withOwnId = useOwnId();
+  return async (terms) => {
+    const page = window.location.pathname;
+    const answer = await withOwnId((closeId) =>
+      awaitSale(() =>
+        api.POST('/v1/operator/positions/{accountId}/{symbol}/close', {
+          params: { path },
+          body: { ...terms, closeId },
+        }),
+      ),
+    );
+    const { data: close, refusal } = answer;
+    const inTheWay = refusal?.inTheWay;
+    if (inTheWay !== undefined)
+      throw new Error(
+        `open orders already reduce the position, so cancel them first: ${inTheWay.join(', ')}`,
+      );
+    if (close?.status === 'INCOMPLETE') throw new Error(`the position is still open: ${close.reason}`);
+    const sale = close?.orders[0];
+    if (sale !== undefined && window.location.pathname === page) navigate(orderPath(sale));
+    return answer;
+  };
+}
+
+/** Repeats the request until the close has an order or has ended. @throws {Error} if an accepted close is lost from sight */
+async function awaitSale(send: () => Promise<Answer<Close>>): Promise<Answer<Close>> {
+  const endsAtMs = performance.now() + SALE_WAIT_MS;
+  let answer = await send();
+  while (answer.data?.status === 'OPEN' && answer.data.orders.length === 0) {
+    if (performance.now() > endsAtMs)
+      throw new Error('the close is accepted, but has not sent its order yet');
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    answer = { data: await dataOf(send()) };
+  }
+  return answer;
+}
