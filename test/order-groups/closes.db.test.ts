@@ -105,7 +105,12 @@ describe('a position with a bracket', () => {
 
   test.each<[string, (closing: Closing) => unknown]>([
     ['halted', halt],
-    ['NO_QUOTE', () => setGate({ ...quoteAt(100), verdict: 'closed', code: 'NO_QUOTE' })],
+    [
+      'NO_QUOTE',
+      () => {
+        setGate({ ...quoteAt(100), verdict: 'closed', code: 'NO_QUOTE' });
+      },
+    ],
     ['in the way: later', () => desk.order('later', -10)],
     ['restored', (closing) => closing.change(`stored_in = 'another'`)],
   ])('the stop comes back if the sale is impossible: %s', async (reason, interfere) => {
@@ -221,7 +226,13 @@ test.each<[string, object, () => unknown]>([
   ['REDUCE_ONLY', { venue: 'b' }, () => undefined],
   ['REDUCE_ONLY', { quantity: '40' }, () => desk.order('offer', -10)],
   ['DECISION_IMPOSSIBLE', {}, () => desk.tekil.hold(-10, 'b')],
-  ['GATE_UNAVAILABLE', {}, () => setGate(undefined)],
+  [
+    'GATE_UNAVAILABLE',
+    {},
+    () => {
+      setGate(undefined);
+    },
+  ],
 ])('%s for %j cancels nothing', async (code, body, prepare) => {
   const closing = await setup(body);
   await prepare();

@@ -261,8 +261,7 @@ test('a TWAP asks about a slice without a total, and places nothing after its ca
 });
 
 /** Closes 40 of a bracket's 100 with the client. The sale has a workflow before the venue answers. */
-async function closeAPart() {
-  const group = await setup({ ...BRACKET, takeProfit: undefined });
+async function closeAPart(group: Awaited<ReturnType<typeof setup>>) {
   const { accountId, apiKey } = group.client;
   const tekil = new Tekil({ url: system.apiUrl, apiKey, timeoutMs: 120_000 });
   const close = () => tekil.closePosition(SYMBOL, { closeId: 'part', quantity: '40' });
@@ -294,8 +293,9 @@ test('groups and closes that a restore has removed come back with their answers,
   const bracket = await setup(BRACKET);
   const refused = await setup({ ...BRACKET, stopLoss: { stopPrice: '105' } });
   const groups = [twap, cancelled, bracket, refused];
+  const stopped = await setup({ ...BRACKET, takeProfit: undefined });
   const backup = await backUp(system.database);
-  const closed = await closeAPart();
+  const closed = await closeAPart(stopped);
   const answerOf = (group: typeof twap) =>
     waitFor('an answer', async () => {
       const { status, body } = await group.submit();
