@@ -2,6 +2,8 @@ import type { Admin, Kafka, KafkaMessage } from 'kafkajs';
 import type { Slice, SliceControl } from '../fill-bridge/execution-slice';
 import { FeedConsumer, type FeedConsumerOptions } from '../fill-bridge/feed-consumer';
 import type { KeptClient } from '../kafka/connections';
+import { committedOffsets } from '../kafka/consumer-lag';
+import { beforeOffsetReset } from '../kafka/internals/offset-resets';
 import { KafkaUnavailableError, type AcknowledgedProducer } from '../kafka/producers';
 import { settleWithin } from '../platform/deadline';
 import type { Logger } from '../platform/logger';
@@ -35,6 +37,7 @@ const HEARTBEAT_PAUSE_MS = 500;
 export function createFillRelay(kafka: Kafka, settings: RelaySettings, parts: RelayParts): FeedConsumer {
   const { producer, metrics, logger, onFatal } = parts;
   const relay = { ...settings, ...parts, publish: createPublisher(producer, settings, metrics) };
+  beforeOffsetReset(settings.groupId, (partition) => reportDeleted(relay, partition));
   return new FeedConsumer(
     kafka,
     {
@@ -104,6 +107,25 @@ function hold(
     { topic, partition, offset: message.offset, failure },
     `the decoder fails at message ${position}; fix the cause, or add ${position} to FILL_SET_ASIDE`,
   );
+}
+
+/** Sets a notice aside if Kafka has deleted messages of a partition that the group hasn't committed. */
+async function reportDeleted(
+  { admin, topic, groupId, publish, metrics }: Relay,
+  partition: number,
+): Promise<void> {
+  const offset = (await admin.use((client) => committedOffsets(client, topic, groupId))).get(partition);
+  if (offset === undefined) return;
+  const ranges = await admin.use((client) => client.fetchTopicOffsets(topic));
+  const range = ranges.find((each) => each.partition === partition);
+  if (range === undefined) throw new Error(`partition ${partition} is not known yet`);
+  const lastDeleted = BigInt(range.low) - 1n;
+  if (lastDeleted < BigInt(offset)) return;
+  const translation = unreadable(
+    `Kafka has deleted offsets ${offset} to ${lastDeleted} unread; import a statement to find their trades`,
+  );
+  await publish([{ position: positionOf(partition, { offset }), message: { value: null }, translation }]);
+  metrics.fillRelayStuckOffset.remove({ topic, partition });
 }
 
 /**

@@ -17,7 +17,7 @@ export interface RelayRoute {
 
 export interface TranslatedMessage {
   readonly position: string;
-  readonly message: KafkaMessage;
+  readonly message: Pick<KafkaMessage, 'value'>;
   readonly translation: Translation;
 }
 

@@ -105,6 +105,28 @@ test('a partition begins at the start time, and loses no later message with an o
   expect([movement?.key, movement?.headers?.['dated']].map(String)).toEqual(['acme', 'true']);
 });
 
+test('messages that Kafka deletes unread are reported, whether the relay is stuck or stopped', async () => {
+  const deleteBefore = (offset: string) =>
+    topics.admin.deleteTopicRecords({ topic: firm.topic, partitions: [{ partition: 0, offset }] });
+  await write(0, aTrade(0, { fault: 'throws' }), aTrade(1), aTrade(2));
+  const relay = await firm.startRelay();
+  await waitFor('a retry', async () => (await relay.metric('tekil_fill_relay_retries_total')) > 1);
+  await deleteBefore('2');
+  await firm.awaitEnd();
+  await relay.stop();
+
+  await write(0, aTrade(3), aTrade(4));
+  await deleteBefore('4');
+  await firm.startRelay();
+  await firm.awaitEnd();
+  expect((await relayed()).map(({ fault, executionId }) => fault ?? executionId)).toEqual([
+    `message 0:0 of ${firm.topic}: Kafka has deleted offsets 0 to 1 unread; import a statement to find their trades`,
+    tradeId(2),
+    expect.stringContaining('offsets 3 to 3'),
+    tradeId(4),
+  ]);
+});
+
 test('try-decoder prints what the manual shows, and nothing publishes or creates a topic', async () => {
   const isOnPage = ({ place }: { readonly place: string }) => place.startsWith('docs/fill-relay.md');
   const { text, output } = documentedCommands().find(isOnPage)!;

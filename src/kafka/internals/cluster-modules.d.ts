@@ -40,6 +40,9 @@ declare module 'kafkajs/src/consumer/offsetManager' {
     readonly memberAssignment: Readonly<Record<string, readonly number[]>>;
     /** Finds the first offset to fetch for each partition that has none yet. */
     resolveOffsets: (this: OffsetManager) => Promise<void>;
+    readonly groupId: string;
+    /** Overwrites the committed offset after a fetch that was out of range. */
+    setDefaultOffset: (this: OffsetManager, target: { readonly partition: number }) => Promise<void>;
   }
   export = OffsetManager;
 }
