@@ -1,12 +1,16 @@
 import { cancellationSignal } from '@temporalio/activity';
 import type { ApplyExecutionsCommand, ApplyExecutionsResult } from '../src/contracts/order-messages';
+import { isLockTimeout } from '../src/db/errors';
 import type { ApplyExecutionsOutcome, ExecutionVerdict } from '../src/db/executions/order-effect';
 import type { BookingQueue } from '../src/db/executions/booking-queue';
 import { isSurprising } from '../src/domain/attention';
 import { OPERATOR_END } from '../src/domain/execution';
 import type { Metrics } from '../src/platform/metrics';
 import type { ActivityDependencies } from './dependencies';
-import { runNamed } from './failures';
+import { activityFailure } from './failures';
+
+/** The bookings of a blocked position fail at once. With the usual first pauses, hundreds of them would keep Temporal busy. */
+const BLOCKED_RETRY_MS = 3_000;
 
 type VerdictCounters = Pick<ActivityDependencies, 'metrics' | 'recordDuplicate'>;
 
@@ -16,9 +20,10 @@ export async function applyExecutions(
   bookings: BookingQueue,
   command: ApplyExecutionsCommand,
 ): Promise<ApplyExecutionsResult> {
-  const outcome = await runNamed(`applying ${command.executions.length} executions`, () =>
-    bookings.apply(command, cancellationSignal()),
-  );
+  const outcome = await bookings.apply(command, cancellationSignal()).catch((error: unknown) => {
+    const operation = `applying ${command.executions.length} executions`;
+    throw activityFailure(error, operation, isLockTimeout(error) ? BLOCKED_RETRY_MS : undefined);
+  });
   for (const verdict of outcome.verdicts) countVerdict(deps, verdict);
   countOrder(deps.metrics, outcome);
   return { ...outcome.result, batchSize: command.executions.length };

@@ -21,12 +21,17 @@ export async function runNamed<T>(operation: string, work: () => Promise<T>): Pr
  * Converts an error into a retryable failure whose type and message operators see in the Temporal UI. Outcomes that
  * must not be retried are returned, not thrown.
  */
-export function activityFailure(error: unknown, operation: string): ApplicationFailure {
+export function activityFailure(
+  error: unknown,
+  operation: string,
+  nextRetryDelay?: number,
+): ApplicationFailure {
   if (error instanceof ApplicationFailure) return error;
   const message = error instanceof Error ? error.message : String(error);
   const server = serverOf(error);
   return ApplicationFailure.create({
     type: failureType(error),
+    ...(nextRetryDelay === undefined ? {} : { nextRetryDelay }),
     message: server === undefined ? `${operation}: ${message}` : `${operation}: ${server}: ${message}`,
     ...(error instanceof Error ? { cause: error } : {}),
   });

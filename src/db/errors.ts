@@ -80,6 +80,10 @@ export function isDataException(error: unknown): error is Error {
   return types.isNativeError(error) && 'code' in error && String(error.code).startsWith('22');
 }
 
+export function isLockTimeout(error: unknown): error is Error {
+  return types.isNativeError(error) && 'code' in error && error.code === '55P03';
+}
+
 /** True if a statement was refused only because an earlier one of its transaction had failed. */
 export function followsFailure(error: unknown): boolean {
   return types.isNativeError(error) && 'code' in error && error.code === '25P02';

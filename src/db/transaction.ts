@@ -9,9 +9,11 @@ export interface TransactionHooks {
   readonly afterCommit?: () => void | Promise<void>;
 }
 
-interface TransactionOptions extends TransactionHooks {
+export interface TransactionOptions extends TransactionHooks {
   /** True if all statements find their rows by key, see `planByKey`. */
   readonly readsByKey?: boolean;
+  /** Replaces the connection's time limit for each lock. */
+  readonly lockTimeoutMs?: number;
 }
 
 /** A pool, or a connection whose transaction is open. */
@@ -120,19 +122,18 @@ export async function inTransactionAfter<R, T>(
   pool: Pool,
   read: (connection: PoolClient) => Promise<R>,
   work: (connection: PoolClient, found: R) => Promise<T>,
-  { readsByKey = false, ...hooks }: TransactionOptions = {},
+  options: TransactionOptions = {},
 ): Promise<T> {
   const connection = await pool.connect();
   let broken: Error | undefined;
   deferred.set(connection, []);
   try {
-    const begin = readsByKey ? `begin; ${planByKey('local')}` : 'begin';
-    const [, found] = await together([connection.query(begin), read(connection)]);
+    const [, found] = await together([connection.query(beginWith(options)), read(connection)]);
     const result = await work(connection, found);
     await runDeferred(connection);
-    await hooks.beforeCommit?.();
+    await options.beforeCommit?.();
     await connection.query('commit');
-    await hooks.afterCommit?.();
+    await options.afterCommit?.();
     return result;
   } catch (error) {
     // A connection to a standby leads to the wrong server, and on a silent one the rollback would wait as well.
@@ -142,6 +143,13 @@ export async function inTransactionAfter<R, T>(
     deferred.delete(connection);
     connection.release(broken);
   }
+}
+
+function beginWith({ readsByKey = false, lockTimeoutMs }: TransactionOptions): string {
+  const statements = ['begin'];
+  if (readsByKey) statements.push(planByKey('local'));
+  if (lockTimeoutMs !== undefined) statements.push(`set local lock_timeout = ${lockTimeoutMs}`);
+  return statements.join('; ');
 }
 
 async function rollback(connection: PoolClient): Promise<Error | undefined> {

@@ -24,6 +24,11 @@ function commandOf(execution: Execution) {
   return { accountId: execution.accountId, clientOrderId: execution.clientOrderId, executions: [execution] };
 }
 
+/** On a busy machine, a test may hold its lock for so long that the position counts as blocked. */
+function expectLockTimeout(error: unknown): void {
+  expect(String(error)).toContain('lock timeout');
+}
+
 /** An account that pays a commission, and one fill for each of its orders. */
 async function setup(orders: number) {
   const { pool } = database;
@@ -133,6 +138,20 @@ describe('bookings that wait for the same position', () => {
     await expectBooked(fills);
   });
 
+  test.each(['positions', 'balances'])('leave it to one to wait for a long lock in %s', async (table) => {
+    const { account, fills, apply, expectBooked } = await setup(4);
+    await apply(fills[0]!);
+    const { first } = await inTransaction(database.pool, async (connection) => {
+      await connection.query(`select from ${table} where account_id = $1 for update`, [account.accountId]);
+      const begun = apply(fills[1]!);
+      for (const fill of fills.slice(2)) await expect(apply(fill)).rejects.toThrow('lock timeout');
+      return { first: begun };
+    });
+    expect(await first).toEqual(['applied']);
+    for (const fill of fills.slice(2)) expect(await apply(fill)).toEqual(['applied']);
+    await expectBooked(fills);
+  });
+
   test('do not begin once their time is over, and every retry runs', async () => {
     const { fills, apply, expectBooked } = await setup(3);
     const time = new AbortController();
@@ -163,7 +182,7 @@ test.each([
   );
   const bookings = await inTransaction(pool, async (connection) => {
     await connection.query('lock table orders');
-    const begun = fills.map((fill) => queue.apply(commandOf(fill)));
+    const begun = fills.map((fill) => queue.apply(commandOf(fill)).catch(expectLockTimeout));
     await waitFor('them to wait', async () => (await countLockWaits(pool)) >= expected);
     // One more holds the lock.
     expect(pool.totalCount - pool.idleCount).toBe(expected + 1);

@@ -1,4 +1,7 @@
 import { randomUUID } from 'node:crypto';
+import type { ApplyExecutionsCommand } from '../../src/contracts/order-messages';
+import { isLockTimeout } from '../../src/db/errors';
+import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import { listEntries } from '../../src/db/money/entries';
 import type { Execution } from '../../src/domain/execution';
@@ -49,9 +52,19 @@ class Story {
       executions.push(execution);
     }
     for (const batch of [...executions.map((each) => [each]), executions.slice(-2)])
-      this.steps.push(() => this.#queue.apply({ ...keyOf(order), executions: batch }));
+      this.steps.push(() => this.#book({ ...keyOf(order), executions: batch }));
     this.#pay(symbol, sign * quantity, price);
     return sign * quantity;
+  }
+
+  /** On a busy machine, a position may count as blocked. */
+  async #book(command: ApplyExecutionsCommand): Promise<void> {
+    try {
+      await this.#queue.apply(command);
+    } catch (error) {
+      if (!isLockTimeout(error)) throw error;
+      await bookExecutions(pool, command);
+    }
   }
 
   #pay(symbol: keyof typeof MULTIPLIERS, quantity: number, price: number): void {

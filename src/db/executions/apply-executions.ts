@@ -9,7 +9,13 @@ import type { Pool, PoolClient } from '../pool';
 import { bookFills } from '../positions/book-fills';
 import { lockExistingPosition, type LockedPosition } from '../positions/positions';
 import { withSymbolOfOrder } from '../trading/instrument-names';
-import { inTransactionAfter, runDeferred, together, type TransactionHooks } from '../transaction';
+import {
+  inTransactionAfter,
+  runDeferred,
+  together,
+  type TransactionHooks,
+  type TransactionOptions,
+} from '../transaction';
 import { findWrongOrder } from './contradictions';
 import { claimExecutions, type ClaimedExecutions } from './dedup';
 import {
@@ -48,14 +54,14 @@ interface BookingCommand extends ApplyExecutionsCommand {
 export async function bookSet(
   pool: Pool,
   commands: readonly ApplyExecutionsCommand[],
-  hooks: TransactionHooks = {},
+  options: TransactionOptions = {},
 ): Promise<ApplyExecutionsOutcome[]> {
   assert(nextSetLength(commands) === commands.length, 'the commands form a set');
   return inTransactionAfter(
     pool,
     (connection) => lockOrders(connection, commands),
     (connection, orders) => bookLocked(connection, commands, orders, { endsTransaction: true }),
-    { ...hooks, readsByKey: true },
+    { ...options, readsByKey: true },
   );
 }
 

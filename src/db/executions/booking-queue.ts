@@ -3,13 +3,16 @@ import { assert } from '../../domain/assert';
 import { nextSetLength } from '../../domain/booking-sets';
 import { isExecution } from '../../domain/execution';
 import { createLimiter, type Limiter } from '../../platform/limiter';
+import { isLockTimeout } from '../errors';
 import type { Pool } from '../pool';
 import type { TransactionHooks } from '../transaction';
-import { bookSet } from './apply-executions';
+import { bookExecutions, bookSet } from './apply-executions';
 import type { ApplyExecutionsOutcome } from './order-effect';
 
 /** The share of a pool's connections that bookings may use. The others are left for orders and halts. */
 const SHARE_OF_POOL = 0.5;
+/** A position is blocked if a set waits this long for a lock. The set of another process holds one for far less. */
+const BLOCKED_AFTER_MS = 1_000;
 
 interface Booking {
   readonly command: ApplyExecutionsCommand;
@@ -20,11 +23,17 @@ interface Booking {
   readonly isAlone: boolean;
 }
 
+interface BusyPosition {
+  readonly waiting: Booking[];
+  /** The error that further bookings get while one waits for a lock. */
+  blockedBy?: Error | undefined;
+}
+
 interface BusyAccount {
   /** Keeps the account from using all connections of the queue. */
   readonly inTurn: Limiter;
-  /** By symbol. A list exists until the last transaction for its position has ended. */
-  readonly waiting: Map<string, Booking[]>;
+  /** By symbol. An entry exists until the last transaction for its position has ended. */
+  readonly positions: Map<string, BusyPosition>;
 }
 
 /**
@@ -53,36 +62,59 @@ export class BookingQueue {
     return new Promise((resolve, reject) => {
       assert(command.executions.every(isExecution), 'a booking contains a list of executions');
       const symbol = command.executions[0]?.symbol ?? '';
-      const waiting = this.#accounts.get(command.accountId)?.waiting.get(symbol);
+      const position = this.#accounts.get(command.accountId)?.positions.get(symbol);
       const booking = { command, signal, resolve, reject, isAlone: false };
-      if (waiting === undefined) void this.#bookAll(command.accountId, symbol, [booking]);
-      else waiting.push(booking);
+      if (position === undefined) void this.#bookAll(command.accountId, symbol, { waiting: [booking] });
+      else if (position.blockedBy === undefined) position.waiting.push(booking);
+      else reject(position.blockedBy);
     });
   }
 
-  async #bookAll(accountId: string, symbol: string, waiting: Booking[]): Promise<void> {
+  async #bookAll(accountId: string, symbol: string, position: BusyPosition): Promise<void> {
     const account: BusyAccount = this.#accounts.get(accountId) ?? {
       inTurn: createLimiter(Math.max(1, this.#connections - 1)),
-      waiting: new Map(),
+      positions: new Map(),
     };
     this.#accounts.set(accountId, account);
-    account.waiting.set(symbol, waiting);
-    while (waiting.length > 0) await account.inTurn(() => this.#inTurn(() => this.#bookNext(waiting)));
-    account.waiting.delete(symbol);
-    if (account.waiting.size === 0) this.#accounts.delete(accountId);
+    account.positions.set(symbol, position);
+    while (position.waiting.length > 0)
+      await account.inTurn(() => this.#inTurn(() => this.#bookNext(position)));
+    account.positions.delete(symbol);
+    if (account.positions.size === 0) this.#accounts.delete(accountId);
   }
 
-  async #bookNext(waiting: Booking[]): Promise<void> {
-    const set = takeSet(waiting);
-    if (set.length === 0) return;
+  async #bookNext(position: BusyPosition): Promise<void> {
+    const set = takeSet(position.waiting);
+    const [first, ...others] = set;
+    if (first === undefined) return;
     try {
-      const outcomes = await bookSet(this.#pool, commandsOf(set), this.#hooks);
+      const options = { ...this.#hooks, lockTimeoutMs: BLOCKED_AFTER_MS };
+      const outcomes = await bookSet(this.#pool, commandsOf(set), options);
       for (const [index, outcome] of outcomes.entries()) set[index]?.resolve(outcome);
     } catch (error) {
-      // Each gets a transaction of its own, so that one which fails takes no other with it.
-      if (set.length > 1) waiting.unshift(...set.map((booking) => ({ ...booking, isAlone: true })));
-      else set[0]?.reject(error);
+      if (isLockTimeout(error)) {
+        position.waiting.unshift(...others);
+        await this.#waitAlone(first, position, error);
+      } else if (others.length > 0) {
+        // Each gets a transaction of its own, so that one which fails takes no other with it.
+        position.waiting.unshift(...set.map((booking) => ({ ...booking, isAlone: true })));
+      } else first.reject(error);
     }
+  }
+
+  /**
+   * Lets one booking wait for a blocked position. The others fail meanwhile, and wait for their retry in Temporal: here, each
+   * would hold the slot of a workflow task or an activity, which other accounts need.
+   */
+  async #waitAlone(
+    { command, resolve, reject }: Booking,
+    position: BusyPosition,
+    error: Error,
+  ): Promise<void> {
+    position.blockedBy = error;
+    for (const other of position.waiting.splice(0)) other.reject(error);
+    await bookExecutions(this.#pool, command, this.#hooks).then(resolve, reject);
+    position.blockedBy = undefined;
   }
 }
 

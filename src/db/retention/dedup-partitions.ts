@@ -1,4 +1,5 @@
 import { assert } from '../../domain/assert';
+import { isLockTimeout } from '../errors';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import type { PurgeSession } from './purge-session';
 
@@ -16,7 +17,6 @@ const NESTED_LOCK_TIMEOUT_MS = 100;
 const STATEMENT_TIMEOUT_MS = 5_000;
 /** Maximum rows moved from the default partition to a new one, since both are locked meanwhile. */
 const MAX_MOVED_ROWS = 10_000;
-const LOCK_NOT_AVAILABLE = '55P03';
 
 /** The result of one run of the partition maintenance. All names are partition names. */
 export interface PartitionMaintenance {
@@ -217,7 +217,7 @@ async function inShortTransaction<T>(
       return work(connection);
     });
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === LOCK_NOT_AVAILABLE) return 'locked';
+    if (isLockTimeout(error)) return 'locked';
     throw error;
   }
 }
