@@ -1,4 +1,3 @@
-import { cancellationSignal } from '@temporalio/activity';
 import type { ApplyExecutionsCommand, ApplyExecutionsResult } from '../src/contracts/order-messages';
 import { isLockTimeout } from '../src/db/errors';
 import type { ApplyExecutionsOutcome, ExecutionVerdict } from '../src/db/executions/order-effect';
@@ -19,8 +18,9 @@ export async function applyExecutions(
   deps: VerdictCounters,
   bookings: BookingQueue,
   command: ApplyExecutionsCommand,
+  signal?: AbortSignal,
 ): Promise<ApplyExecutionsResult> {
-  const outcome = await bookings.apply(command, cancellationSignal()).catch((error: unknown) => {
+  const outcome = await bookings.apply(command, signal).catch((error: unknown) => {
     const operation = `applying ${command.executions.length} executions`;
     throw activityFailure(error, operation, isLockTimeout(error) ? BLOCKED_RETRY_MS : undefined);
   });

@@ -1,3 +1,4 @@
+import { cancellationSignal } from '@temporalio/activity';
 import type { Publication } from '../src/domain/venue-command';
 import type {
   ApplyExecutionsCommand,
@@ -64,7 +65,7 @@ export function createActivities(deps: ActivityDependencies): Activities {
   return {
     acceptOrder: (command) => acceptOrder(deps, command),
     sendToVenue: (command) => sendToVenue(deps, command),
-    applyExecutions: (command) => applyExecutions(deps, bookings, command),
+    applyExecutions: (command) => applyExecutions(deps, bookings, command, cancellationSignal()),
     requestCancel: (command) => requestCancel(deps, command),
     requestReplacement: (command) => requestReplacement(deps, command),
     giveUpCommand: (given) => giveUpCommand(deps, given),
