@@ -132,7 +132,8 @@ function expectedOf({ route, path }: Operation<never>, rights: BackendRight[], h
 /** A change may still be refused for what it asks, with 409. */
 function outcomeOf({ status, text }: { status: number; text: string }): string {
   if (text.includes(other.accountId) || text.includes(MARK)) return 'shows others';
-  if (status === 403) return 'refused';
+  // A refusal by the handler would only be about this request's account.
+  if (status === 403 && /key can't do this|key with the right/.test(text)) return 'refused';
   if (status === 400 && text.includes('"field":"Tekil-Account"')) return 'wrong header';
   return status < 300 || status === 409 ? 'served' : text;
 }
