@@ -247,7 +247,8 @@ export const valuesOf = (column: string, table: string): string => `(
     from found f where f.value is not null)
   select value from found where value is not null)`;
 
-const OPENED = 'select account_id from trading_rules where opened_at is not null';
+/** SQL for the accounts that were opened. They need no key, money or order to exist. */
+export const OPENED = 'select account_id from trading_rules where opened_at is not null';
 
 /** Where names occur. The cheapest table comes first. */
 const KNOWN = {

@@ -5,6 +5,7 @@ import { exclusive, LOCKS, shared } from '../../src/db/locks';
 import { decideTransfer } from '../../src/db/money/transfers';
 import { listAccounts } from '../../src/db/operators/accounts';
 import { findKeyHolder, listApiKeys, rotateApiKey } from '../../src/db/operators/api-keys';
+import { admitPerson } from '../../src/db/operators/people';
 import { inTransaction } from '../../src/db/transaction';
 import { RequestLimits } from '../../src/http/request-limits';
 import { MarginAccount } from '../margin/market';
@@ -217,6 +218,16 @@ describe('opening an account', () => {
     await succeed('openAccount', adoption);
     expect(await ruleOf({ accountId })).toEqual(before);
     expect((await pay(accountId, '5')).status).toBe(201);
+  });
+
+  test('keeps its id from a person who signs on later', async () => {
+    await open('maria');
+    const person = { issuer: 'https://login.example', subject: '7', name: 'maria@firm.example' };
+    const keyId = await inTransaction(pool, (connection) =>
+      admitPerson(connection, person, { scope: 'operator', mayMoveMoney: false }),
+    );
+    expect(await listApiKeys(pool, 'maria')).toEqual([]);
+    expect(await listApiKeys(pool, 'maria-2')).toMatchObject([{ keyId }]);
   });
 
   test('is answered only once it is published, like closing', async () => {

@@ -1,6 +1,6 @@
 import { accountFor, areSameRights, type Person, type Rights } from '../../domain/sign-on';
 import { lockSubject, recordAction } from '../audit-log';
-import { valuesOf } from '../known-names';
+import { OPENED, valuesOf } from '../known-names';
 import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
 import type { Database } from '../transaction';
 import { createApiKey, revokeApiKey, type KeyHolder } from './api-keys';
@@ -71,6 +71,7 @@ async function listTakenAccounts(queryable: Queryable): Promise<Set<string>> {
   const rows = await allRows<{ id: string }>(queryable, {
     text: `
       select account_id as "id" from api_keys where person is not null or scope not in ('observer', 'operator')
+      union ${OPENED}
       union select account_id from positions union select account_id from balances union ${valuesOf('account_id', 'orders')}`,
   });
   return new Set(rows.map(({ id }) => id.toLowerCase()));
