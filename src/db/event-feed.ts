@@ -12,7 +12,7 @@ export interface EventFeed {
   /** The number of the latest event, or 0. */
   readonly lastNumber: (queryable: Queryable) => Promise<number>;
   readonly list: (queryable: Queryable, page: EventPage) => Promise<{ readonly number: number }[]>;
-  /** Lists the accounts that have events after a number, with the number of the latest one. */
+  /** Lists the accounts that have events after a number, with the number of the latest one. It may leave the newest for the next call. */
   readonly listNews: (
     queryable: Queryable,
     afterNumber: number,

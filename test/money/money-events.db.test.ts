@@ -1,7 +1,7 @@
 import { Tekil } from '../../src/client/tekil';
 import { moneyEvent } from '../../src/contracts/balances';
 import { postEntries } from '../../src/db/money/entries';
-import { numberMoneyEntries } from '../../src/db/money/money-events';
+import { MONEY_FEED, numberMoneyEntries } from '../../src/db/money/money-events';
 import { inTransaction } from '../../src/db/transaction';
 import type { MoneyEntry } from '../../src/domain/money';
 import { listenForEvents } from '../support/event-listener';
@@ -100,6 +100,33 @@ test('a stream whose last event is lost ends, even if it has stayed connected, a
   const resumed = await listen(String(kept));
   await waitFor('the second deposit', () => resumed.events.length > 0);
   expect(resumed.events).toMatchObject([{ amount: '50', balance: '150' }]);
+});
+
+test('looking for news reads no earlier events, even if the statistics are older than the stream', async () => {
+  const { entry } = await setup();
+  const pages = await inTransaction(api.pool, async (connection) => {
+    await connection.query(`
+      create temporary table money_entries (like money_entries including all) on commit drop`);
+    const insert = (numberOfRow: string, currency: string) =>
+      connection.query(
+        `insert into money_entries (account_id, currency, sequence, amount, balance, kind, reference, occurred_at, recorded_at, number)
+         select $1::text || n, $2, 1, 1, 1, 'DEPOSIT', 'r', now(), now(), ${numberOfRow} from generate_series(1, 4000) n`,
+        [entry.accountId, currency],
+      );
+    const countPages = async () => {
+      const { rows } = await connection.query<{ count: number }>(`
+        select sum(pg_stat_get_xact_blocks_fetched(oid))::integer as count from pg_class where relnamespace = pg_my_temp_schema()`);
+      return rows[0]!.count;
+    };
+    await insert('null', 'EUR');
+    await connection.query('analyze money_entries');
+    await insert('n', 'USD');
+    expect(await MONEY_FEED.listNews(connection, 3_999)).toMatchObject([{ number: 4_000 }]);
+    const before = await countPages();
+    await MONEY_FEED.listNews(connection, 4_000);
+    return (await countPages()) - before;
+  });
+  expect(pages).toBeLessThan(10);
 });
 
 test('the processes may change nothing of an entry but its number', async () => {

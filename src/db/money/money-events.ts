@@ -64,9 +64,12 @@ export const MONEY_FEED: EventFeed = {
     }),
   listNews: (queryable, afterNumber) =>
     allRows(queryable, {
+      // Without the order and limit, PostgreSQL may read the whole index by account, until the table is next analyzed.
       text: `
-        select account_id as "accountId", to_json(max(number)) as "number" from money_entries
-        where number > 0 and number > $1::bigint group by account_id`,
+        select account_id as "accountId", to_json(max(number)) as "number"
+        from (select account_id, number from money_entries where number > 0 and number > $1::bigint
+              order by number limit ${ENTRIES_PER_BATCH}) e
+        group by account_id`,
       values: [afterNumber],
     }),
 };
