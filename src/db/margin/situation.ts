@@ -69,8 +69,8 @@ const ORDERS = `
   select coalesce(json_agg(json_build_object(
     'id', o.id::text, 'clientOrderId', o.client_order_id, 'status', o.status, 'reports', o.venue_reports, 'side', o.side,
     'symbol', counted_symbol($1::text, o.client_order_id, o.symbol), 'venue', coalesce(o.venue, '${MAIN_VENUE}'),
-    'kind', case when o.closes_out or ${IS_SALE} then 'closing' when o.stop_price is not null then 'stop'
-                 when o.limit_price is null or o.time_in_force in ('ioc', 'fok') then 'immediate' else 'resting' end,
+    'kind', case when o.closes_out then 'closing' when o.stop_price is not null then 'stop'
+                 when o.limit_price is null or o.time_in_force in ('ioc', 'fok') then 'immediate' else 'resting' end, 'isSale', ${IS_SALE},
     'unfilledQuantity', trim_scale(greatest(o.quantity, o.requested_quantity) - o.cumulative_quantity)::text,
     'missingQuantity', trim_scale(coalesce(c.quantity, o.missing_quantity, 0))::text, 'hasFills', o.cumulative_quantity > 0,
     'price', coalesce(case o.side when 'buy' then c.cost else -c.cost end, o.limit_price, o.stop_price,

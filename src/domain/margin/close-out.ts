@@ -4,6 +4,7 @@ import { retryTime } from '../order-groups/pauses';
 import {
   chooseHolding,
   closableOf,
+  countsWhole,
   isClosing,
   isOn,
   isRecent,
@@ -124,7 +125,10 @@ function awaitedOrders(
   claims: readonly ClosingSide[],
 ): WatchedOrder[] {
   const countsAsClosed = (order: WatchedOrder): boolean =>
-    hasOptedIn && isAtLevel && order.missingQuantity !== '0' && holdings.some(isOn(order));
+    hasOptedIn &&
+    isAtLevel &&
+    (countsWhole(order) || order.missingQuantity !== '0') &&
+    holdings.some(isOn(order));
   return orders
     .filter(isUnfinished)
     .filter((order) => order.kind === 'closing' || claims.some(isOn(order)) || countsAsClosed(order));

@@ -49,6 +49,8 @@ export interface WatchedOrder extends Pick<
   readonly venue: string;
   /** `immediate` orders don't rest. */
   readonly kind: 'closing' | 'stop' | 'immediate' | 'resting';
+  /** True for the order of a close. It counts as closed, but is `immediate`: a client must not be able to make a close-out wait. */
+  readonly isSale?: boolean;
   /** Includes the announced fills, and an unanswered replacement. */
   readonly unfilledQuantity: string;
   readonly hasFills: boolean;
@@ -128,17 +130,21 @@ export function closableOf(holding: Holding, orders: readonly WatchedOrder[]): D
 
 export type Closed = Pick<WatchedOrder, 'symbol' | 'price'> & { readonly quantity: string };
 
-/** The parts of positions that count as closed: announced fills, and the rest of unfinished closing orders. */
+/** The parts of positions that count as closed: announced fills, and the rest of unfinished closing orders and sales. */
 export function countedAsClosed({ holdings, orders }: Holdings): Closed[] {
   const left = new Map(holdings.map(({ symbol, netQuantity }) => [symbol, decimal(netQuantity)]));
   return orders.flatMap((order) => {
     if (!isUnfinished(order) || !holdings.some(isOn(order))) return [];
-    const { symbol, price, kind, missingQuantity } = order;
+    const { symbol, price, missingQuantity } = order;
     const held = left.get(symbol) ?? ZERO;
-    const quantity = smallest(held, kind === 'closing' ? fillableOf(order) : decimal(missingQuantity));
+    const quantity = smallest(held, countsWhole(order) ? fillableOf(order) : decimal(missingQuantity));
     left.set(symbol, held.minus(quantity));
     return quantity.gt(ZERO) ? [{ symbol, quantity: decimalText(quantity), price }] : [];
   });
+}
+
+export function countsWhole({ kind, isSale }: WatchedOrder): boolean {
+  return kind === 'closing' || isSale === true;
 }
 
 /** An order without a total counts whole. */
