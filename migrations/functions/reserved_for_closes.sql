@@ -1,5 +1,5 @@
 -- What open closes take of a position at a venue: what their sales may still fill, and while they sell, at least what is unsold. A sale
--- that has ended without a total counts whole. `ordered` is the part that open sales have.
+-- that has ended without a total counts whole. `ordered` is the part that open sales have. A close from a recovery never sells.
 create or replace function reserved_for_closes(
   account text, traded text, held_side text, at_venue text, out reserved numeric, out ordered numeric
 ) language plpgsql stable as $body$
@@ -13,10 +13,11 @@ begin
     select coalesce(sum(live_quantity(o)), 0) as live, sum(greatest(live_quantity(o), o.missing_quantity, case
              when o.status in ('CANCELLED', 'EXPIRED') and not o.venue_reports ? 'filledQuantity' and now() < c.lapses_at
              then o.quantity - o.cumulative_quantity end)) as fillable
-    into sales from orders o
-    where o.account_id = account and o.client_order_id = any (c.sales) and coalesce(o.venue, 'main') = at_venue;
+    into sales from unnest(c.sales) s (id),
+    lateral (select * from orders where account_id = account and client_order_id = s.id offset 0) o
+    where coalesce(o.venue, 'main') = at_venue;
     ordered := ordered + sales.live;
-    reserved := reserved + greatest(0, sales.fillable, case when c.reason is null and now() < c.lapses_at then
+    reserved := reserved + greatest(0, sales.fillable, case when c.reason is null and c.stored_in is not null and now() < c.lapses_at then
       -- A bracket takes off the announced fills of its exits by itself.
       unsold_quantity(c, at_venue) - (
         select coalesce(sum(missing_quantity), 0) from orders

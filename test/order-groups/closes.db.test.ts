@@ -206,7 +206,7 @@ describe('a position with a bracket', () => {
   });
 
   test.each([
-    { kind: 'SPLIT', newUnits: '2', oldUnits: '1' },
+    { kind: 'SPLIT', ratio: '2:1' },
     { kind: 'RENAMING', newSymbol: 'LOTS' },
   ] as const)('after a $kind, a person is called in place of the stop', async (terms) => {
     const closing = await setup();
@@ -279,4 +279,24 @@ test('a close that the database has lost never sells again, and comes back with 
   expect(await closing.send()).toMatchObject({ status: 422, clientOrderId: SALE });
   await addSale(api.pool, close!, SALE);
   expect([await closing.finish(), desk.held]).toEqual([done, 60]);
+});
+
+test('a lost close that had ended short takes no stop away when it comes back', async () => {
+  const closing = await selling();
+  await desk.fill(SALE, 30);
+  await desk.end(SALE, 'CANCELLED');
+  const ended = await closing.finish();
+  const { close } = orderOrigin.parse(await findResumableOrder(api.pool, keyOf(SALE)));
+  await api.pool.query('delete from position_closes where account_id = $1', [desk.tekil.accountId]);
+  await addSale(api.pool, close!, SALE);
+  await desk.rest();
+  expect([desk.resting(), await closing.finish()]).toEqual([{ 'g:sl:2': 70 }, ended]);
+});
+
+test('a person is called for what a split leaves beside a filled sale', async () => {
+  const closing = await selling();
+  await desk.tekil.account.adjust({ kind: 'SPLIT', ratio: '2:1', symbol: 'ACME' });
+  expect((await closing.finish()).orders).toHaveLength(1);
+  expect(await desk.tekil.account.held('ACME')).toEqual(['100', '0']);
+  expect(await attentionOf('g:entry:1')).toEqual([REASONS.group_outdated]);
 });

@@ -31,7 +31,7 @@ export function advanceClose({ pool, askGate, rules }: GroupParts, key: CloseKey
     const situation = await readCloseSituation(connection, key);
     const plan = planClose(situation);
     const { status } = plan;
-    if (situation.isOutdated && status === 'INCOMPLETE') await outdateBrackets(connection, close);
+    if (situation.isOutdated && leavesPosition(situation, plan)) await outdateBrackets(connection, close);
     const cancelled = await makeWay(connection, close, situation, plan);
     const isOverdue = await watchSales(connection, close, situation, plan);
     const asked = situation.mayAsk ? plan.asked : [];
@@ -45,6 +45,11 @@ export function advanceClose({ pool, askGate, rules }: GroupParts, key: CloseKey
     if (status !== 'OPEN' || reason !== close.reason) await wakeBrackets(connection, close);
     await storeRound(connection, { ...close, status, reason, cancelled, isOverdue }, asked.length > 0);
   });
+}
+
+/** A sale keeps its quantity in a split, so even a filled one can leave something. */
+function leavesPosition({ venues }: StoredSituation, { status }: ClosePlan): boolean {
+  return status === 'INCOMPLETE' || (status === 'DONE' && venues.some(({ held }) => held !== '0'));
 }
 
 /** The first round cancels what is in the way, unless it comes too late to sell. Returns what the close has cancelled. */
