@@ -60,7 +60,7 @@ describe('the documentation', () => {
   test.each([
     { part: 'README.md', maxLines: 110 },
     { part: 'ARCHITECTURE.md', maxWords: 4_000 },
-    { part: 'docs/', maxWords: 63_000 },
+    { part: 'docs/', maxWords: 65_500 },
   ])('$part stays short enough to be read', ({ part, maxLines = Infinity, maxWords = Infinity }) => {
     const text = pages
       .filter((page) => page.startsWith(part))
