@@ -47,9 +47,11 @@ create table api_keys (
   replaces text,
   may_move_money boolean not null default false,
   person jsonb,
+  backend text[],
   constraint api_keys_pkey PRIMARY KEY (key_id),
   constraint api_keys_account_id_check CHECK ((account_id ~ '^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$'::text)),
   constraint api_keys_addresses_check CHECK ((cardinality(addresses) > 0)),
+  constraint api_keys_backend_check CHECK (((backend IS NULL) OR ((cardinality(backend) > 0) AND (scope = 'read'::text) AND (NOT may_move_money)))),
   constraint api_keys_check CHECK ((revoked_at >= created_at)),
   constraint api_keys_check1 CHECK ((expires_at > created_at)),
   constraint api_keys_key_hash_check CHECK ((octet_length(key_hash) = 32)),
@@ -57,6 +59,7 @@ create table api_keys (
   constraint api_keys_scope_check CHECK ((scope = ANY (ARRAY['read'::text, 'cancel'::text, 'trade'::text, 'observer'::text, 'operator'::text])))
 );
 CREATE INDEX api_keys_account_id ON public.api_keys USING btree (account_id);
+CREATE INDEX api_keys_backends ON public.api_keys USING btree (created_at) WHERE (backend IS NOT NULL);
 CREATE UNIQUE INDEX api_keys_person ON public.api_keys USING btree (((person ->> 'issuer'::text)), ((person ->> 'subject'::text))) WHERE ((person IS NOT NULL) AND (revoked_at IS NULL));
 CREATE INDEX api_keys_spelling ON public.api_keys USING btree (translate(lower((account_id COLLATE "C")), '_-'::text, ''::text));
 CREATE INDEX api_keys_staff ON public.api_keys USING btree (created_at) WHERE ((scope = ANY (ARRAY['observer'::text, 'operator'::text])) OR may_move_money);
@@ -68,6 +71,7 @@ comment on column api_keys.addresses is 'Networks that the key may be used from;
 comment on column api_keys.planned_expiry is 'When the key would have expired if it hadn''t been replaced; infinity: never. Null if it wasn''t replaced';
 comment on column api_keys.replaces is 'The key that was rotated to create this one. For four-eyes approval, both are one person';
 comment on column api_keys.person is 'The issuer, subject and name of somebody who signs on. Nobody has the secret of such a key';
+comment on column api_keys.backend is 'The rights of a backend''s key. Its text begins with tb_, which version 0.7.0 refuses';
 
 create table audit_log (
   number bigint not null generated always as identity,
@@ -739,16 +743,21 @@ create table money_entries (
   symbol text,
   occurred_at timestamp with time zone not null,
   recorded_at timestamp with time zone not null,
+  number bigint default 0,
   constraint money_entries_pkey PRIMARY KEY (account_id, currency, sequence),
   constraint money_entries_amount_check CHECK ((amount <> (0)::numeric))
 );
+CREATE UNIQUE INDEX money_entries_by_number ON public.money_entries USING btree (number) WHERE (number > 0);
 CREATE INDEX money_entries_by_time ON public.money_entries USING btree (account_id, currency, occurred_at);
 CREATE INDEX money_entries_commissions ON public.money_entries USING btree (occurred_at) INCLUDE (currency, amount) WHERE (source = 'tekil-commission'::text);
-comment on table money_entries is 'Each change of a balance, with its cause. Rows are only ever inserted';
+CREATE INDEX money_entries_stream ON public.money_entries USING btree (account_id, number) WHERE (number > 0);
+CREATE INDEX money_entries_unnumbered ON public.money_entries USING btree (recorded_at, sequence) WHERE (number = 0);
+comment on table money_entries is 'Each change of a balance, with its cause. Only the number of a row is ever updated';
 comment on column money_entries.sequence is 'Counts from 1 within a balance, without gaps';
 comment on column money_entries.balance is 'The balance after this entry';
 comment on column money_entries.reference is 'The id of the execution, adjustment, movement or transfer';
 comment on column money_entries.recorded_at is 'Never decreases within a balance';
+comment on column money_entries.number is 'The place in the stream. 0 until order-worker has numbered it; null if it is older than the stream';
 
 create table movement_offsets (
   topic text not null,
@@ -1340,6 +1349,45 @@ create table position_checkpoints (
 comment on table position_checkpoints is 'The position after every 256th fill, updated when an earlier fill is amended. A cache: deleting rows is safe';
 comment on column position_checkpoints.position_sequence is 'Last fill included; a multiple of 256';
 
+create table position_closes (
+  account_id text not null,
+  close_id text not null,
+  symbol text not null,
+  request jsonb not null,
+  status text not null,
+  refusal json,
+  side text,
+  holdings jsonb not null default '[]'::jsonb,
+  cancelled text[] not null default '{}'::text[],
+  cancelled_groups text[] not null default '{}'::text[],
+  sales text[] not null default '{}'::text[],
+  reason text,
+  sent_by jsonb,
+  stored_in text,
+  redefinitions integer,
+  has_begun boolean not null default false,
+  is_overdue boolean not null default false,
+  accepted_at timestamp with time zone not null default now(),
+  sell_by timestamp with time zone not null default now(),
+  lapses_at timestamp with time zone not null default now(),
+  round_at timestamp with time zone not null default now(),
+  asked_at timestamp with time zone,
+  constraint position_closes_pkey PRIMARY KEY (account_id, close_id),
+  constraint position_closes_refusal_check CHECK (((status = 'REFUSED'::text) = (refusal IS NOT NULL))),
+  constraint position_closes_status_check CHECK ((status = ANY (ARRAY['OPEN'::text, 'DONE'::text, 'INCOMPLETE'::text, 'REFUSED'::text])))
+);
+CREATE INDEX position_closes_open ON public.position_closes USING btree (account_id, symbol) WHERE (status = 'OPEN'::text);
+comment on table position_closes is 'Requests to close a position. An open one reserves its quantity: see reserved_for_closes';
+comment on column position_closes.side is 'The side of its sales, which are purchases for a short position';
+comment on column position_closes.holdings is 'For each venue, the quantity to close and what is to stay';
+comment on column position_closes.sales is 'The client_order_id of each of its orders';
+comment on column position_closes.reason is 'Why it stores no further sale';
+comment on column position_closes.stored_in is 'The run of the database that has accepted it. No other one sells';
+comment on column position_closes.redefinitions is 'The number of splits and symbol changes of the position at its acceptance';
+comment on column position_closes.has_begun is 'True after its first round, which cancels the orders that are in its way';
+comment on column position_closes.is_overdue is 'True once its unfinished sales were cancelled and got attention';
+comment on column position_closes.lapses_at is 'From then on, only open sales and announced fills are reserved, even if no round runs';
+
 create table positions (
   account_id text not null,
   symbol text not null,
@@ -1670,12 +1718,15 @@ create table trading_rules (
   plan text,
   plan_terms jsonb,
   default_plan text,
+  opened_at timestamp with time zone,
+  closed_at timestamp with time zone,
   constraint trading_rules_pkey PRIMARY KEY (account_id, symbol),
   constraint trading_rules_account_id_check CHECK ((account_id ~ '^([A-Za-z0-9][A-Za-z0-9_-]{0,63})?$'::text)),
   constraint trading_rules_check CHECK (((margin_currency IS NULL) OR ((account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_check1 CHECK (((close_out IS NULL) OR (close_out AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_check2 CHECK (((margin_price IS NULL) OR ((margin_price = 'higher'::text) AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_check3 CHECK (((margin_check IS NULL) OR ((margin_check = 'strict'::text) AND (account_id <> ''::text) AND (symbol = ''::text)))),
+  constraint trading_rules_closed_at_check CHECK (((closed_at IS NULL) OR ((account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_default_plan_check CHECK (((default_plan IS NULL) OR ((account_id = ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_funds_check CHECK (((funds IS NULL) OR ((funds = 'cash'::text) AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_margin_rate_check CHECK (((margin_rate > (0)::numeric) AND (margin_rate <= (1)::numeric))),
@@ -1687,6 +1738,7 @@ create table trading_rules (
   constraint trading_rules_max_price_difference_check CHECK ((max_price_difference > (0)::numeric)),
   constraint trading_rules_max_price_distance_check CHECK ((max_price_distance > (0)::numeric)),
   constraint trading_rules_min_margin_rate_check CHECK (((min_margin_rate > (0)::numeric) AND (min_margin_rate <= (1)::numeric))),
+  constraint trading_rules_opened_at_check CHECK (((opened_at IS NULL) OR ((account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_plan_check CHECK (((plan IS NULL) OR ((account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_reason_check CHECK (((length(reason) >= 1) AND (length(reason) <= 1000))),
   constraint trading_rules_reserve_percent_check CHECK (((reserve_percent >= (0)::numeric) AND (reserve_percent <= (100)::numeric))),
@@ -1695,12 +1747,15 @@ create table trading_rules (
   constraint trading_rules_symbol_check CHECK ((length(symbol) <= 32))
 );
 CREATE INDEX trading_rules_changed_at ON public.trading_rules USING btree (changed_at);
+CREATE INDEX trading_rules_closed ON public.trading_rules USING btree (account_id) WHERE (closed_at IS NOT NULL);
 CREATE INDEX trading_rules_limits ON public.trading_rules USING btree (account_id, symbol) WHERE ((exceptions <> '{}'::text[]) OR (max_order_quantity IS NOT NULL) OR (max_order_value IS NOT NULL) OR (max_price_distance IS NOT NULL) OR (max_price_difference IS NOT NULL) OR (max_open_quantity IS NOT NULL) OR (max_position IS NOT NULL) OR (max_open_orders IS NOT NULL));
 CREATE INDEX trading_rules_margin_accounts ON public.trading_rules USING btree (account_id) WHERE (margin_currency IS NOT NULL);
 CREATE INDEX trading_rules_margin_currency ON public.trading_rules USING btree (margin_currency);
 CREATE INDEX trading_rules_margin_floors ON public.trading_rules USING btree (account_id, symbol) WHERE (min_margin_rate IS NOT NULL);
 CREATE INDEX trading_rules_margin_rates ON public.trading_rules USING btree (account_id, symbol) WHERE (margin_rate IS NOT NULL);
+CREATE INDEX trading_rules_opened ON public.trading_rules USING btree (account_id) WHERE (opened_at IS NOT NULL);
 CREATE INDEX trading_rules_plans ON public.trading_rules USING btree (plan, account_id) WHERE (plan IS NOT NULL);
+CREATE INDEX trading_rules_spelling ON public.trading_rules USING btree (translate(lower((account_id COLLATE "C")), '_-'::text, ''::text)) WHERE (opened_at IS NOT NULL);
 CREATE INDEX trading_rules_states ON public.trading_rules USING btree (account_id, symbol) WHERE ((state <> 'ACTIVE'::text) OR ('state'::text = ANY (exceptions)) OR ((account_id = ''::text) AND (symbol = ''::text)));
 CREATE INDEX trading_rules_with_cash ON public.trading_rules USING btree (account_id) WHERE (funds = 'cash'::text);
 CREATE INDEX trading_rules_with_close_out ON public.trading_rules USING btree (account_id) WHERE close_out;
@@ -1728,6 +1783,8 @@ comment on column trading_rules.margin_currency is 'Makes it a margin account. A
 comment on column trading_rules.margin_rate is 'Replaces the rate of instruments that have one. The most specific rule counts';
 comment on column trading_rules.min_margin_rate is 'No rule and no instrument undercuts it';
 comment on column trading_rules.plan_terms is 'For each term, "own" or the value of the plan when it was last copied. See Sources in src/domain/plans.ts';
+comment on column trading_rules.opened_at is 'Set if a backend''s key may act for the account. It stays when the account is closed';
+comment on column trading_rules.closed_at is 'Set while the account is closed';
 
 create table transfers (
   account_id text not null,
