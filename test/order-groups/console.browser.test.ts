@@ -184,8 +184,7 @@ testWithBrowser('reducing a position says why nothing was sold if a halt comes i
   await desk.submit();
   expect(await system.venue.awaitCommand('part:sl:1', 'REPLACE')).toMatchObject({ quantity: '60' });
   await setState('HALTED');
-  await report('part:sl:1', 'REPLACED', { attempt: 1 });
-  await desk.see(/The position is still open: .*halted: news/);
+  await desk.see('The position is still open: trading is halted');
   await setState('ACTIVE');
 });
 
