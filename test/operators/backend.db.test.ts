@@ -296,6 +296,19 @@ describe('closing an account', () => {
     expect((await close(accountId)).json['detail']).toMatch(/a position of 4000 EURUSD.*the live group t/);
   });
 
+  test('holds up no order of others while its own lock is taken', async () => {
+    const [{ accountId }, other] = [await anOpened(), await anOpened()];
+    await pay(other.accountId, '1000');
+    await inTransaction(pool, async (connection) => {
+      await connection.query(`select ${exclusive(LOCKS.account('$1::text'))}`, [accountId]);
+      const closing = close(accountId);
+      await waitFor('the closing to wait', async () => (await countLockWaits(pool)) > 0);
+      expect((await submitFor(other.accountId)).status).toBe(201);
+      expect(await countLockWaits(pool)).toBe(1);
+      return { closing };
+    }).then(({ closing }) => expect(closing).resolves.toMatchObject({ status: 200 }));
+  });
+
   test('sees a deposit that is being booked', async () => {
     const { accountId } = await anOpened();
     const { closing } = await inTransaction(pool, async (connection) => {

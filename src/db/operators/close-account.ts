@@ -9,6 +9,7 @@ import type { Calendar } from '../nights/nights';
 import { runNight } from '../nights/run-night';
 import type { Once } from '../once';
 import { allRows, type Pool, type Queryable } from '../pool';
+import { inTransaction } from '../transaction';
 import { namesOf } from '../valuation/guard';
 import { changeAccountState, findAccountState, findLastChange, type AccountDecision } from './account-state';
 
@@ -55,6 +56,8 @@ export function closeAccount(
       const nights = waitingSince === null ? [] : [`a night that has been waiting since ${waitingSince}`];
       // Most refusals then hold up no order.
       await requireEmpty(pool, accountId, nights);
+      // Waiting for the account under the rules' lock would hold up all orders.
+      await inTransaction(pool, (connection) => lockAccounts(connection, [accountId]));
     },
     async change(connection) {
       await lockSubject(connection, accountId);
