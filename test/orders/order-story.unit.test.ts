@@ -110,7 +110,7 @@ describe('the details', () => {
   };
 
   test.each<[string, Partial<ShownOrder>]>([
-    ['Not sent to venue `b` yet.', {}],
+    ['Being sent to venue `b`.', {}],
     ['Not sent to venue `b`.', { status: 'EXPIRED' }],
     ['Possibly sent to venue `b`', { status: 'EXPIRED', dispatch: 'unknown' }],
     ['It may be acknowledged already', { dispatch: 'sent' }],

@@ -52,7 +52,7 @@ function dispatchText({ accepted, status, dispatch }: ShownOrder): string {
     return `Sent to ${venue}. It may be acknowledged already: this run checks that when its timer ends.`;
   if (dispatch === 'sent') return `Sent to ${venue}.`;
   if (dispatch === 'unknown') return `Possibly sent to ${venue}: this run has no confirmation.`;
-  return status !== 'UNDECIDED' && isTerminal(status) ? `Not sent to ${venue}.` : `Not sent to ${venue} yet.`;
+  return status !== 'UNDECIDED' && isTerminal(status) ? `Not sent to ${venue}.` : `Being sent to ${venue}.`;
 }
 
 function consoleText({ request, consoleUrl }: ShownOrder): string {
