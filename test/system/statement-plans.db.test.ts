@@ -1,10 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client } from 'pg';
+import { acceptClose } from '../../src/db/closes/accept-close';
+import { advanceClose } from '../../src/db/closes/advance-close';
 import { findDueWork } from '../../src/db/due-work';
 import { applyAcknowledgements } from '../../src/db/executions/acknowledgements';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';
+import { findAccountSnapshot } from '../../src/db/margin/account-snapshot';
 import { findMargin, findOrderCost } from '../../src/db/margin/accounts';
 import { findCloseOutPrice } from '../../src/db/margin/close-out-price';
 import { postEntries } from '../../src/db/money/entries';
@@ -83,7 +86,7 @@ describe('no statement of a hot path scans a table:', () => {
         end loop;
       end $$`);
     const query = jest.spyOn(Client.prototype, 'query');
-    await runCloseOut();
+    await runCloses();
     await runHotPaths();
     await runGroup();
     for (const [statement] of query.mock.calls as unknown as [string | { name?: string; text: string }][]) {
@@ -190,11 +193,17 @@ describe('no statement of a hot path scans a table:', () => {
     await isStopUnfunded(pool, key);
   };
 
-  const runCloseOut = async (): Promise<void> => {
+  const runCloses = async (): Promise<void> => {
     // Its instruments would refuse the other orders.
     const own = await createTestDatabase();
     const market = await Market.open(own.pool);
     const account = await market.accountA();
+    const { accountId } = await market.accountA('100000');
+    const close = { accountId, closeId: 'c', symbol: 'EURUSD' };
+    const outcome = await acceptClose(market.parts, close, { keyId: 'k', requestId: '1' });
+    expect(outcome).toMatchObject({ kind: 'accepted' });
+    await advanceClose(market.parts, close);
+    await findAccountSnapshot(own.pool, accountId);
     await market.hold({ EURUSD: '1.07' });
     await market.closeOut();
     expect(await account.closingOrders()).toHaveLength(1);

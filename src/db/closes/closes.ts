@@ -106,7 +106,7 @@ export async function insertRefusal(
 /** Takes the closes that need a round, the longest waiting first. A time that is too far ahead is from before a change of the clock. */
 export function takeDueCloses(queryable: Queryable, limit: number): Promise<CloseKey[]> {
   return allRows<CloseKey>(queryable, {
-    name: 'take-due-closes',
+    // Not prepared: a plan that was made for a small table could read all ended closes, too.
     text: `
       with next as materialized (
         select account_id, close_id from position_closes
