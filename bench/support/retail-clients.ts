@@ -50,7 +50,11 @@ export async function openRetailClients(rig: Rig, root: string, count: number): 
     const accountId = accountOf(number);
     keys.push((await createApiKey(pool, accountId)).key);
     await changeTradingRule(pool, { accountId, margin: 'USD', closeOut: true, reason }, by);
-    await decideTransfer(pool, { ...deposit, accountId }, by);
+    // A new database books nothing until the processes have checked it.
+    const book = async (): Promise<true | undefined> =>
+      (await decideTransfer(pool, { ...deposit, accountId }, by)) === 'booked' || undefined;
+    if ((await pollUntil(book, { timeoutMs: TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS })) === undefined)
+      throw new Error(`the deposit of ${accountId} is not booked after ${TIMEOUT_MS} ms`);
   }
   await waitForPrice(rig);
   return {
