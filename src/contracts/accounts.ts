@@ -65,12 +65,9 @@ export const accountOpeningBody = z
       .exactOptional()
       .meta({ description: 'Left out: the default plan. Only an operator can use `unchecked`.' }),
     displayName: displayNameField.exactOptional(),
-    existing: z
-      .boolean({ error: 'must be true or false' })
-      .exactOptional()
-      .meta({
-        description: 'True adopts an account that began with a key, with its terms. Only for operators.',
-      }),
+    existing: z.boolean({ error: 'must be true or false' }).exactOptional().meta({
+      description: 'True adopts an account that began with a key, with its terms. Only for operators.',
+    }),
     reason: reasonField,
   })
   .superRefine((body, context) => {

@@ -22,7 +22,7 @@ interface Close {
 const ENTRY = /\/(entry|held:entry:1)$/;
 const PURCHASES = /\/(entry|held:entry:1|again)$/;
 const EXITS = /\/(stop|held:(sl|tp):\d+)$/;
-const SALES = /\/close:\w+:\d+$/;
+const SALES = /^[^/]+\/close:\w+:\d+$/;
 /** The venue trades parts of a lot, for which no stop is expected. */
 const LOT = unitsOf('1');
 
