@@ -26,6 +26,8 @@ type Measure = (rig: DistantRig, options: NetworkOptions) => Promise<Round>;
 
 const NEAR_MS = 5;
 const FAR_MS = 10;
+/** With all callers, cold processes on a small machine miss the prices that margin accounts need. */
+const WARM_UP_CLIENTS = 6;
 const SINGLE_ORDERS = 15;
 const SINGLE_POLL_INTERVAL_MS = 5;
 const BYSTANDER_INTERVAL_MS = 1_000;
@@ -61,7 +63,7 @@ export async function measureNetwork(
   for (const [id, root] of Object.entries(roots)) {
     const profiles = profile && join(profile, id);
     const rig = await startDistantRig(defer, servers, { id, root, env, profiles, accounts, delaysTemporal });
-    await filledPerSecond(rig, options.warmUp, accounts);
+    await filledPerSecond(rig, options.warmUp, accounts, WARM_UP_CLIENTS);
     rigs.push(rig);
   }
   const compare = (title: string, measure: Measure): Promise<unknown> => {
@@ -75,11 +77,16 @@ export async function measureNetwork(
     await compare(title, (rig) => rig.withDelays(delays, () => timesAndRates(rig, options)));
 }
 
-async function filledPerSecond(rig: DistantRig, count: number, accounts: number): Promise<number> {
+async function filledPerSecond(
+  rig: DistantRig,
+  count: number,
+  accounts: number,
+  clients = CLIENTS,
+): Promise<number> {
   await filledOrders(rig);
   const orders: OrderKey[] = [];
   const startedAtMs = performance.now();
-  await load(CLIENTS, count, async (index) => orders.push(await rig.clients.submit(index % accounts)));
+  await load(clients, count, async (index) => orders.push(await rig.clients.submit(index % accounts)));
   await rig.clients.waitForFills(orders);
   return count / secondsSince(startedAtMs);
 }
