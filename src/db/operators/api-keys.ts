@@ -160,10 +160,12 @@ export function findClient(
 ): Promise<Pick<KeyHolder, 'accountId' | 'requestsPerSecond'> | undefined> {
   return firstRow(queryable, {
     name: 'find-client',
+    // Without `offset 0`, a plan that was made for few accounts can read a whole index of the opened ones.
     text: `
-      select account_id as "accountId", requests_per_second as "requestsPerSecond"
-      from trading_rules left join account_limits using (account_id)
-      where account_id = $1::text and opened_at is not null`,
+      select r.account_id as "accountId", requests_per_second as "requestsPerSecond"
+      from (select account_id, opened_at from trading_rules where account_id = $1::text and symbol = '' offset 0) r
+      left join account_limits l on l.account_id = $1::text
+      where opened_at is not null`,
     values: [accountId],
   });
 }
