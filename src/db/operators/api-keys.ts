@@ -158,9 +158,9 @@ export function findClient(
   queryable: Queryable,
   accountId: string,
 ): Promise<Pick<KeyHolder, 'accountId' | 'requestsPerSecond'> | undefined> {
+  // Without `offset 0`, a plan that was made for few accounts can read a whole index of the opened ones.
   return firstRow(queryable, {
     name: 'find-client',
-    // Without `offset 0`, a plan that was made for few accounts can read a whole index of the opened ones.
     text: `
       select r.account_id as "accountId", requests_per_second as "requestsPerSecond"
       from (select account_id, opened_at from trading_rules where account_id = $1::text and symbol = '' offset 0) r
