@@ -30,7 +30,7 @@ import { startTask, type TaskParts } from './start-task';
 
 /** The deadline of an order runs from its plan on, so no more groups plan than can be published at once. */
 const GROUPS_PER_BATCH = 32;
-const CLOSES_PER_TURN = 64;
+const CLOSES_PER_BATCH = 64;
 const PARALLEL_PLANS = 3;
 /** Maximum number of batches in one turn, so that the process can stop in between. */
 const MAX_BATCHES = 10;
@@ -64,10 +64,7 @@ export function startGroupPlanner(lifecycle: Lifecycle, pool: Pool, parts: Group
   startTask(lifecycle, parts, 'group_wakes', () => planDueGroups(planning, publishMeanwhile));
   startTask(lifecycle, parts, 'group_commands', turn);
   startTask(lifecycle, parts, 'group_markets', () => watchMarkets(pool, quotesOf));
-  startTask(lifecycle, parts, 'close_outs', async () => {
-    await planCloseOuts(planning, publishMeanwhile);
-    await planCloses(planning, publishMeanwhile);
-  });
+  startTask(lifecycle, parts, 'close_outs', () => planAllClosing(planning, publishMeanwhile));
   return { publish, publishMeanwhile };
 }
 
@@ -88,26 +85,36 @@ export async function planDueGroups(parts: GroupParts, publishMeanwhile: () => v
   }
 }
 
+/** Close-outs and closes take turns by the batch. A close has a deadline, and its position has no stop while it waits. */
+export function planAllClosing(parts: GroupParts, publishMeanwhile: () => void): Promise<void> {
+  return planCloseOuts(parts, publishMeanwhile, () => planCloses(parts, publishMeanwhile));
+}
+
 /** Like `planDueGroups`. One price can put many accounts into close-out, so each round expects the symbol of the one before. */
-export async function planCloseOuts(parts: GroupParts, publishMeanwhile: () => void): Promise<void> {
+export async function planCloseOuts(
+  parts: GroupParts,
+  publishMeanwhile: () => void,
+  afterBatch?: () => Promise<void>,
+): Promise<void> {
   // A connection is left for the plans of groups.
   const limited = createLimiter(PARALLEL_PLANS - 1);
   let likely: string[] = [];
   for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
     const due = await takeDueCloseOuts(parts.pool, GROUPS_PER_BATCH);
-    if (due.length === 0) return;
+    if (due.length === 0) return afterBatch?.();
     const planning = { ...parts, askGate: sharedByBatch(parts.askGate) };
     const round = async (accountId: string): Promise<void> => {
       const symbol = await advanceCloseOut(planning, accountId, likely);
       likely = symbol === undefined ? [] : [symbol];
     };
     await isolateAtOnce(parts.pool, 'close_outs', due, (id) => limited(() => round(id)), publishMeanwhile);
+    await afterBatch?.();
   }
 }
 
-/** A turn has one batch, so that closes which wait for a venue hold up no close-out. */
+/** Plans one batch, so that closes which wait for a venue hold up no close-out. */
 async function planCloses(parts: GroupParts, publishMeanwhile: () => void): Promise<void> {
-  const due = await takeDueCloses(parts.pool, CLOSES_PER_TURN);
+  const due = await takeDueCloses(parts.pool, CLOSES_PER_BATCH);
   if (due.length === 0) return;
   const limited = createLimiter(PARALLEL_PLANS - 1);
   const planning = { ...parts, askGate: sharedByBatch(parts.askGate) };
