@@ -11,7 +11,7 @@ import { secondText } from '../support/report-time';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 const RUNS = 10;
-/** Of these, the first pays no commission, the second is at a further venue, and the last doesn't exist. */
+/** The number of orders. The first pays no commission, the second is at another venue, and the last doesn't exist. */
 const ORDERS = 7;
 
 const often = <T>(usual: T, ...rare: T[]): fc.Arbitrary<T> =>
