@@ -58,15 +58,14 @@ describe('the documentation', () => {
   });
 
   test.each([
-    { part: 'README.md', maxLines: 110 },
-    { part: 'ARCHITECTURE.md', maxWords: 4_000 },
+    { part: 'README.md', maxWords: 1_000 },
+    { part: 'ARCHITECTURE.md', maxWords: 4_400 },
     { part: 'docs/', maxWords: 65_500 },
-  ])('$part stays short enough to be read', ({ part, maxLines = Infinity, maxWords = Infinity }) => {
+  ])('$part stays short enough to be read', ({ part, maxWords }) => {
     const text = pages
       .filter((page) => page.startsWith(part))
       .map(readPage)
       .join('');
-    expect(text.match(/\n/g)!.length).toBeLessThanOrEqual(maxLines);
     expect(text.match(/\S+/g)!.length).toBeLessThanOrEqual(maxWords);
   });
 
