@@ -30,7 +30,7 @@ export interface BadDayOptions {
 
 interface Day extends BadDayOptions {
   readonly rig: CalibratedRig;
-  readonly other: Rig | undefined;
+  readonly other: CalibratedRig | undefined;
   /** The rounds of the part `gap`, if it has run. */
   readonly gaps: Phases[];
 }
@@ -81,10 +81,19 @@ export async function measureBadDay(
   [tekil, other]: readonly [Rig, ...Rig[]],
   options: BadDayOptions,
 ): Promise<void> {
-  const day: Day = { ...options, rig: await calibrate(tekil), other, gaps: [] };
+  const prepare = async (build: Rig): Promise<CalibratedRig> => {
+    const rig = await calibrate(build);
+    await allowStops(rig);
+    await measureGap(rig, Math.ceil(options.warmUp / ORDERS_PER_WARM_BRACKET));
+    return rig;
+  };
+  const day: Day = {
+    ...options,
+    rig: await prepare(tekil),
+    other: other && (await prepare(other)),
+    gaps: [],
+  };
   const aims: Aim[] = [];
-  await allowStops(tekil);
-  await measureGap(day.rig, Math.ceil(options.warmUp / ORDERS_PER_WARM_BRACKET));
   try {
     for (const [name, measure] of Object.entries(PARTS))
       if (parts.includes(name)) aims.push(...(await measure(day)));
@@ -160,16 +169,33 @@ function printPhases(title: string, rounds: readonly Phases[]): void {
   printRounds(title, results, false);
 }
 
-async function gap(day: Day): Promise<Aim[]> {
-  const { rig, groups, rounds, gaps } = day;
-  while (gaps.length < rounds) {
-    gaps.push({ ...(await measurePlainGap(rig, groups)), ...(await measureGap(rig, groups)) });
-    const times = Object.entries(gaps.at(-1) ?? {}).map(
-      ([phase, { seconds }]) => `${phase} ${seconds?.toFixed(1)} s`,
+/** Returns the rounds of this build. Another build takes turns with it, and their times are compared. */
+async function inPhases(
+  { rig, other, rounds }: Day,
+  title: string,
+  measure: (each: CalibratedRig) => Promise<Phases>,
+): Promise<Phases[]> {
+  const measured: Phases[] = [];
+  const run = async (each: CalibratedRig): Promise<Round> => {
+    const phases = await measure(each);
+    if (each === rig) measured.push(phases);
+    return Object.fromEntries(
+      Object.entries(phases).map(([name, { seconds = NaN }]) => [`${name}, s`, seconds]),
     );
-    console.error(`a gap of ${groups}, round ${gaps.length}: ${times.join('; ')}`);
-  }
-  printPhases(`a gap of ${groups}`, gaps);
+  };
+  const cases = [rig].concat(other ?? []).map((each) => ({ name: each.id, run: () => run(each) }));
+  await runRounds(title, cases, rounds);
+  printPhases(title, measured);
+  return measured;
+}
+
+async function gap(day: Day): Promise<Aim[]> {
+  const { groups, gaps } = day;
+  const measured = await inPhases(day, `a gap of ${groups}`, async (rig) => ({
+    ...(await measurePlainGap(rig, groups)),
+    ...(await measureGap(rig, groups)),
+  }));
+  gaps.push(...measured);
   const byPlain = (phase: string): number[] =>
     divide(ofPhase(gaps, phase), ofPhase(gaps, 'plain orders fill'));
   const costOf = (phase: string): number[] => ofPhase(gaps, phase, 'CPU ms each');
@@ -253,12 +279,13 @@ async function trailing(day: Day): Promise<Aim[]> {
   ];
 }
 
-async function closeOut({ rig, groups, rounds }: Day): Promise<Aim[]> {
-  const measured: Phases[] = [];
-  while (measured.length < rounds)
-    measured.push({ ...(await measurePlainGap(rig, groups)), closed: await measureCloseOut(rig, groups) });
+async function closeOut(day: Day): Promise<Aim[]> {
+  const { groups } = day;
   const title = `${groups} accounts are closed out`;
-  printPhases(title, measured);
+  const measured = await inPhases(day, title, async (rig) => ({
+    ...(await measurePlainGap(rig, groups)),
+    closed: await measureCloseOut(rig, groups),
+  }));
   const allowed = ofPhase(measured, 'plain orders fill').map((seconds) => 2 * seconds + CONFIRMING_SECONDS);
   const ratios = divide(ofPhase(measured, 'closed'), allowed);
   return [

@@ -1,14 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { decideTransfer } from '../../src/db/money/transfers';
-import { createApiKey } from '../../src/db/operators/api-keys';
-import { importInstruments } from '../../src/db/trading/instruments';
-import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { anInstrument, PROFIT } from '../../test/money/funded-account';
 import { TESTER } from '../../test/support/author';
 import type { Round } from './cases';
 import { startWatch, type Watch } from './group-watch';
 import { load } from './measurements';
 import { anOrderBody, postOrder } from './order-requests';
+import { functionsOf } from './own-functions';
 import { withCost, type CalibratedRig } from './settling';
 
 /** One price puts many margin accounts into close-out. */
@@ -24,6 +21,7 @@ export const CLOSE_OUT = {
 } as const;
 
 async function openAccounts(rig: CalibratedRig, count: number): Promise<string[]> {
+  const { importInstruments, changeTradingRule, decideTransfer, createApiKey } = functionsOf(rig);
   const { pool, apiUrl } = rig;
   const { reason, by } = TESTER;
   const { marginRate, deposit: amount, quantity } = TERMS;
@@ -88,6 +86,7 @@ export async function measureCloseOut(rig: CalibratedRig, count: number): Promis
     accountIds,
   );
   const round = { ...times, [CLOSE_OUT.orders]: await atVenue(watch), [CLOSE_OUT.once]: once };
+  const { changeTradingRule } = functionsOf(rig);
   // Later parts are measured without margin accounts.
   for (const accountId of accountIds)
     await changeTradingRule(rig.pool, { accountId, margin: null, reason: TESTER.reason }, TESTER.by);

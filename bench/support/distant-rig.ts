@@ -53,7 +53,7 @@ export async function startDistantRig(
     Promise.all([postgres.delay(postgresMs), temporal?.delay(temporalMs)]);
   return {
     ...rig,
-    clients: await openRetailClients(rig, options.root, options.accounts),
+    clients: await openRetailClients(rig, options.accounts),
     withDelays: async (delays, work) => {
       await setDelays(delays);
       try {

@@ -1,8 +1,8 @@
-import { countUnprotectedGroups } from '../../src/db/order-groups/protection';
 import { IS_OPEN } from '../../src/db/orders/open-orders';
 import { pollUntil } from '../../src/platform/repeat';
 import { schemaOf } from '../../src/venues/kit/open-journal';
 import type { Round } from './cases';
+import { functionsOf } from './own-functions';
 import type { Rig } from './rig';
 
 const PATIENCE_MS = 300_000;
@@ -32,7 +32,9 @@ export const TROUBLE = {
   unprotected: 'positions reported as unprotected',
 } as const;
 
-export async function startWatch({ pool, env }: Rig): Promise<Watch> {
+export async function startWatch(rig: Rig): Promise<Watch> {
+  const { pool, env } = rig;
+  const { countUnprotectedGroups } = functionsOf(rig);
   const value = async (sql: string, ...values: unknown[]): Promise<number> =>
     Number((await pool.query<{ value: unknown }>(sql, values)).rows[0]?.value);
   const lastId = await value('select coalesce(max(id), 0) as value from orders');

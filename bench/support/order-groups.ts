@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
 import { Tekil } from '../../src/client/tekil';
-import { importSamples } from '../../src/db/trading/instruments';
 import { pollUntil } from '../../src/platform/repeat';
 import { anInstrument } from '../../test/money/funded-account';
 import { TESTER } from '../../test/support/author';
@@ -8,6 +7,7 @@ import type { Round } from './cases';
 import { load, percentile } from './measurements';
 import { waitForVenue } from './order-lives';
 import { anOrderBody, submitOrder } from './order-requests';
+import { functionsOf } from './own-functions';
 import { ACCOUNT_ID, type Rig } from './rig';
 
 const SYMBOL = 'EURUSD';
@@ -35,8 +35,8 @@ function clientOf({ apiUrl, apiKey }: Rig): Tekil {
   return new Tekil({ url: apiUrl, apiKey, timeoutMs: TIMEOUT_MS });
 }
 
-export async function allowStops({ pool }: Rig): Promise<void> {
-  await importSamples(pool, [anInstrument(SYMBOL, { stopOrders: 'stop' })], TESTER);
+export async function allowStops(rig: Rig): Promise<void> {
+  await functionsOf(rig).importSamples(rig.pool, [anInstrument(SYMBOL, { stopOrders: 'stop' })], TESTER);
 }
 
 async function prepare(rig: Rig): Promise<void> {

@@ -1,14 +1,9 @@
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
-import type * as Transfers from '../../src/db/money/transfers';
-import type * as Keys from '../../src/db/operators/api-keys';
-import type * as Instruments from '../../src/db/trading/instruments';
-import type * as Rules from '../../src/db/trading/trading-rules';
 import type { OrderKey } from '../../src/domain/order';
 import { pollUntil } from '../../src/platform/repeat';
 import { anInstrument, PROFIT } from '../../test/money/funded-account';
 import { TESTER } from '../../test/support/author';
 import { anOrderBody, postOrder } from './order-requests';
+import { functionsOf } from './own-functions';
 import type { Rig } from './rig';
 
 /** Margin accounts that pay a commission, and their market orders. */
@@ -23,13 +18,8 @@ export interface RetailClients {
   readonly waitForFills: (orders: readonly OrderKey[], intervalMs?: number) => Promise<void>;
 }
 
-/** @param root the rig's build, whose own functions fit its schema */
-export async function openRetailClients(rig: Rig, root: string, count: number): Promise<RetailClients> {
-  const fromBuild = createRequire(join(root, 'dist', 'src', 'db', 'pool.js'));
-  const { importInstruments } = fromBuild('./trading/instruments') as typeof Instruments;
-  const { changeTradingRule } = fromBuild('./trading/trading-rules') as typeof Rules;
-  const { decideTransfer } = fromBuild('./money/transfers') as typeof Transfers;
-  const { createApiKey } = fromBuild('./operators/api-keys') as typeof Keys;
+export async function openRetailClients(rig: Rig, count: number): Promise<RetailClients> {
+  const { importInstruments, changeTradingRule, decideTransfer, createApiKey } = functionsOf(rig);
   const { pool } = rig;
   const { symbol } = RETAIL_TERMS;
   const { reason, by } = TESTER;

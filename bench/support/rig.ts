@@ -75,6 +75,7 @@ export interface RigOptions {
 /** An installation of Tekil. Several can share the servers. */
 export interface Rig extends Servers {
   readonly id: string;
+  readonly root: string;
   readonly env: Env;
   readonly apiUrl: string;
   readonly apiKey: string;
@@ -113,7 +114,7 @@ export async function startRig(defer: Defer, servers: Servers, options: RigOptio
   }
   return {
     ...servers,
-    ...{ id, env, apiKey, pool, services, tekil },
+    ...{ id, root, env, apiKey, pool, services, tekil },
     apiUrl: `http://127.0.0.1:${env.API_PORT}`,
     gateUrl: env.QUOTE_GATE_URL,
     databaseUrl: env.DATABASE_URL,
