@@ -27,19 +27,26 @@ export function planByKey(scope: 'session' | 'local'): string {
   return `set ${scope} plan_cache_mode = force_generic_plan; set ${scope} enable_seqscan = off; set ${scope} jit = off`;
 }
 
+/** Any plan is fast enough for a table of this size. */
+const FEW_ROWS = 500;
+
 /**
- * SQL that discards a connection's plans whenever the number of rows that were inserted into a table has doubled. A plan for a
- * small table may read all of it, and would stay until the table is analyzed.
+ * SQL that discards a connection's plans if the number of rows that were inserted into a table has doubled since it last did so. A plan
+ * for a small table may read all of it, and would stay until the table is analyzed. Tables that grow together cause one discard.
  */
 export const REFRESH_PLANS = `
   do $$ declare
-    sizes text := (
-      select coalesce(sum(floor(ln(1 + pg_stat_get_tuples_inserted(oid) / 500) / ln(2))), 0) from pg_class
+    planned jsonb := nullif(current_setting('tekil.planned_for', true), '');
+    sizes jsonb := (
+      select coalesce(jsonb_object_agg(oid, ${FEW_ROWS} + pg_stat_get_tuples_inserted(oid)), '{}') from pg_class
       where relkind = 'r' and relnamespace = (select to_regnamespace(quote_ident(current_schema()))));
   begin
-    if sizes is distinct from current_setting('tekil.planned_for', true) then
+    -- The quotient is 0 after a reset of the statistics.
+    if planned is null or exists (
+      select from jsonb_each(sizes) where value::bigint / coalesce((planned -> key)::bigint, ${FEW_ROWS}) <> 1)
+    then
       discard plans;
-      perform set_config('tekil.planned_for', sizes, false);
+      perform set_config('tekil.planned_for', sizes::text, false);
     end if;
   end $$`;
 
@@ -116,13 +123,15 @@ function checkConnections(pool: Pool, intervalMs: number, logger: Logger): void 
 }
 
 /** The settings of a connection. PgBouncer refuses connections that send them as startup parameters, so they are a statement. */
-function sessionSettings({ statementTimeoutMs, schema, readsByKey }: PoolOptions): string {
+function sessionSettings({ statementTimeoutMs, schema, readsByKey, checkIntervalMs }: PoolOptions): string {
   return `
     set statement_timeout = ${statementTimeoutMs};
     set lock_timeout = ${statementTimeoutMs};
     set idle_in_transaction_session_timeout = ${statementTimeoutMs * 2};
     ${schema === undefined ? '' : `set search_path = ${escapeIdentifier(schema)};`}
     ${readsByKey === true ? `${planByKey('session')};` : ''}
+    -- Without the present sizes, the first check would discard the plans that were just made.
+    ${checkIntervalMs === undefined ? '' : `${REFRESH_PLANS};`}
     -- The rules about parked executions and partitions depend on it, and the server's default can differ.
     set default_transaction_isolation = 'read committed'`;
 }

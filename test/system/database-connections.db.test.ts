@@ -4,6 +4,7 @@ import { createPool, firstRow, type Pool } from '../../src/db/pool';
 import { inTransaction } from '../../src/db/transaction';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
+import { REFRESH_PLANS } from '../../src/platform/postgres-pool';
 import { requireSafeDatabase } from '../../src/services/shared/process-resources';
 import { serverAddress } from '../support/environment';
 import { startTcpRelay, type TcpRelay } from '../support/tcp-relay';
@@ -96,6 +97,38 @@ describe('a transaction', () => {
   });
 });
 
+test('a connection plans again when a table has doubled since its last plans, or the statistics were reset', async () => {
+  const database = await createTestDatabase();
+  await database.pool.query(`
+    create table a (); create table b ();
+    create function planned_at() returns text language plpgsql immutable as 'begin return clock_timestamp(); end'`);
+  const limits = { size: 1, statementTimeoutMs: 20_000, connectTimeoutMs: 20_000, checkIntervalMs: 600_000 };
+  const pool = createPool(
+    { connectionString: database.url, applicationName: 'test', ...limits },
+    silentLogger(),
+  );
+  const plannedAt = async () =>
+    (await firstRow(pool, { name: 'at', text: 'select planned_at() as at' }))?.['at'];
+  const plansAfter = async (change: string): Promise<boolean> => {
+    const before: unknown = await plannedAt();
+    await pool.query(`${change}; select pg_stat_force_next_flush()`);
+    await pool.query(REFRESH_PLANS);
+    return (await plannedAt()) !== before;
+  };
+  const add = (table: string, rows: number) =>
+    plansAfter(`insert into ${table} select from generate_series(1, ${rows})`);
+  try {
+    expect(await add('b', 400)).toBe(false);
+    expect(await add('a', 500)).toBe(true);
+    expect(await add('b', 899)).toBe(false);
+    expect(await add('b', 1)).toBe(true);
+    expect(await plansAfter('select pg_stat_reset()')).toBe(true);
+  } finally {
+    await pool.end();
+    await database.drop();
+  }
+});
+
 describe('a pool that checks its connections', () => {
   let relay: TcpRelay;
   let pool: Pool;
@@ -143,10 +176,10 @@ describe('a pool that checks its connections', () => {
 
   test('leaves a transaction alone, and checks its connection afterwards', async () => {
     const isChecked = {
-      text: `select current_setting('tekil.planned_for', true) is not null as "isChecked"`,
+      text: `select current_setting('tekil.planned_for', true) <> '' as "isChecked"`,
     };
     const during = await inTransaction(pool, async (connection) => {
-      await connection.query('set transaction read only; select pg_sleep(0.2)');
+      await connection.query('set transaction read only; reset tekil.planned_for; select pg_sleep(0.2)');
       return firstRow(connection, isChecked);
     });
     expect([during, await firstRow(pool, isChecked)]).toEqual([{ isChecked: false }, { isChecked: true }]);
