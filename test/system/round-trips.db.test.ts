@@ -56,7 +56,7 @@ test('a closing order and a batch of events need no further round trip', async (
   const account = await market.accountA();
   await market.hold({ EURUSD: '1.07' });
   const close = () => advanceCloseOut(market.parts, account.accountId, ['EURUSD']);
-  expect(await roundTripsOf(close)).toBe(13);
+  expect(await roundTripsOf(close)).toBe(11);
   expect(await account.closingOrders()).toEqual([WHOLE]);
   const publish = async () => {
     await numberEvents(market.pool);

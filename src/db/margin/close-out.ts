@@ -110,7 +110,10 @@ async function tryHoldings(planning: Planning, accountId: string, given: StoredC
   if (verdict.verdict !== 'open') return passOver(refusalIn(symbol, verdict.reason));
   const spared = await spareHoldings(planning, accountId, situation, next);
   if (spared !== undefined) return tryHoldings(planning, accountId, spared);
-  const valuation = await valueCloseOut(connection, accountId, situation);
+  const [valuation, earlierCancels] = await together([
+    valueCloseOut(connection, accountId, situation),
+    listEarlierCancels(connection, accountId, symbol),
+  ]);
   const plan = planCloseOut(situation, valuation);
   if (plan.place === undefined) return { plan, symbol };
   const { venue, ...unrouted } = plan.place;
@@ -121,7 +124,6 @@ async function tryHoldings(planning: Planning, accountId: string, given: StoredC
     given,
   );
   if (typeof stored === 'string') return passOver(stored);
-  const earlierCancels = await listEarlierCancels(connection, accountId, symbol);
   const evidence = evidenceOf(situation, valuation, plan, earlierCancels);
   const { equity, maintenanceMargin, currency } = evidence;
   await recordAction(connection, {
@@ -245,10 +247,12 @@ async function storeClosingOrder(
     (each) => each.kind === 'closing' && each.clientOrderId.startsWith(prefix),
   );
   const lastNumber = last === undefined ? 0 : childNumber(last.clientOrderId);
-  const clientOrderId = await findFreeId(connection, accountId, prefix, lastNumber, MAX_SKIPPED_IDS);
+  const [clientOrderId, undo] = await together([
+    findFreeId(connection, accountId, prefix, lastNumber, MAX_SKIPPED_IDS),
+    setSavepoint(connection, 'closing'),
+  ]);
   const terms = { type: 'market', timeInForce: 'ioc', reduceOnly: true, closeOut: true } as const;
   const command = childCommand({ accountId, clientOrderId, ...order, ...terms }, situation.nowMs, rules);
-  const undo = await setSavepoint(connection, 'closing');
   const sentBy = { keyId: SENDER, requestId: command.requestId };
   const { stored, result } = await storeOrder(
     connection,
