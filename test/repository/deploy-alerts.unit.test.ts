@@ -56,11 +56,8 @@ describe('the alert rules', () => {
     ({ alert, labels, annotations }) => {
       const page = readFileSync(join(packageRoot(), 'docs', 'operations.md'), 'utf8');
       const section = annotations['runbook']!.replace(/^docs\/(operations\.md)?/, '');
-      const row = new RegExp(
-        `^\\| \`${alert}\` +\\| ${labels['severity']!} +\\|.*\\(${section}\\) +\\|$`,
-        'm',
-      );
-      expect(page).toMatch(row);
+      const list = page.split(`\nA \`${labels['severity']!}\` means`)[1]?.split('\n\n')[1];
+      expect(list?.split('\n')).toContain(`- [\`${alert}\`](${section})`);
     },
   );
 });
