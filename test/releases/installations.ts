@@ -50,3 +50,16 @@ export const hasPlans = isFrom('0.7.0');
 export const CALLED = 'called';
 /** The user name of somebody who has signed on, and has given that account its display name. */
 export const PERSON = 'dealer';
+
+/** True if a version has backends, closes and idempotency keys, so that its installations have the following. */
+export const hasBackend = isFrom('0.8.0');
+
+/** The name of the key that has opened the two accounts below. */
+export const BACKEND = 'backend';
+/** It is closed. */
+export const DEPARTED = 'departed';
+/** It is closing its position, and the sale is at the venue. */
+export const CLOSING = 'closing';
+export const CLOSE = { path: `/v1/positions/${GOLD}/close`, closeId: 'tap', sale: 'close:tap:1' };
+/** Its limit was set by a request with an idempotency key, and then corrected. */
+export const MAX_OPEN_ORDERS = { keyed: 5, corrected: 7 };

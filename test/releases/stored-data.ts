@@ -19,10 +19,12 @@ import {
   rowsOf,
   statementsOf,
   storeJournal,
+  storesBackend,
   storesMargin,
   storesPlans,
   venueOf,
 } from './stored';
+import { testBackendData } from './stored-backend';
 
 /** The routes whose answers are stored. */
 const ONCE_ONLY = ['/v1/orders', '/v1/order-groups', '/v1/operator/transfers', '/v1/operator/charges'];
@@ -62,9 +64,9 @@ export function testMigration(release: string, layout: DedupLayout, leastReads: 
     await api.stop();
   });
 
-  const repeat = ({ method, path, key, body }: RecordedRequest) =>
+  const repeat = ({ method, path, key, body, headers }: RecordedRequest) =>
     send(api.port, method, path, {
-      headers: { authorization: `Bearer ${keys[key]}`, 'content-type': 'application/json' },
+      headers: { authorization: `Bearer ${keys[key]}`, 'content-type': 'application/json', ...headers },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
 
@@ -132,6 +134,8 @@ export function testStoredData(records: readonly string[]): void {
         expect(await statusOf('elsewhere', 'GET', '/v1/orders')).toBe(403);
       });
 
+      if (storesBackend(release)) testBackendData(release, repeat, pool);
+
       test('has positions that agree with their fills, also after a late correction', async () => {
         const differences: unknown[] = [];
         const verify = (): Promise<number> =>
@@ -139,7 +143,8 @@ export function testStoredData(records: readonly string[]): void {
         expect(await verify()).toBe(
           (venueOf(release) === SECOND ? 3 : 2) +
             (storesMargin(release) ? 2 : 0) +
-            (storesPlans(release) ? 2 : 0),
+            (storesPlans(release) ? 2 : 0) +
+            (storesBackend(release) ? 1 : 0),
         );
         const order = { accountId: 'fund', clientOrderId: 'long', symbol: 'EURUSD', side: 'buy' } as const;
         const bust = {

@@ -25,11 +25,13 @@ import {
   executionsOf,
   keysOf,
   startReleasedTemporal,
+  storesBackend,
   storesGroups,
   storesMargin,
   storesPlans,
   venueOf,
 } from './stored';
+import { testBackendClients } from './stored-backend';
 
 export type Report = Partial<ExecutionEvent> & Pick<ExecutionEvent, 'type'>;
 
@@ -285,6 +287,8 @@ function testRecord(release: string): void {
       );
     }
   }
+
+  if (storesBackend(release)) testBackendClients(release, () => system);
 
   test('have no workflow that still runs', async () => {
     const { client, close } = await temporalClient(temporal.address);

@@ -17,7 +17,15 @@ import { startPostgres } from '../../src/dev/postgres';
 import { startTemporal, type TemporalServer } from '../../src/dev/temporal';
 import { packageRoot } from '../../src/platform/package-root';
 import { createEmptyDatabase, type TestDatabase } from '../support/test-database';
-import { hasGroups, hasMargin, hasPlans, INSTALLATIONS, UNSENT_EXITS, type Venue } from './installations';
+import {
+  hasBackend,
+  hasGroups,
+  hasMargin,
+  hasPlans,
+  INSTALLATIONS,
+  UNSENT_EXITS,
+  type Venue,
+} from './installations';
 import type { RecordedRequest } from './recorder/running-release';
 
 /**
@@ -75,6 +83,8 @@ export const storesGroups = (release: string): boolean => hasGroups(recordOf(rel
 export const storesMargin = (release: string): boolean => hasMargin(recordOf(release).version);
 
 export const storesPlans = (release: string): boolean => hasPlans(recordOf(release).version);
+
+export const storesBackend = (release: string): boolean => hasBackend(recordOf(release).version);
 
 export interface ReleasedMigration {
   readonly sha256: string;

@@ -6,7 +6,7 @@ import { startTemporal } from '../../../src/dev/temporal';
 import { writeHistory } from '../../support/history-file';
 import { temporalClient } from '../../support/temporal-client';
 import { waitFor } from '../../support/wait-for';
-import { CLOSED_OUT, LEVERAGED } from '../installations';
+import { CLOSED_OUT, CLOSING, LEVERAGED } from '../installations';
 import { hideMachine, type Machine } from './hide-machine';
 import { ACCOUNT } from './trader';
 
@@ -22,7 +22,7 @@ export async function dumpWorkflows(dataDir: string, folder: string, machine: Ma
   const { client, close } = await temporalClient(server.address);
   const histories = join(folder, 'histories');
   mkdirSync(histories);
-  const accounts = `'${ACCOUNT}', '${LEVERAGED}', '${CLOSED_OUT}'`;
+  const accounts = `'${ACCOUNT}', '${LEVERAGED}', '${CLOSED_OUT}', '${CLOSING}'`;
   const query = `WorkflowType in ('orderWorkflow', 'orderGroupWorkflow') and TekilAccountId in (${accounts})`;
   for await (const { workflowId, runId } of client.workflow.list({ query })) {
     const name = workflowId.replace(`order:${ACCOUNT}:`, '').replace(`:${ACCOUNT}`, '').replaceAll(':', '-');

@@ -23,6 +23,8 @@ export interface RecordedRequest {
   /** The name of the API key. */
   readonly key: string;
   readonly body?: unknown;
+  /** Further headers, with names in lower case. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly status: number;
   /** The exact text. */
   readonly answer: string;
@@ -30,7 +32,13 @@ export interface RecordedRequest {
 
 export type Details = Readonly<Record<string, unknown>>;
 
-type Request = [key: string, method: RecordedRequest['method'], path: string, body?: unknown];
+export type Request = [
+  key: string,
+  method: RecordedRequest['method'],
+  path: string,
+  body?: unknown,
+  headers?: RecordedRequest['headers'],
+];
 
 const programOf = (checkout: string): string => join(checkout, 'dist', 'src', 'cli', 'main.js');
 
@@ -167,15 +175,15 @@ export class RunningRelease {
     return JSON.parse(answer) as Answer;
   }
 
-  async #send([key, method, path, body]: Request): Promise<RecordedRequest> {
+  async #send([key, method, path, body, headers]: Request): Promise<RecordedRequest> {
     const response = await fetch(`${this.system.apiUrl}${path}`, {
       method,
-      headers: { authorization: `Bearer ${this.keys[key]}`, 'content-type': 'application/json' },
+      headers: { authorization: `Bearer ${this.keys[key]}`, 'content-type': 'application/json', ...headers },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
       signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     });
     const answer = await response.text();
-    return { method, path, key, ...(body === undefined ? {} : { body }), status: response.status, answer };
+    return { method, path, key, body, headers, status: response.status, answer };
   }
 
   /** Calls the control API of a simulated venue. */

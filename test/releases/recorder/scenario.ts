@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { filesOf } from '../../../src/dev/data-directory';
 import { findRecordedProcess } from '../../../src/dev/process-record';
-import { hasGroups, hasMargin, hasPlans, MAIN, SECOND } from '../installations';
+import { hasBackend, hasGroups, hasMargin, hasPlans, MAIN, SECOND } from '../installations';
+import { storeBackend, storeOpenClose } from './backend';
 import { readGroups, storeGroups } from './groups';
 import { storeMargin } from './margin';
 import { storePlan } from './plans';
@@ -27,6 +28,8 @@ export async function storeEverything(trader: Trader, expireAt: Date): Promise<v
   await storeStatement(trader);
   if (venue === SECOND) await storeRoutedOrders(release);
   if (hasMargin(release.version)) await storeMargin(release);
+  // Before the plans are read, because it adds accounts to one.
+  if (hasBackend(release.version)) await storeBackend(release);
   if (hasPlans(release.version)) await storePlan(release, expireAt);
   if (hasGroups(release.version)) await storeGroups(trader);
   await storeOpenOrders(trader, expireAt);
@@ -246,6 +249,7 @@ async function storeOpenOrders(trader: Trader, expireAt: Date): Promise<void> {
   await trader.submit('not-cancelled');
   await trader.cancel('not-cancelled');
   await trader.report('not-cancelled', 'CANCEL_REJECTED', 1, { attempt: 1, reason: 'too late' });
+  if (hasBackend(trader.release.version)) await storeOpenClose(trader.release);
   await trader.submit('being-cancelled');
   await trader.cancel('being-cancelled');
   await trader.submit('being-replaced');
