@@ -1,14 +1,16 @@
 import { buildIfStale } from './lib/build.mjs';
 import { installPackages, providePrograms, requireDownloadTools } from './lib/set-up.mjs';
+import { capacityOf } from './lib/test-jobs.mjs';
 import { runCheck, runSuite, withTotals } from './lib/test-run.mjs';
-import { withTestServers } from './lib/test-servers.mjs';
+import { externalServers, withTestServers } from './lib/test-servers.mjs';
 
 // `npm test` needs only what `npm start` needs. `npm run check` is the part of it that needs no server.
 
 /** The build checks the types. */
 const CHECKS = ['lint', 'format:check', 'arch', 'dead'];
-/** Tests with servers wait much, so there is one more job than a small machine has cores. */
-const SLOTS = { computing: 3 };
+/** A PostgreSQL that runs already may have connections only for the jobs of two cores. */
+const { jobs, connections } = 'DATABASE_URL' in externalServers() ? capacityOf(2) : capacityOf();
+const SLOTS = { computing: jobs };
 
 const args = process.argv.slice(2).filter((arg) => arg !== '--without-servers');
 const withServers = !process.argv.includes('--without-servers');
@@ -28,7 +30,7 @@ async function withSetUp(runFiles) {
 async function runTests(runFiles) {
   const node = await providePrograms({ withServers });
   const run = (addresses) => runFiles({ node, addresses });
-  await (withServers ? withTestServers(run) : run({}));
+  await (withServers ? withTestServers(run, connections) : run({}));
 }
 
 async function runChecks() {

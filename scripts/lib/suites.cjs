@@ -133,10 +133,19 @@ function loadOf(name) {
  * A mock, and the runtime of Temporal's workers, would also apply to the other files in a process. An inner module of kafkajs that an
  * earlier file has loaded could no longer be repaired.
  */
-function canShareProcess(name) {
-  if (!['db', ...WITHOUT_SERVERS].includes(kindOf(name)) || loadOf(name) !== 'computing') return false;
+function needsOwnProcess(name) {
   const source = readFileSync(`${__dirname}/../../test/${name}.test.ts`, 'utf8');
-  return !/jest\.mock\(|Runtime\.install\(|from 'kafkajs\/src\//.test(source);
+  return /jest\.mock\(|Runtime\.(install|instance)\(|installRuntime\(|from 'kafkajs\/src\//.test(source);
 }
 
-module.exports = { KINDS, canShareProcess, loadOf, suiteOf };
+function canShareProcess(name) {
+  if (!['db', ...WITHOUT_SERVERS].includes(kindOf(name)) || loadOf(name) !== 'computing') return false;
+  return !needsOwnProcess(name);
+}
+
+/** The short tests of workflows share one process, with the runtime of test/support/test-worker.ts. */
+function canShareRuntime(name) {
+  return kindOf(name) === 'workflow' && suiteOf(name) === 'servers' && !needsOwnProcess(name);
+}
+
+module.exports = { KINDS, canShareProcess, canShareRuntime, loadOf, suiteOf };

@@ -1,9 +1,20 @@
 import { createHash } from 'node:crypto';
-import { canShareProcess, loadOf } from './suites.cjs';
+import { availableParallelism } from 'node:os';
+import { canShareProcess, canShareRuntime, loadOf } from './suites.cjs';
 import { expectedSeconds } from './test-times.mjs';
 
-/** A process needs seconds to load Tekil's modules. With fewer than these, a core would be idle at the end. */
-const SHARED_PROCESSES = 6;
+const MIN_JOBS = 3;
+/** Each job needs memory, and all of them use the same servers. */
+const MAX_JOBS = 8;
+const CONNECTIONS_PER_JOB = 70;
+
+/** Returns how much `npm test` does at once on a machine. */
+export function capacityOf(cores = availableParallelism()) {
+  // Tests with servers wait much, so there is one more job than there are cores.
+  const jobs = Math.min(Math.max(cores + 1, MIN_JOBS), MAX_JOBS);
+  // A process needs seconds to load Tekil's modules. With fewer than two for each job, a core would be idle at the end.
+  return { jobs, sharedProcesses: 2 * jobs, connections: CONNECTIONS_PER_JOB * jobs };
+}
 
 /** A job is one process of Jest. @typedef {{ names: string[], load: 'alone' | 'computing' | 'waiting' }} Job */
 
@@ -19,14 +30,17 @@ const secondsOf = (names) => names.reduce((sum, name) => sum + expectedSeconds(n
 export function jobsOf(names, seed) {
   const rank = (name) =>
     seed === undefined ? name : createHash('sha256').update(`${seed} ${name}`).digest('hex');
-  const shared = names.filter(canShareProcess).toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
-  const mostSeconds = secondsOf(shared) / SHARED_PROCESSES;
+  const ranked = names.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
+  const shared = ranked.filter(canShareProcess);
+  const mostSeconds = secondsOf(shared) / capacityOf().sharedProcesses;
   const jobs = [];
   for (const name of shared) {
     if (jobs.length > 0 && secondsOf(jobs.at(-1).names) < mostSeconds) jobs.at(-1).names.push(name);
     else jobs.push(jobOf(name));
   }
-  jobs.push(...names.filter((name) => !shared.includes(name)).map(jobOf));
+  const workflows = ranked.filter(canShareRuntime);
+  if (workflows.length > 0) jobs.push({ names: workflows, load: 'computing' });
+  jobs.push(...names.filter((name) => !shared.includes(name) && !workflows.includes(name)).map(jobOf));
   const isAlone = (job) => Number(job.load === 'alone');
   return jobs.toSorted((a, b) => isAlone(b) - isAlone(a) || secondsOf(b.names) - secondsOf(a.names));
 }

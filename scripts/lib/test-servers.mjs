@@ -20,15 +20,16 @@ export function allServersAreExternal() {
  * Runs `work` with the three servers, and stops those that it started. Requires a build.
  * @template T
  * @param {(addresses: Record<string, string>) => Promise<T>} work
+ * @param {number} [maxConnections] of PostgreSQL
  * @returns {Promise<T>}
  */
-export async function withTestServers(work) {
+export async function withTestServers(work, maxConnections) {
   const external = externalServers();
   if (allServersAreExternal()) return work(external);
   const require = createRequire(import.meta.url);
   const { startTestServers } = require(`${ROOT}/dist/src/dev/test-servers.js`);
   return outlivingSignals(async () => {
-    const servers = await startTestServers(external);
+    const servers = await startTestServers(external, maxConnections);
     try {
       if (wasInterrupted()) throw new Error('interrupted');
       return await work(servers.addresses);

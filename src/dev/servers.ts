@@ -21,6 +21,8 @@ export interface ServersOptions {
   readonly external: Partial<ServerAddresses>;
   /** Maximum number of signals that a workflow run accepts. Default: 10,000. */
   readonly maxSignalsPerRun?: number;
+  /** Maximum number of connections that PostgreSQL accepts. Default: 200. */
+  readonly maxConnections?: number | undefined;
   /** Default: any free ports. */
   readonly ports?: Partial<Record<'postgres' | 'temporal' | 'temporalUi' | 'kafka', number>>;
   readonly terminal?: Terminal;
@@ -71,11 +73,13 @@ function postgresOf({
   external,
   dataDir,
   durable,
+  maxConnections,
   ports,
   terminal,
 }: ServersOptions): Promise<Stoppable<{ readonly url: string }>> {
   if (external.DATABASE_URL !== undefined) return externalServer({ url: external.DATABASE_URL });
-  return startPostgres({ dataDir, durable, port: ports?.postgres, terminal });
+  const settings = maxConnections === undefined ? [] : [`max_connections=${maxConnections}`];
+  return startPostgres({ dataDir, durable, settings, port: ports?.postgres, terminal });
 }
 
 function temporalOf({

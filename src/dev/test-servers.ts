@@ -13,7 +13,10 @@ const MAX_SIGNALS_PER_RUN = 1_000;
  * Starts the three servers with empty data for one test run. First stops the servers and removes the data of earlier
  * test runs in this checkout that were killed.
  */
-export async function startTestServers(external: Partial<ServerAddresses>): Promise<Servers> {
+export async function startTestServers(
+  external: Partial<ServerAddresses>,
+  maxConnections?: number,
+): Promise<Servers> {
   const checkout = createHash('sha256').update(packageRoot()).digest('hex').slice(0, 8);
   const prefix = `tekil-test-${checkout}-`;
   await removeLeftovers(prefix);
@@ -25,6 +28,7 @@ export async function startTestServers(external: Partial<ServerAddresses>): Prom
       durable: false,
       ui: false,
       external,
+      maxConnections,
       maxSignalsPerRun: MAX_SIGNALS_PER_RUN,
     });
     const stop = async (): Promise<void> => {

@@ -20,6 +20,15 @@ describe('the jobs of a suite', () => {
     expect(new Set(sequences.map(String)).size).toBe(3);
   });
 
+  test('grow with the cores, between three and eight at once', () => {
+    expect(evaluate(['test-jobs.mjs'], 'return [1, 2, 4, 64].map(capacityOf);')).toEqual([
+      { jobs: 3, sharedProcesses: 6, connections: 210 },
+      { jobs: 3, sharedProcesses: 6, connections: 210 },
+      { jobs: 5, sharedProcesses: 10, connections: 350 },
+      { jobs: 8, sharedProcesses: 16, connections: 560 },
+    ]);
+  });
+
   test('begin with the one that runs alone, and go on with the longest', () => {
     const durations = JSON.parse(readFileSync(join(__dirname, '..', 'durations.json'), 'utf8')) as Record<
       string,
@@ -37,6 +46,10 @@ describe('the jobs of a suite', () => {
     ['orders/accept-order.db', true],
     ['operators/operator-actions.db', false],
     ['system/workflow-replay.unit', false],
+    ['system/summaries.workflow', true],
+    ['system/lean-sandbox.workflow', false],
+    ['system/worker-metrics.workflow', false],
+    ['recovery/repairs.workflow', false],
     ['orders/submitting.e2e', false],
   ])('let %s share a process: %s', (name, isShared) => {
     expect(orders[0]!.find((job) => job.names.includes(name))!.names.length > 1).toBe(isShared);

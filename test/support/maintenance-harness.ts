@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { Client } from '@temporalio/client';
-import { DefaultLogger, NativeConnection, Runtime } from '@temporalio/worker';
+import { NativeConnection } from '@temporalio/worker';
 import type { MaintenanceActivities, MaintenanceDependencies } from '../../activities';
 import type { Pool } from '../../src/db/pool';
 import { silentLogger } from '../../src/platform/logger';
@@ -11,7 +11,7 @@ import { workflowBundlePath } from '../../src/temporal/worker';
 import { aTopic } from './dedup-rows';
 import { serverAddress } from './environment';
 import { aPlan } from './purging';
-import { runningWorkers } from './test-worker';
+import { provideRuntime, runningWorkers } from './test-worker';
 
 /** A client of a real Temporal server, and workers of the scheduled workflows on a task queue of their own. */
 export interface MaintenanceHarness {
@@ -24,7 +24,7 @@ export interface MaintenanceHarness {
 }
 
 export async function connectMaintenance(): Promise<MaintenanceHarness> {
-  Runtime.install({ logger: new DefaultLogger('ERROR'), shutdownSignals: [] });
+  provideRuntime();
   const connection = await NativeConnection.connect({ address: serverAddress('TEMPORAL_ADDRESS') });
   const taskQueue = `test-maintenance-${randomUUID()}`;
   const workers = runningWorkers();

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { activityInfo } from '@temporalio/activity';
 import { Client, type WorkflowHandle, type WorkflowHandleWithSignaledRunId } from '@temporalio/client';
-import { DefaultLogger, NativeConnection, Runtime } from '@temporalio/worker';
+import { NativeConnection } from '@temporalio/worker';
 import type { Activities } from '../../activities';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
@@ -14,14 +14,12 @@ import { cancelUpdate, cancelUpdateId, executionsSignal } from '../../workflows/
 import { serverAddress } from './environment';
 import { anExecutionOf, anOrderCommand } from './orders';
 import { recordingActivities, type Recorded, type RecordingOptions } from './recording-activities';
-import { runningWorkers } from './test-worker';
+import { provideRuntime, runningWorkers } from './test-worker';
 import { waitFor } from './wait-for';
 import { patientBundlePath } from './workflow-bundles';
 
 /** A stall of the machine must not repeat a step. A local activity gets 10 s of it, like a regular one. */
 const TASK_TIMEOUT_MS = 25_000;
-
-let installed = false;
 
 export interface HarnessOptions {
   readonly sandbox?: WorkflowSandbox | undefined;
@@ -91,10 +89,7 @@ export async function connectHarness({
   address = serverAddress('TEMPORAL_ADDRESS'),
   bundlePath = patientBundlePath(),
 }: HarnessOptions = {}): Promise<TemporalHarness> {
-  if (!installed) {
-    Runtime.install({ logger: new DefaultLogger('ERROR'), shutdownSignals: [] });
-    installed = true;
-  }
+  provideRuntime();
   const connection = await NativeConnection.connect({ address });
   const target = { client: new Client({ connection }), taskQueue: `test-${randomUUID()}` };
   const workers = runningWorkers();

@@ -1,4 +1,10 @@
-import type { Worker } from '@temporalio/worker';
+import { DefaultLogger, Runtime, type Worker } from '@temporalio/worker';
+
+/** A process has one runtime, which an earlier test file may have left running. */
+export function provideRuntime(): void {
+  if (Runtime._instance === undefined)
+    Runtime.install({ logger: new DefaultLogger('ERROR'), shutdownSignals: [] });
+}
 
 /** The running workers of a test. */
 export interface RunningWorkers {
