@@ -36,7 +36,7 @@ import { storeUnsentExits } from './unsent-exits';
  */
 
 /** Orders that expire do so after everything is stored, but before a test can use them. */
-const EXPIRY_MS = 6 * 60_000;
+const EXPIRY_MS = 10 * 60_000;
 const MINUTE_MS = 60_000;
 /** The account with a long position, whose rows are in a file of their own. */
 const LONG_ACCOUNT = 'fund';
@@ -101,6 +101,7 @@ async function record(
     VENUE_ANSWER_TIMEOUT_MS: '40000',
     ORDER_MAX_SIGNALS_PER_RUN: '5',
     API_ANSWER_DEADLINE_MS: '3000',
+    DATABASE_CONNECT_TIMEOUT_MS: '15000',
     VENUE_COMMISSION: COMMISSION,
   }).catch(async (error: unknown) => {
     await provider.stop();
