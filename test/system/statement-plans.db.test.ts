@@ -35,6 +35,7 @@ import { listLaterChanges } from '../../src/db/positions/fees-in-kind';
 import { findPosition } from '../../src/db/positions/positions';
 import { inTransaction } from '../../src/db/transaction';
 import { addVenueQuantity } from '../../src/db/positions/venue-positions';
+import { listTroubled } from '../../src/db/valuation/dangers';
 import { findSourceVenues } from '../../src/db/venues/venue-sources';
 import { listVenueNames, recordVenueHealth } from '../../src/db/venues/venues';
 import { hashExecution } from '../../src/domain/content-hash';
@@ -154,6 +155,8 @@ describe('no statement of a hot path scans a table:', () => {
     );
     await findMargin(pool, order.request.accountId);
     await findOrderCost(pool, { accountId: 'a', symbol: 'EURUSD', side: 'buy', quantity: '1' });
+    for (const assumed of [{ prices: {} }, { prices: {}, changes: new Map() }])
+      await inTransaction(pool, (connection) => listTroubled(connection, [], assumed));
     await listLaterChanges(pool, []);
     await listVenueNames(pool);
     await findSourceVenues(pool, ['SIM']);

@@ -1,5 +1,6 @@
 import type { PriceSnapshot } from '../../domain/margin/valuation';
 import type { MoneyEntry } from '../../domain/money';
+import { planByKey } from '../../platform/postgres-pool';
 import { allRows, type PoolClient } from '../pool';
 
 /** Values accounts as a change would leave them. It takes no lock. */
@@ -55,30 +56,40 @@ const DUE = `
   where d."accountId" = id`;
 
 /** At prices without a band and without doubt, the best case differs only if the figures are unknown. */
+const valuationOf = (source: string, assumed: string): string => `
+  select id as "accountId", case when v.equity is null then v.missing end as "missing", v.is_flat as "isFlat",
+         (not v.is_flat and best.equity + due.amount < best.maintenance_margin) is true as "fails",
+         (best.used_maintenance > greatest(best.equity + due.amount, best.maintenance_margin)) is true as "losesOrders"
+  from ${source}, lateral (
+    select close_out, margin_currency, close_out is true and ${HAS_ORDERS} as has_orders
+    from margin_rules(${assumed}) where account_id = id and symbol = '' and margin_currency is not null offset 0
+  ) r, lateral (${DUE}) due, lateral (select * from value_account(id, false, prices => $2::jsonb, draft => ${assumed}) offset 0) v
+  left join lateral (
+    select * from (select * from value_account(id, r.has_orders, valued => 'best', prices => $2::jsonb, draft => ${assumed}) offset 0) b
+    where r.close_out and (r.has_orders or (v.equity + due.amount >= v.maintenance_margin) is not true) offset 0) best on true
+  order by id`;
+
+/** Planning a valuation takes far longer than running it for a few accounts, so a connection does that once. */
+const WITH_ONE_DRAFT = {
+  name: 'value-with-draft',
+  text: valuationOf('unnest($1::text[]) given (id)', '$3::jsonb'),
+};
+const WITH_OWN_DRAFTS = { name: 'value-with-own-drafts', text: valuationOf(OWN_DRAFTS, 'own_draft') };
+
 export async function listTroubled(
   connection: PoolClient,
   ids: readonly string[],
   { prices, draft, changes, findDue }: Assumed,
 ): Promise<Troubled[]> {
-  const [source, assumed] =
-    changes === undefined ? ['unnest($1::text[]) given (id)', '$3::jsonb'] : [OWN_DRAFTS, 'own_draft'];
   const drafts = changes === undefined ? draft : JSON.stringify(ids.map((id) => changes.get(id)));
   await connection.query(PLAN_FOR_PAGES);
   const due = (await findDue?.(ids)) ?? [];
+  await connection.query(planByKey('local'));
   const rows = await allRows<Troubled>(connection, {
-    text: `
-      select id as "accountId", case when v.equity is null then v.missing end as "missing", v.is_flat as "isFlat",
-             (not v.is_flat and best.equity + due.amount < best.maintenance_margin) is true as "fails",
-             (best.used_maintenance > greatest(best.equity + due.amount, best.maintenance_margin)) is true as "losesOrders"
-      from ${source}, lateral (
-        select close_out, margin_currency, close_out is true and ${HAS_ORDERS} as has_orders
-        from margin_rules(${assumed}) where account_id = id and symbol = '' and margin_currency is not null offset 0
-      ) r, lateral (${DUE}) due, lateral (select * from value_account(id, false, prices => $2::jsonb, draft => ${assumed}) offset 0) v
-      left join lateral (
-        select * from (select * from value_account(id, r.has_orders, valued => 'best', prices => $2::jsonb, draft => ${assumed}) offset 0) b
-        where r.close_out and (r.has_orders or (v.equity + due.amount >= v.maintenance_margin) is not true) offset 0) best on true
-      order by id`,
+    ...(changes === undefined ? WITH_ONE_DRAFT : WITH_OWN_DRAFTS),
     values: [ids, prices, drafts, JSON.stringify(due)],
   });
+  // The best plans of the change's other statements can depend on their parameters.
+  await connection.query('set local plan_cache_mode = default');
   return rows.filter(({ fails, losesOrders, missing }) => fails || losesOrders || missing !== null);
 }
