@@ -9,6 +9,7 @@ import { createFilesOf, filesOf, type ProgramFiles } from './data-directory';
 import { ManagedProcess, StartError, type ProcessOptions, type RunningServer } from './managed-process';
 import { freePort } from './ports';
 import { invocationAs, postgresUser, type PostgresUser } from './postgres-user';
+import { runsWithout } from './process-info';
 import { commandFailure } from './programs/commands';
 import { postgres, type PostgresProgram } from './programs/postgres';
 import { provide } from './programs/program';
@@ -170,8 +171,8 @@ function isWorthRetrying(error: unknown, cluster: string): boolean {
 function removeStaleLock(cluster: string): boolean {
   const lock = join(cluster, 'postmaster.pid');
   try {
-    const pid = readFileSync(lock, 'utf8').split('\n')[0] ?? '';
-    if (readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(cluster)) return false;
+    const pid = Number.parseInt(readFileSync(lock, 'utf8'), 10);
+    if (!runsWithout(pid, cluster)) return false;
   } catch {
     return false;
   }

@@ -1,8 +1,8 @@
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { z } from 'zod';
 import { pollUntil } from '../platform/repeat';
+import { hasStartTime, startTimeOf } from './process-info';
 
 /** `kill` takes a pid of zero or below as a process group, which could include the caller. */
 const recordSchema = z.object({ pid: z.number().int().positive(), startedAt: z.string().min(1) });
@@ -14,7 +14,7 @@ const POLL_INTERVAL_MS = 25;
 
 /** Returns true if the recorded process is still running. */
 export function isRunning({ pid, startedAt }: ProcessRecord): boolean {
-  return startTimeOf(pid) === startedAt;
+  return hasStartTime(pid, startedAt);
 }
 
 /** Writes the identity of a running process to `file`, so that a later start can find and stop it. */
@@ -75,31 +75,4 @@ function sendSignal({ pid }: ProcessRecord, signal: NodeJS.Signals): void {
 export async function endsWithin(record: ProcessRecord, timeoutMs: number): Promise<boolean> {
   const hasEnded = (): true | undefined => (isRunning(record) ? undefined : true);
   return (await pollUntil(hasEnded, { timeoutMs, intervalMs: POLL_INTERVAL_MS })) ?? false;
-}
-
-/** Undefined if there is no process with this pid, or only a zombie. */
-export function startTimeOf(pid: number): string | undefined {
-  return process.platform === 'linux' ? startTimeFromProc(pid) : startTimeFromPs(pid);
-}
-
-/**
- * Reads fields 3 (state) and 22 (start time in ticks since boot) of /proc/PID/stat. Field 2 is the program's name in
- * parentheses and may contain spaces.
- */
-function startTimeFromProc(pid: number): string | undefined {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return fields[0] === 'Z' ? undefined : fields[19];
-  } catch {
-    return undefined;
-  }
-}
-
-function startTimeFromPs(pid: number): string | undefined {
-  try {
-    return execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], { encoding: 'utf8' }).trim() || undefined;
-  } catch {
-    return undefined;
-  }
 }

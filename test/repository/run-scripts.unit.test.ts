@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { startTimeOf } from '../../src/dev/process-record';
+import { startTimeOf } from '../../src/dev/process-info';
 import { packageRoot } from '../../src/platform/package-root';
 import { waitFor } from '../support/wait-for';
 
