@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { delimiter, dirname, join } from 'node:path';
 import { buildIfStale } from './build.mjs';
@@ -6,6 +6,8 @@ import { ROOT } from './checkout.mjs';
 import { execute, run, wasInterrupted } from './run.mjs';
 
 const OLDEST_NODE = [20, 19];
+/** The conda client of src/dev/programs/conda-forge.ts needs it. */
+const OLDEST_PYTHON_MINOR = 10;
 const INSTALL_TIMEOUT_MS = 2_400_000;
 const VERSION_TIMEOUT_MS = 60_000;
 
@@ -31,17 +33,37 @@ export async function setUpSystemTests(suite = 'system') {
   return setUp();
 }
 
-/** Fails before the packages are installed if Temporal can't be had. The check of all programs needs the build. */
+/** Fails before the packages are installed if Temporal or Kafka can't be had. The check of all programs needs the build. */
 export async function requireDownloadTools() {
-  if (areInstalled() || process.env['TEMPORAL_ADDRESS'] || process.env['TEKIL_HOME']) return;
-  for (const tool of ['python3 -m pip', 'micromamba', 'mamba', 'conda', 'temporal']) {
-    const [command, ...args] = tool.split(' ');
-    if ((await execute(command, [...args, '--version'], { timeoutMs: VERSION_TIMEOUT_MS })).code === 0)
-      return;
-  }
+  if (areInstalled() || process.env['TEKIL_HOME'] || existsSync(join(ROOT, '.tekil'))) return;
+  const pip = await execute('python3', ['-m', 'pip', '--version'], { timeoutMs: VERSION_TIMEOUT_MS });
+  const minor = /\(python 3\.(\d+)\)/.exec(pip.output)?.[1];
+  if (Number(minor) >= OLDEST_PYTHON_MINOR || (await hasOneOf('micromamba', 'mamba', 'conda'))) return;
+  if (await canDoWithoutConda({ hasPip: pip.code === 0 })) return;
   throw new Error(
-    'Python 3.10 or later with pip is missing: install it (apt: python3-pip; brew: python). It downloads the servers.',
+    `Python 3.${OLDEST_PYTHON_MINOR} or later with pip is missing: ${pythonRemedy(minor)}. It downloads the servers.`,
   );
+}
+
+async function canDoWithoutConda({ hasPip }) {
+  const { TEMPORAL_ADDRESS, KAFKA_BROKERS, KAFKA_HOME } = process.env;
+  const getsTemporal = TEMPORAL_ADDRESS || hasPip || (await hasOneOf('temporal'));
+  const getsKafka = KAFKA_BROKERS || KAFKA_HOME || (await hasOneOf('mvn'));
+  return Boolean(getsTemporal && getsKafka);
+}
+
+async function hasOneOf(...commands) {
+  for (const command of commands) {
+    if ((await execute(command, ['--version'], { timeoutMs: VERSION_TIMEOUT_MS })).code === 0) return true;
+  }
+  return false;
+}
+
+function pythonRemedy(minor) {
+  const remedy = minor === undefined ? 'install it' : `python3 is 3.${minor}, so install a later one`;
+  if (process.platform === 'darwin') return `${remedy} (brew: python)`;
+  // apt would install the same version again.
+  return minor === undefined ? `${remedy} (apt: python3-pip)` : remedy;
 }
 
 /** Installs the npm packages that are missing. */

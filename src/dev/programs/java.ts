@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { majorVersionOf, which } from './commands';
 import { fromCondaForge } from './conda-forge';
-import type { Program } from './program';
+import { packageHint, type Program } from './program';
 
 export interface JavaProgram {
   readonly path: string;
@@ -13,7 +13,7 @@ const OLDEST_MAJOR = 17;
 
 export const java: Program<JavaProgram> = {
   name: 'Java',
-  remedy: `install Java ${OLDEST_MAJOR} or later (apt: default-jre-headless)`,
+  remedy: `install Java ${OLDEST_MAJOR} or later (${packageHint({ apt: 'default-jre-headless', brew: 'temurin' })})`,
   sources: [
     { find: onMachine },
     fromCondaForge({ name: 'openjdk', version: '21.0.10', megabytes: 240 }, (folder) => {

@@ -4,7 +4,7 @@ import { run, which } from './commands';
 import { fromCondaForge } from './conda-forge';
 import { DOWNLOAD_TIMEOUT_MS, downloadOnce, findDownload, type Downloader } from './downloads';
 import { java, type JavaProgram } from './java';
-import { provide, type Program, type Source } from './program';
+import { packageHint, provide, type Program, type Source } from './program';
 
 /** Name a file of certificate authorities for other programs, e.g. behind a company's proxy. */
 const AUTHORITY_VARIABLES = ['SSL_CERT_FILE', 'NODE_EXTRA_CA_CERTS'];
@@ -30,7 +30,7 @@ class Trust {
 
 const maven: Program<string> = {
   name: 'Maven',
-  remedy: 'install it (apt: maven)',
+  remedy: `install it (${packageHint({ apt: 'maven', brew: 'maven' })})`,
   sources: [
     { find: () => which('mvn') },
     // Its only dependency is Java, which the machine may have.

@@ -1,6 +1,6 @@
 import { run, versionOf } from './commands';
 import { DOWNLOAD_TIMEOUT_MS, type Downloader } from './downloads';
-import type { Program } from './program';
+import { packageHint, type Program } from './program';
 
 /** The command of a Python 3 with pip, in this minor version or a later one. */
 export function pythonWithPip(oldestMinor: number): Program<string> {
@@ -10,7 +10,7 @@ export function pythonWithPip(oldestMinor: number): Program<string> {
   };
   return {
     name: `Python 3.${oldestMinor} or later with pip`,
-    remedy: 'install it (apt: python3-pip; brew: python)',
+    remedy: `install it (${packageHint({ apt: 'python3-pip', brew: 'python' })})`,
     sources: [{ find }],
   };
 }

@@ -4,7 +4,7 @@ import { isProgram, majorVersionOf, run, which } from './commands';
 import { fromCondaForge } from './conda-forge';
 import { DOWNLOAD_TIMEOUT_MS } from './downloads';
 import { asLastResort, unpackPackage } from './last-resort';
-import type { Program } from './program';
+import { packageHint, type Program } from './program';
 
 /** The folder that contains `postgres` and `initdb`. */
 export type PostgresProgram = Program<string>;
@@ -20,9 +20,10 @@ const DEBIAN_FOLDER = '/usr/lib/postgresql';
 export function postgres(dataMajor?: number): PostgresProgram {
   const major = dataMajor ?? MAJOR;
   const version = major === MAJOR ? VERSION : String(major);
+  const hint = packageHint({ apt: `postgresql-${major}`, brew: `postgresql@${major}` });
   const program = {
     name: `PostgreSQL ${major}`,
-    remedy: `install it (apt: postgresql-${major}; brew: postgresql@${major}), or set DATABASE_URL to the address of a running server`,
+    remedy: `install it (${hint}), or set DATABASE_URL to the address of a running server`,
     sources: [
       { find: () => onMachine((found) => found === major) },
       fromCondaForge({ name: 'postgresql', version, megabytes: 40 }, (folder) => join(folder, 'bin')),

@@ -35,10 +35,10 @@ const provided = new Map<string, Promise<unknown>>();
 
 /**
  * Provides programs. Downloads nothing unless the machine has the tools to get all of them.
- * @throws {Error} that says for each missing program how to get it
+ * @throws {Error} that says what to install
  */
 export async function provideAll(programs: readonly Program[], downloader: Downloader): Promise<void> {
-  await allOrFail(programs.map(requireObtainable));
+  await requireObtainable(programs);
   await allOrFail(programs.map((program) => provide(program, downloader)));
 }
 
@@ -49,16 +49,32 @@ export function provide<Found>(program: Program<Found>, downloader = SILENT): Pr
   return found as Promise<Found>;
 }
 
-async function requireObtainable(program: Program): Promise<void> {
+/** Names the package of this platform's package manager, for a remedy. */
+export function packageHint({ apt, brew }: Readonly<Record<'apt' | 'brew', string>>): string {
+  return process.platform === 'darwin' ? `brew: ${brew}` : `apt: ${apt}`;
+}
+
+/** Names one tool to install, however many downloads need it. */
+async function requireObtainable(programs: readonly Program[]): Promise<void> {
+  const lacking = await Promise.all(programs.map(lackingFor));
+  const tool = lacking.find((each) => each !== undefined);
+  if (tool === undefined) return;
+  const waiting = programs.filter((program, index) => program !== tool && lacking[index] === tool);
+  const names = new Intl.ListFormat('en-GB').format(waiting.map(({ name }) => name));
+  throw new Error(waiting.length === 0 ? missing(tool) : `${missing(tool)} It downloads ${names}.`);
+}
+
+/** Returns what the user has to install for the program's preferred download, or undefined if any source can serve. */
+async function lackingFor(program: Program): Promise<Program | undefined> {
   const { sources, substitute } = program;
-  if ((await findIn(program, [...sources, substitute], SILENT)) !== undefined) return;
-  const reasons: string[] = [];
+  if ((await findIn(program, [...sources, substitute], SILENT)) !== undefined) return undefined;
+  let preferred: Program | undefined;
   for (const { needs } of downloadsOf(program)) {
-    const lacking = await failuresOf(needs.map(requireObtainable));
-    if (lacking.length === 0) return;
-    reasons.push(...lacking);
+    const tool = (await Promise.all(needs.map(lackingFor))).find((each) => each !== undefined);
+    if (tool === undefined) return undefined;
+    preferred ??= tool;
   }
-  throw missing(program, reasons);
+  return preferred ?? program;
 }
 
 async function obtain<Found>(program: Program<Found>, downloader: Downloader): Promise<Found> {
@@ -73,7 +89,7 @@ async function obtain<Found>(program: Program<Found>, downloader: Downloader): P
     found = await findIn(program, sources, downloader);
   }
   found ??= await findIn(program, [substitute], downloader);
-  if (found === undefined) throw missing(program, []);
+  if (found === undefined) throw new Error(missing(program));
   return found;
 }
 
@@ -116,8 +132,8 @@ function downloadsOf({ sources }: Program): Download[] {
   return sources.flatMap(({ download }) => download ?? []);
 }
 
-function missing({ name, remedy }: Program, reasons: readonly string[]): Error {
-  return new Error(`${name} is missing: ${remedy}.${reasons.map(indented).join('')}`);
+function missing({ name, remedy }: Program): string {
+  return `${name} is missing: ${remedy}.`;
 }
 
 function indented(text: string): string {
