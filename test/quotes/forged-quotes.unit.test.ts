@@ -75,24 +75,18 @@ describe('a feed that others can send to', () => {
 
   test('only the allowed addresses are read', async () => {
     const received: string[] = [];
-    const socket = await listenUdp(
-      { host: '0.0.0.0', port: 0, senders: ['127.0.0.2'] },
-      (datagram) => received.push(datagram.toString()),
-      silentLogger(),
-    );
-    const send = async (from: string, text: string): Promise<void> => {
-      const sender = createSocket('udp4');
-      await new Promise<void>((resolve) => sender.bind(0, from, resolve));
-      await new Promise((resolve) => {
-        sender.send(text, socket.port, HOST, resolve);
-      });
-      await new Promise<void>((resolve) => sender.close(resolve));
-    };
-    await send(HOST, 'forged');
-    await send('127.0.0.2', 'real');
-    await waitFor('a datagram', () => received.length > 0);
-    expect(received).toEqual(['real']);
-    await socket.close();
+    const allow = (address: string) =>
+      listenUdp({ host: HOST, port: 0, senders: [address] }, () => received.push(address), silentLogger());
+    const listeners = [await allow('127.0.0.2'), await allow(HOST)];
+    const sender = createSocket('udp4');
+    // After the second round, both listeners have had their turn to read the first.
+    for (const round of [1, 2]) {
+      for (const { port } of listeners) sender.send('a quote', port, HOST);
+      await waitFor('a datagram', () => received.length >= round);
+    }
+    sender.close();
+    for (const listener of listeners) await listener.close();
+    expect(received).toEqual([HOST, HOST]);
   });
 });
 

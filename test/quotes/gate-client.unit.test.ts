@@ -23,10 +23,10 @@ afterEach(async () => {
 });
 
 /** Starts an HTTP server and returns its URL. */
-async function listen(answer: RequestListener, address = { host: HOST, port: 0 }): Promise<string> {
-  const server = await serve(createServer(answer), address, 0);
+async function listen(answer: RequestListener): Promise<string> {
+  const server = await serve(createServer(answer), { host: HOST, port: 0 }, 0);
   running.push(server);
-  return `http://${address.host}:${server.port}`;
+  return `http://${HOST}:${server.port}`;
 }
 
 /** Returns a URL at which no server listens. */
@@ -299,25 +299,17 @@ describe('a client of several gates', () => {
   });
 
   test('tries each address of a host name', async () => {
-    // Nothing listens on this port at 127.0.0.1.
-    const port = await freeTestPort();
-    let requests = 0;
-    await listen(
-      (_, response) => {
-        requests += 1;
-        response.end(JSON.stringify(OPEN));
-      },
-      { host: '127.0.0.2', port },
-    );
-    const url = `http://gates.test:${port}`;
-    const { askGate, failovers } = setup(url, {
-      lookUp: () => Promise.resolve(['127.0.0.1', '127.0.0.2']),
-    });
+    const gate = await startGate(OPEN);
+    const url = gate.url.replace(HOST, 'gates.test');
+    const { askGate, failovers } = setup(url, { lookUp: () => Promise.resolve(['127.0.0.2', HOST]) });
     await new Promise(setImmediate);
-    expect(await askGate(SYMBOL)).toEqual(OPEN);
-    expect(failovers).toMatchObject([{ from: `${url} (127.0.0.1)`, to: `${url} (127.0.0.2)` }]);
+    const asked = askGate(SYMBOL);
+    // Linux refuses the first address. A system that doesn't have it may stay silent.
+    jest.advanceTimersByTime(TIMEOUT_MS / 2);
+    expect(await asked).toEqual(OPEN);
     await askGate(SYMBOL);
-    expect(requests).toBe(2);
+    expect(failovers).toMatchObject([{ from: `${url} (127.0.0.2)`, to: `${url} (${HOST})` }]);
+    expect(gate.requests).toBe(2);
   });
 
   test('fails if the host name is unknown', async () => {
