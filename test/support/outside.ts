@@ -32,7 +32,9 @@ export const OUTSIDE = {
   openssl: onPath('openssl'),
   pgbouncer: onPath('pgbouncer'),
   promtool: onPath('promtool', 'prometheus'),
+  ps: onPath('ps', 'procps'),
   tshark: onPath('tshark'),
+  zsh: onPath('zsh'),
   recordings: { isPresent: () => existsSync(RECORDINGS), remedy: `of real venues, in ${RECORDINGS}` },
 };
 
@@ -62,8 +64,20 @@ type Need = keyof typeof OUTSIDE_FOR_DRILLS;
 const arePresent = (needs: readonly Need[]): boolean =>
   needs.every((need) => OUTSIDE_FOR_DRILLS[need].isPresent());
 
-/** Defines a test that is skipped if the machine lacks something. A skipped test fails `.ci/run`. */
-export const testWith = (...needs: readonly Need[]): jest.It => (arePresent(needs) ? test : test.skip);
+/** Ends the name of a skipped test that lacks nothing else. `.ci/run` looks for it. */
+export const LACKS_RECORDING = '(lacks its recording)';
+
+const skipUnrecorded = (skip: (name: string, body: () => undefined) => void) => (name: string) => {
+  skip(`${name} ${LACKS_RECORDING}`, () => undefined);
+};
+
+/** Defines a test that is skipped if the machine lacks something. CONTRIBUTING.md says when that fails `.ci/run`. */
+export function testWith(...needs: readonly Need[]): jest.It {
+  if (arePresent(needs)) return test;
+  if (!arePresent(needs.filter((need) => need !== 'recordings'))) return test.skip;
+  const each = (cases: readonly unknown[]) => skipUnrecorded(test.skip.each(cases));
+  return Object.assign(skipUnrecorded(test.skip), { each }) as unknown as jest.It;
+}
 
 export const describeWith = (...needs: readonly Need[]): jest.Describe =>
   arePresent(needs) ? describe : describe.skip;

@@ -4,9 +4,11 @@ import { text } from 'node:stream/consumers';
 import { loadStandaloneConfig } from '../../../src/config/config';
 import { ZERO, type Decimal } from '../../../src/domain/decimal';
 import { readAlpacaSettings } from '../../../src/venues/alpaca/settings';
+import { OUTSIDE } from '../../support/outside';
 import { freeTestPort } from '../../support/ports';
-import { faultOf, recorded, type Call, type Fields, type Reply } from './documents';
-import { isOpen, notFound, ok, signed, type Ledger } from './ledger';
+import { ASSET, NOT_FOUND, WRONG_KEYS } from './answers';
+import { faultOf, type Call, type Fields, type Reply } from './documents';
+import { isOpen, ok, signed, type Ledger } from './ledger';
 
 /** `lost` breaks the connection. */
 type Outcome = Reply | 'lost';
@@ -110,10 +112,11 @@ export class Front {
     const body = content === '' ? undefined : (JSON.parse(content) as Fields);
     const call = { method: request.method!, path, query: Object.fromEntries(searchParams), body };
     const line = `${call.method} ${request.url} ${content}`;
-    const fault = faultOf(call);
+    // Alpaca's documents are kept with the recordings.
+    const fault = OUTSIDE.recordings.isPresent() ? faultOf(call) : undefined;
     if (fault !== undefined) this.faults.push(`${line}: ${fault}`);
     const { 'apca-api-key-id': keyId, 'apca-api-secret-key': secret } = request.headers;
-    if (keyId !== this.env.ALPACA_KEY_ID || secret !== SECRET) return recorded('401');
+    if (keyId !== this.env.ALPACA_KEY_ID || secret !== SECRET) return WRONG_KEYS;
     const headers = path.includes('quotes') ? {} : this.#count(call);
     const pass = async () => ({ ...(await this.#answer(call)), headers });
     const found = [...this.#handlers].find(([pattern]) => pattern.test(line));
@@ -136,12 +139,8 @@ export class Front {
     if (path === '/v2/positions') return ok(await this.positions());
     if (path.startsWith('/v2/assets/')) {
       const symbol = decodeURIComponent(path.split('/')[3]!);
-      const asset = {
-        ...(recorded('an_Asset').body as Fields),
-        symbol,
-        ...(symbol.includes('/') ? COIN : {}),
-      };
-      return symbol === 'NONE' ? notFound() : ok(asset);
+      const asset = { ...ASSET, symbol, ...(symbol.includes('/') ? COIN : {}) };
+      return symbol === 'NONE' ? NOT_FOUND : ok(asset);
     }
     const quote = (symbol: string) => ({
       bp: 500,

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { decimal } from '../../../src/domain/decimal';
-import { recorded, type Call, type Fields, type Reply } from './documents';
+import { NEW_ORDER, NOT_FOUND } from './answers';
+import type { Call, Fields, Reply } from './documents';
 
 /** Keeps the orders, the activities and the account behind the front. */
 export interface Ledger {
@@ -11,7 +12,6 @@ export interface Ledger {
 }
 
 export const ok = (body: unknown): Reply => ({ status: 200, body });
-export const notFound = () => recorded('cancel_order/raises_an_exception_when_order_id_is_invalid');
 export const REPEATED = {
   status: 422,
   body: { code: 40_010_001, message: 'client_order_id must be unique' },
@@ -75,7 +75,7 @@ export class OwnLedger implements Ledger {
       return ok(all.slice(all.findIndex(({ id }) => id === query['page_token']) + 1).slice(0, 100));
     }
     const order = this.orders.findLast((each) => each['client_order_id'] === query['client_order_id']);
-    return order === undefined ? notFound() : ok(order);
+    return order === undefined ? NOT_FOUND : ok(order);
   }
 
   /** Takes an id again once its order has ended, as Alpaca may. */
@@ -83,7 +83,7 @@ export class OwnLedger implements Ledger {
     if (this.orders.some((each) => isOpen(each) && each['client_order_id'] === terms['client_order_id']))
       return REPEATED;
     const order = {
-      ...(recorded('places_a_new_Order').body as Fields),
+      ...NEW_ORDER,
       ...terms,
       id: randomUUID(),
       created_at: new Date().toISOString(),

@@ -6,9 +6,10 @@ import { join } from 'node:path';
 import { ALPACA_MOCK } from '../../support/outside';
 import { freeTestPort } from '../../support/ports';
 import { waitFor } from '../../support/wait-for';
+import { NOT_FOUND } from './answers';
 import type { Fields, Reply } from './documents';
 import { LEDGER_PATHS } from './front';
-import { notFound, ok, REPEATED, TOO_LATE, type Ledger } from './ledger';
+import { ok, REPEATED, TOO_LATE, type Ledger } from './ledger';
 
 const HEADERS = {
   'apca-api-key-id': 'drill',
@@ -63,7 +64,7 @@ export async function startMockLedger(): Promise<Ledger> {
 
 function inWordsOfAlpaca({ body }: Reply): Reply {
   const { message = '' } = body as Fields;
-  if (message.endsWith('was not found')) return notFound();
+  if (message.endsWith('was not found')) return NOT_FOUND;
   if (message.endsWith('already exists')) return REPEATED;
   if (message.endsWith('no longer cancelable')) return TOO_LATE;
   throw new Error(`alpaca-mock says: ${message}`);

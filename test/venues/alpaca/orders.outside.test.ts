@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { decimal } from '../../../src/domain/decimal';
-import { describeWith } from '../../support/outside';
+import { testWithRecordings } from '../../support/recordings';
 import { waitFor } from '../../support/wait-for';
+import { NO_MONEY, WRONG_KEYS } from './answers';
 import { recorded, type Fields } from './documents';
 import { ok, OwnLedger, REPEATED } from './ledger';
 import {
@@ -21,11 +22,11 @@ let stage: Stage;
 const recordedFills = () => (recorded('TradeActivity').body as Fields[]).toReversed();
 const atVenue = ({ id }: { id: string }) => ledger.orders.find((each) => each['client_order_id'] === id)!;
 const UA_FILLS = ['309 at 7.35', '371 at 7.35'];
-/** The recorded purchases of 371 and 309, with new ids. */
 const fillsOfUa = () =>
-  recordedFills()
-    .filter(({ symbol, side }) => symbol === 'UA' && side === 'buy')
-    .map((fill) => ({ ...fill, id: randomUUID() }));
+  [
+    { qty: '371', cum_qty: '371' },
+    { qty: '309', cum_qty: '680' },
+  ].map((fill) => ({ ...fill, id: randomUUID(), symbol: 'UA', side: 'buy', price: '7.35' }));
 
 /** Submits an order that has these fills when Alpaca answers its POST. */
 async function trade(fills: readonly Fields[], quantity?: string, then?: (order: Fields) => void) {
@@ -47,7 +48,7 @@ async function listLate(fills: readonly { id: string }[]) {
   for (const { id } of fills) stage.front.delayed.delete(id);
 }
 
-describeWith('recordings')('the whole system with alpaca-adapter', () => {
+describe('the whole system with alpaca-adapter', () => {
   beforeAll(async () => {
     stage = await startStage(ledger);
   });
@@ -56,7 +57,7 @@ describeWith('recordings')('the whole system with alpaca-adapter', () => {
   });
   afterAll(() => stage.stop());
 
-  test('books the 17 recorded orders', async () => {
+  testWithRecordings('books the 17 recorded orders', async () => {
     const fills = recordedFills();
     const ids = [...new Set(fills.map((fill) => fill['order_id']))];
     const orders = await Promise.all(ids.map((id) => trade(fills.filter((fill) => fill['order_id'] === id))));
@@ -80,10 +81,10 @@ describeWith('recordings')('the whole system with alpaca-adapter', () => {
   test('rejects what Alpaca refuses, and looks an order up after any other answer', async () => {
     await ledger.setPrice('SPY', '500.25');
     const refused = stage.anOrder();
-    stage.front.next(refused.post, () => recorded('new_order/raises_an_exception_when_buying_power'));
+    stage.front.next(refused.post, () => NO_MONEY);
     await refused.submit();
     expect(await refused.reaches('REJECTED')).toMatchObject({ rejectionReason: 'insufficient buying power' });
-    const replies = [REPEATED, recorded('401'), { status: 404, body: '<html>' }, { status: 429 }];
+    const replies = [REPEATED, WRONG_KEYS, { status: 404, body: '<html>' }, { status: 429 }];
     const orders = replies.map((reply) => {
       const order = stage.anOrder();
       stage.front.next(order.post, (pass) => pass().then(() => reply));

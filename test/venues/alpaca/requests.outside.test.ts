@@ -12,12 +12,22 @@ import { openAlpacaFeed, readQuotes } from '../../../src/venues/alpaca/quotes';
 import { TradingApi } from '../../../src/venues/alpaca/trading-api';
 import { NotSentError, type VenueReport } from '../../../src/venues/kit';
 import { fakeClock } from '../../support/fake-clock';
-import { describeWith } from '../../support/outside';
+import { testWithRecordings } from '../../support/recordings';
 import { aCommand, anIdentifiedCommand } from '../../support/venue-commands';
+import { ASSET, NEW_ORDER, NO_MONEY, NOT_FOUND, WRONG_KEYS } from './answers';
 import { faultOf, recorded, recordedQuotes, type Fields, type Reply } from './documents';
 import { Front, SECRET } from './front';
 import { isOpen, ok, OwnLedger } from './ledger';
 import { tekil } from './stage';
+
+const UNKNOWN_ORDER = 'cancel_order/raises_an_exception_when_order_id_is_invalid';
+const ANOTHER_ORDER = {
+  id: '1',
+  client_order_id: 'theirs',
+  symbol: 'SPY',
+  side: 'buy',
+  created_at: '2026-03-14T09:00:00Z',
+};
 
 let ledger: OwnLedger;
 let front: Front;
@@ -34,8 +44,31 @@ afterEach(() => {
   expect(front.faults).toEqual([]);
 });
 
-describeWith('recordings')('the requests', () => {
-  test.each([
+describe('the recorded answers', () => {
+  testWithRecordings.each([
+    ['401', WRONG_KEYS],
+    ['buying_power', NO_MONEY],
+    [UNKNOWN_ORDER, NOT_FOUND],
+  ])('have the refusal of the imitation for %s', (name, { status, body }) => {
+    const message = expect.stringContaining(body.message) as string;
+    expect(recorded(name)).toEqual({ status, body: { ...body, message } });
+  });
+
+  testWithRecordings('have the asset and the new order of the imitation', () => {
+    expect(recorded('an_Asset')).toMatchObject(ok(ASSET));
+    expect(recorded('places_a_new_Order')).toMatchObject(ok(NEW_ORDER));
+  });
+
+  testWithRecordings('are read as a new and as an unknown order', async () => {
+    front.next(/^POST/, () => recorded('places_a_new_Order'));
+    expect(await api.place('MY_ORDER_ID', aCommand())).toMatchObject({ outcome: 'taken' });
+    front.next(/^GET/, () => recorded(UNKNOWN_ORDER));
+    expect(await api.find('ours')).toBeUndefined();
+  });
+});
+
+describe('the requests', () => {
+  testWithRecordings.each([
     ['GET', '/v2/order', {}, undefined],
     ['GET', '/v2/orders', { status: 'any' }, undefined],
     ['GET', '/v2/orders', { state: 'all' }, undefined],
@@ -48,13 +81,13 @@ describeWith('recordings')('the requests', () => {
   });
 
   test.each<[string, () => Reply | 'lost']>([
-    ['does not accept the keys (401)', () => recorded('401')],
+    ['does not accept the keys (401)', () => WRONG_KEYS],
     ['does not accept the keys (403)', () => ({ status: 403, body: { message: 'forbidden.' } })],
     ['too many requests (429)', () => ({ status: 429, body: { code: 42_910_000, message: 'slow down' } })],
     ['(200) is not JSON', () => ok('<html>')],
     ['(307) is not JSON', () => ({ status: 307, headers: { location: '/v2/orders' } })],
     ['answered with 404', () => ({ status: 404, body: { code: 404, message: `no route for ${SECRET}` } })],
-    ['another order than ours', () => recorded('places_a_new_Order')],
+    ['another order than ours', () => ok({ ...NEW_ORDER, ...ANOTHER_ORDER })],
     ['cannot be read: id', () => ok({})],
     ['broke before its answer', () => 'lost'],
   ])('leave the outcome of an order unknown, with "%s"', async (sentence, reply) => {
@@ -84,7 +117,7 @@ describeWith('recordings')('the requests', () => {
     await api.http.check(Infinity);
   });
 
-  test('read the recorded orders beside one that cannot be read', async () => {
+  testWithRecordings('read the recorded orders beside one that cannot be read', async () => {
     front.next(/^GET/, () => ok([{ legs: [] }, ...(recorded('Array_of_Order').body as Fields[])]));
     expect((await api.list('all')).size).toBe(5);
   });
@@ -99,7 +132,7 @@ describeWith('recordings')('the requests', () => {
   });
 });
 
-describeWith('recordings')('a cancel', () => {
+describe('a cancel', () => {
   async function setup(status: string) {
     const command = { ...anIdentifiedCommand(), command: 'CANCEL' } as const;
     await api.place(command.orderId, aCommand());
@@ -137,18 +170,18 @@ describeWith('recordings')('a cancel', () => {
   });
 });
 
-describeWith('recordings')('a starting adapter', () => {
+describe('a starting adapter', () => {
   test('waits while Alpaca is down, and ends if it refuses the keys', async () => {
     front.next(/account/, () => ({ status: 503 }));
     front.next(/account/, () => 'lost');
-    front.next(/account/, () => recorded('401'));
+    front.next(/account/, () => WRONG_KEYS);
     const { code, out } = await tekil(front, 'run alpaca-adapter', process.env as Fields);
     expect([code, front.calls.length]).toEqual([1, 3]);
     expect(out).toMatch(/waiting for a server.*does not accept the keys/s);
   });
 });
 
-describeWith('recordings')('the quotes', () => {
+describe('the quotes', () => {
   test('give a share below a dollar a finer tick', async () => {
     front.quotes.set('LOW', { bp: 0.7312 }).set('ONE', { bp: 1 }).set('QUIET', { bp: 0 });
     const folder = mkdtempSync(join(tmpdir(), 'tekil-alpaca-'));
@@ -157,7 +190,7 @@ describeWith('recordings')('the quotes', () => {
     expect(instruments.map(({ tickSize }) => tickSize)).toEqual(['0.0001', '0.01', '0.01']);
   });
 
-  test.each([
+  testWithRecordings.each([
     ['TSLA', 792, 792.6, '2021-10-11T23:59:58.020Z'],
     ['BTC/USD', 39_381.18, 39_463.42, '2022-02-25T12:56:22.338Z'],
   ])('of %s are read from the recording', async (symbol, bid, ask, time) => {
@@ -201,7 +234,7 @@ describeWith('recordings')('the quotes', () => {
   });
 });
 
-describeWith('recordings')('tekil alpaca-check', () => {
+describe('tekil alpaca-check', () => {
   test('leaves nothing behind, and records neither keys nor account numbers', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'tekil-alpaca-'));
     const { code, out } = await tekil(front, `alpaca-check --record ${folder}/record.jsonl`);
@@ -222,7 +255,7 @@ describeWith('recordings')('tekil alpaca-check', () => {
 
   test('fails if an assumption is wrong, and names what is left', async () => {
     front.next(/by_client_order_id/, () => ({ status: 404, body: {} }));
-    front.next(/"sell"/, () => recorded('buying_power'));
+    front.next(/"sell"/, () => NO_MONEY);
     const { code, out } = await tekil(front, 'alpaca-check');
     expect(out).toContain('✗ an unknown id gets "order not found"');
     expect(out).toContain('left over: 0.0399 BTC/USD');

@@ -16,7 +16,7 @@ import { tekil } from './stage';
 const shell = async (command: string) =>
   (await promisify(execFile)('bash', ['--norc', '-c', command])).stdout;
 
-testWith('recordings', 'curl')(
+testWith('curl')(
   'npm start -- --venue alpaca: the printed order is filled, and a mistake gets one sentence',
   async () => {
     const ledger = new OwnLedger();

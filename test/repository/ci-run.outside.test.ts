@@ -1,0 +1,55 @@
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, dirname, join } from 'node:path';
+import { packageRoot } from '../../src/platform/package-root';
+import { LACKS_RECORDING } from '../support/outside';
+
+const UNRECORDED = `a recorded day ${LACKS_RECORDING}`;
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'tekil-ci-'));
+});
+afterEach(() => {
+  rmSync(folder, { recursive: true });
+});
+
+function script(path: string, text = ''): void {
+  mkdirSync(dirname(join(folder, path)), { recursive: true });
+  writeFileSync(join(folder, path), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+}
+
+/** Runs a copy of .ci/run that installs nothing, and whose system tests have this outcome. */
+function runCi(skipped: readonly string[], failed = 0) {
+  const totals = `1 passed, ${failed} failed, ${skipped.length} skipped`;
+  script('bin/npm', `echo '${[...skipped.map((name) => `skipped: ${name}`), totals].join('\n')}'`);
+  script('fresh/npm', 'echo 1 passed, 0 failed, 0 skipped');
+  script('clone/.ci/fresh-path', 'cp -R ../fresh "$1"');
+  script('bin/apt-get');
+  script('bin/python3');
+  script('bin/sleep');
+  const copy = join(folder, 'clone', '.ci', 'run');
+  cpSync(join(packageRoot(), '.ci', 'run'), copy);
+  const env = { PATH: `${join(folder, 'bin')}${delimiter}${process.env['PATH']}` };
+  return spawnSync(copy, { env, encoding: 'utf8' });
+}
+
+describe('.ci/run', () => {
+  test('passes without ../shared, and names the tests that lack their recordings', () => {
+    const { status, stdout } = runCi([UNRECORDED]);
+    expect(stdout).toMatch(/recordings.*:\n {2}a recorded day\n2 passed, 0 failed, 1 skipped\n$/);
+    expect(status).toBe(0);
+  });
+
+  test('fails for any other skipped test, and for a failed one', () => {
+    expect(runCi([UNRECORDED, 'a page']).status).toBe(1);
+    expect(runCi([UNRECORDED], 1).status).toBe(1);
+  });
+
+  test('allows no skipped test with ../shared', () => {
+    mkdirSync(join(folder, 'shared'));
+    expect(runCi([]).status).toBe(0);
+    expect(runCi([UNRECORDED]).status).toBe(1);
+  });
+});
