@@ -1,4 +1,4 @@
-import { execFile, spawn, type ChildProcess } from 'node:child_process';
+import { execFile, type ChildProcess } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -13,10 +13,11 @@ import { VERSION } from '../../src/platform/version';
 import { anInput } from '../orders/submission-system';
 import { keysOf, requestsOf, storeLocally } from '../releases/stored';
 import { codeBlocks } from '../support/documentation';
+import { openShell, pasteInto, type Shell } from '../support/shell';
 import { temporalClient } from '../support/temporal-client';
 import { waitFor } from '../support/wait-for';
 import { runDocumentedCommands } from './documented-commands';
-import { tutorialCommands, TutorialTerminal } from './tutorial';
+import { readmeCommand, tutorialCommands, TutorialTerminal } from './tutorial';
 
 const INSTALL_TIMEOUT_MS = 600_000;
 const START_TIMEOUT_MS = 600_000;
@@ -33,6 +34,7 @@ EURUSD,EUR,USD,0.0001,0.00001,0.0001,1000000000,stop stop_limit,spot,2
 export interface Installation {
   /** What `npm install` is given. */
   readonly source: 'a packed file' | 'a git URL';
+  readonly shell: Shell;
   /** The folder of the user's Node.js. Default: the one that runs the tests. */
   readonly nodeFolder?: string;
   /** True if the PATH has only what the README asks for, and the first start must download everything else. */
@@ -77,6 +79,12 @@ class UserFolder {
     return (await run(command, args, options)).stdout;
   }
 
+  /** Runs a command in the user's shell, and returns what it prints. */
+  paste(command = 'false'): Promise<string> {
+    const place = { cwd: this.path, env: this.environment, timeout: INSTALL_TIMEOUT_MS };
+    return pasteInto(this.#installation.shell, command, place);
+  }
+
   async install(): Promise<void> {
     await run(join(packageRoot(), '.ci', 'fresh-path'), [this.#freshPath, 'curl', 'date', 'git']);
     const quietly = ['--no-audit', '--no-fund', '--prefer-offline', '--loglevel=error'];
@@ -89,36 +97,20 @@ class UserFolder {
     return join(this.path, (await this.run('npm', 'pack', ...options, packageRoot())).trim());
   }
 
-  /** Starts the whole system with the installed package. */
-  start(): Promise<Start> {
-    return this.#start(this.path, this.environment, 'npx', 'tekil', 'start');
-  }
-
-  /** Starts it with a line of the manual, which is written for a checkout. */
-  startWith(line: string): Promise<Start> {
-    const command = line.replace('npm start', 'exec npx tekil start');
-    return this.#start(this.path, this.environment, 'bash', '--norc', '-c', command);
+  /** Starts the whole system with the installed package. @param line of the manual, which is written for a checkout */
+  start(line = readmeCommand('npm start')): Promise<Start> {
+    return this.#start(this.path, this.environment, line.replace('npm start', 'exec npx tekil start'));
   }
 
   /** Starts it from the sources, with the same data and programs. */
   startCheckout(): Promise<Start> {
     const environment = { TEKIL_HOME: join(this.path, '.tekil'), ...this.environment };
-    return this.#start(packageRoot(), environment, 'npm', 'start');
+    return this.#start(packageRoot(), environment, `exec ${readmeCommand('npm start')}`);
   }
 
-  async #start(
-    cwd: string,
-    env: NodeJS.ProcessEnv,
-    program: string,
-    ...args: readonly string[]
-  ): Promise<Start> {
-    const child = spawn(program, args, {
-      cwd,
-      env: { ...env, TEKIL_DATA: this.dataDir },
-      stdio: ['ignore', 'pipe', 'pipe'],
-      // A process group of its own, as in a terminal, where Ctrl-C reaches all of its processes.
-      detached: true,
-    });
+  async #start(cwd: string, env: NodeJS.ProcessEnv, command: string): Promise<Start> {
+    const child = openShell(this.#installation.shell, { cwd, env: { ...env, TEKIL_DATA: this.dataDir } });
+    child.stdin.end(`${command}\n`);
     this.#children.push(child);
     let output = '';
     const isStarted = (): boolean => output.includes('Press Ctrl-C');
@@ -131,15 +123,11 @@ class UserFolder {
       child.once('exit', (code) => {
         // It gives up if one of its processes keeps failing. The logs are deleted after the test.
         if (code === 1 && isStarted())
-          process.stderr.write(`${program} has ended:\n${output}\n${this.#warnings()}\n`);
+          process.stderr.write(`${command} has ended:\n${output}\n${this.#warnings()}\n`);
         resolve(code);
       }),
     );
-    await waitFor(
-      `${program} ${args.join(' ')}`,
-      () => isStarted() || child.exitCode !== null,
-      START_TIMEOUT_MS,
-    );
+    await waitFor(command, () => isStarted() || child.exitCode !== null, START_TIMEOUT_MS);
     if (!isStarted()) throw new Error(output);
     // A command continues on the next line after a backslash.
     return { child, exitCode, output, commands: output.match(/^curl (.*\\\n)*.*$/gm) ?? [] };
@@ -189,7 +177,7 @@ export function exampleProgram(): string {
 
 /** Tests what a new user does, in a folder with data of an earlier release. Each test continues where the last one stopped. */
 export function testInstallation(installation: Installation): void {
-  const { source, isNewMachine = false } = installation;
+  const { source, shell, isNewMachine = false } = installation;
   let user: UserFolder;
   let system: Start;
   beforeAll(async () => {
@@ -199,10 +187,8 @@ export function testInstallation(installation: Installation): void {
   }, INSTALL_TIMEOUT_MS + START_TIMEOUT_MS);
   afterAll(() => user.remove());
 
-  /** Runs a printed command in a shell, like a user who copies it. */
-  const paste = (command = 'false'): Promise<string> => user.run('bash', '--norc', '-c', command);
   const readPosition = async (): Promise<unknown> => {
-    const answer = await paste(system.commands[1]);
+    const answer = await user.paste(system.commands[1]);
     const { positions } = JSON.parse(answer) as { positions: readonly { quantity: string }[] };
     return positions[0]?.quantity;
   };
@@ -228,10 +214,10 @@ export function testInstallation(installation: Installation): void {
   });
 
   test('prints commands that work as they are', async () => {
-    const answer = await paste(system.commands[0]);
+    const answer = await user.paste(system.commands[0]);
     expect(answer).toMatch(/^HTTP\/1\.1 201 /);
     expect(answer).not.toMatch(/^Idempotency-Replayed/im);
-    const retry = await paste(system.commands[0]);
+    const retry = await user.paste(system.commands[0]);
     expect(retry).toMatch(/^HTTP\/1\.1 201 /);
     expect(retry).toMatch(/^Idempotency-Replayed: true\r$/m);
     expect(bodyOf(retry)).toBe(bodyOf(answer));
@@ -243,7 +229,9 @@ export function testInstallation(installation: Installation): void {
     const reference = await fetch(/Reference +(\S+)/.exec(system.output)![1]!);
     expect(await reference.text()).toContain('API reference');
     expect(existsSync(/Manual +(.+)/.exec(system.output)![1]!)).toBe(true);
-    expect(await paste('mkdir sub && cd sub && npx tekil positions list')).toContain('demo  EURUSD  10 at');
+    expect(await user.paste('mkdir sub && cd sub && npx tekil positions list')).toContain(
+      'demo  EURUSD  10 at',
+    );
   });
 
   test('runs the program in the README, whose order is filled', async () => {
@@ -271,7 +259,7 @@ export function testInstallation(installation: Installation): void {
 
   test('shows the demo, while no other start can use the same data', async () => {
     const refused = expect(claimDataDirectory(user.dataDir)).rejects.toThrow('already running here');
-    expect(await user.run('npx', 'tekil', 'demo')).toContain('A retry still gets the first answer.');
+    expect(await user.paste('npx tekil demo')).toContain('A retry still gets the first answer.');
     await refused;
   });
 
@@ -283,7 +271,7 @@ export function testInstallation(installation: Installation): void {
       .text.split('\n');
     let terminal: TutorialTerminal;
     beforeAll(async () => {
-      terminal = new TutorialTerminal(user.path, user.environment, system.output);
+      terminal = new TutorialTerminal(shell, user.path, user.environment, system.output);
       writeFileSync(join(user.path, 'eurusd.csv'), NEW_EURUSD);
       await terminal.run('tekil instruments import eurusd.csv --restate');
       await terminal.run('tekil trading set --symbol USDJPY --state ACTIVE --reason "as in a new folder"');
@@ -324,7 +312,7 @@ export function testInstallation(installation: Installation): void {
       async () => {
         signalGroup(system.child, 'SIGINT');
         await system.exitCode;
-        system = await user.startWith(restart);
+        system = await user.start(restart);
         const profits = await terminal.run(tutorial[endOfDay]!.text);
         await terminal.run(`DAY=${/"day":"([\d-]+)"/.exec(profits)?.[1]}`);
         await terminal.follow(tutorial.slice(endOfDay));

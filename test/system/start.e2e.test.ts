@@ -1,6 +1,6 @@
 import { describeWith } from '../support/outside';
 import { testInstallation } from './installation';
 
-describeWith('curl')('an installation', () => {
-  testInstallation({ source: 'a packed file' });
+describeWith('curl', 'zsh')('an installation', () => {
+  testInstallation({ source: 'a packed file', shell: 'zsh' });
 });

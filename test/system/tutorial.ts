@@ -1,7 +1,13 @@
-import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { codeBlocks, commandsOfSession, type DocumentedCommand } from '../support/documentation';
+import {
+  codeBlocks,
+  commandsOfSession,
+  documentedCommands,
+  type DocumentedCommand,
+} from '../support/documentation';
+import { openShell, type Shell } from '../support/shell';
 import { waitFor } from '../support/wait-for';
 
 const END = 'the command has ended with';
@@ -22,13 +28,22 @@ export function tutorialCommands(page: string): DocumentedCommand[] {
     .flatMap(commandsOfSession);
 }
 
+/** The README's first command that begins with these words, with all that follows on its line. */
+export function readmeCommand(start: string): string {
+  const found = documentedCommands().find(
+    ({ place, text }) => place.startsWith('README.md:') && text.startsWith(start),
+  );
+  if (found === undefined) throw new Error(`no block of the README has "${start}"`);
+  return found.text;
+}
+
 /** The second terminal of docs/tutorial.md: one shell, in the folder of a project that has installed Tekil. */
 export class TutorialTerminal {
   readonly #shell: ChildProcessWithoutNullStreams;
   #printed = '';
 
   /** @param welcome what `tekil start` has printed */
-  constructor(folder: string, environment: NodeJS.ProcessEnv, welcome: string) {
+  constructor(shell: Shell, folder: string, environment: NodeJS.ProcessEnv, welcome: string) {
     const program = codeBlocks().find(({ info }) => info === 'js fill.mjs')!;
     writeFileSync(join(folder, 'fill.mjs'), program.text);
     const env = {
@@ -39,7 +54,7 @@ export class TutorialTerminal {
       API: /API +(http\S+)/.exec(welcome)?.[1],
       VENUE: /Venue +(http:\/\/[^/]+)/.exec(welcome)?.[1],
     };
-    this.#shell = spawn('bash', ['--norc'], { cwd: folder, env });
+    this.#shell = openShell(shell, { cwd: folder, env });
     this.#shell.stdout.setEncoding('utf8').on('data', (text: string) => {
       this.#printed += text;
     });
@@ -48,7 +63,8 @@ export class TutorialTerminal {
   /** Returns what a command prints. @throws if it fails */
   async run(command: string): Promise<string> {
     this.#printed = '';
-    this.#shell.stdin.write(`{ ${command}\n} 2>&1 </dev/null; echo "${END} $?"\n`);
+    // After an error of its own, zsh drops the rest of the line.
+    this.#shell.stdin.write(`{ ${command}\n} 2>&1 </dev/null\necho "${END} $?"\n`);
     const ending = new RegExp(`^(.*)${END} (\\d+)\n$`, 's');
     const hasEnded = () => ending.exec(this.#printed) ?? false;
     const [, printed = '', code] = await waitFor(command, hasEnded, COMMAND_TIMEOUT_MS);
@@ -71,7 +87,7 @@ export class TutorialTerminal {
   }
 
   close(): void {
-    this.#shell.kill();
+    this.#shell.kill('SIGHUP');
   }
 }
 
