@@ -11,6 +11,7 @@ import { isRunnable } from '../support/commands';
 import {
   anchorsOf,
   codeBlocks,
+  commandsOfSession,
   documentationPages,
   documentedCommands,
   readPage,
@@ -158,6 +159,14 @@ describe('the documentation', () => {
       else parseSync(text, { syntax: 'ecmascript' });
     },
   );
+
+  test('has no comment in a command, which an interactive zsh would take for arguments', () => {
+    const pasted = [
+      ...blocks.filter(({ info }) => /^(sh|shell|bash|zsh)\b/.test(info)),
+      ...blocks.filter(({ info }) => info.startsWith('console')).flatMap(commandsOfSession),
+    ];
+    expect(pasted.filter(({ text }) => /(^|\s)#/.test(text)).map(({ place }) => place)).toEqual([]);
+  });
 
   test('has only commands that a shell understands', () => {
     const scripts = blocks.filter(({ info }) => info.startsWith('sh')).map(({ text }) => text);
