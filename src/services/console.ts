@@ -15,14 +15,7 @@ import { connectClient } from '../temporal/connection';
 import { startBooksGuard } from '../recovery/books-guard';
 import { connectOperatorParts } from './shared/operator-connections';
 import { connectOrderWorkflows } from './shared/order-workflows';
-import {
-  databaseCheck,
-  openAdminServer,
-  openDuplicateLog,
-  openPool,
-  requireSafeDatabase,
-  watchMigrations,
-} from './shared/process-resources';
+import { databaseCheck, openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
 import { temporalCheck } from './shared/temporal-client';
 import { startTemporalReadiness } from './shared/temporal-readiness';
 import { temporalServer } from './shared/temporal-server';
@@ -38,14 +31,9 @@ export async function runConsole(): Promise<void> {
   const logger = createLogger('console', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
-    const pool = openPool(lifecycle, config, logger, 'tekil console', { size: CONNECTIONS });
-    await watchMigrations(lifecycle, pool, logger, fail);
-    await requireSafeDatabase(
-      lifecycle,
-      { pool, venues: config.VENUES, poolSize: config.DATABASE_POOL_SIZE },
-      logger,
-      fail,
-    );
+    const pool = await openDatabase(lifecycle, { config, logger, fail }, 'tekil console', {
+      size: CONNECTIONS,
+    });
     const temporal = await connectClient(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());
     const stores = storesOf(config, 'tekil-books', { pool, temporal: temporal.client, logger });

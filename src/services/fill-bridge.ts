@@ -24,14 +24,7 @@ import { TemporalUnavailableError, type ExecutionDelivery } from '../temporal/in
 import { awaitServers } from './shared/await-servers';
 import { awaitTopics, createKafkaClient, executionFeeds, movementFeeds } from './shared/kafka-settings';
 import { connectExecutionDelivery } from './shared/order-workflows';
-import {
-  databaseCheck,
-  openAdminServer,
-  openDuplicateLog,
-  openPool,
-  requireSafeDatabase,
-  watchMigrations,
-} from './shared/process-resources';
+import { databaseCheck, openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
 import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startLagSampling } from './tasks/lag-sampling';
@@ -52,14 +45,9 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
   const logger = createLogger('fill-bridge', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
-    const pool = openPool(lifecycle, config, logger, 'tekil fill-bridge', { readsByKey: true });
-    await watchMigrations(lifecycle, pool, logger, fail);
-    await requireSafeDatabase(
-      lifecycle,
-      { pool, venues: config.VENUES, poolSize: config.DATABASE_POOL_SIZE },
-      logger,
-      fail,
-    );
+    const pool = await openDatabase(lifecycle, { config, logger, fail }, 'tekil fill-bridge', {
+      readsByKey: true,
+    });
     const temporal = await connectClient(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());
     const delivery = watchDeliveries(

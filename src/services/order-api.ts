@@ -14,10 +14,9 @@ import { connectOrderWorkflows } from './shared/order-workflows';
 import {
   databaseCheck,
   openAdminServer,
+  openDatabase,
   openDuplicateLog,
   openPool,
-  requireSafeDatabase,
-  watchMigrations,
 } from './shared/process-resources';
 import { temporalCheck } from './shared/temporal-client';
 import { startTemporalReadiness } from './shared/temporal-readiness';
@@ -43,15 +42,8 @@ export async function runOrderApi(
   const metrics = createMetrics({ processMetrics: true });
   installRuntime(logger, { host: config.ADMIN_HOST, port: config.TEMPORAL_METRICS_PORT });
   await runProcess(logger, async (lifecycle, fail) => {
-    const pool = openPool(lifecycle, config, logger, 'tekil order-api');
-    await requireSafeDatabase(
-      lifecycle,
-      { pool, venues: config.VENUES, poolSize: config.DATABASE_POOL_SIZE },
-      logger,
-      fail,
-    );
+    const pool = await openDatabase(lifecycle, { config, logger, fail }, 'tekil order-api');
     const keyPool = openPool(lifecycle, config, logger, 'tekil order-api keys', { size: KEY_CONNECTIONS });
-    await watchMigrations(lifecycle, pool, logger, fail);
     const commands = config.ORDER_API_WORKER
       ? startVenueCommands(lifecycle, { config, logger, metrics })
       : undefined;

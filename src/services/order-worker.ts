@@ -19,14 +19,7 @@ import { startEventPublisher } from './tasks/event-publisher';
 import { startLossSampling } from '../recovery/loss-sampling';
 import { startMaintenance } from './shared/maintenance';
 import { startQuoteRecorder } from './tasks/quote-recorder';
-import {
-  databaseCheck,
-  openAdminServer,
-  openDuplicateLog,
-  openPool,
-  requireSafeDatabase,
-  watchMigrations,
-} from './shared/process-resources';
+import { databaseCheck, openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
 import { startRepairs } from './tasks/repairs';
 import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
@@ -50,14 +43,7 @@ export async function runOrderWorker(
   const metrics = createMetrics({ processMetrics: true });
   installRuntime(logger, { host: config.ADMIN_HOST, port: config.TEMPORAL_METRICS_PORT });
   await runProcess(logger, async (lifecycle, fail) => {
-    const pool = openPool(lifecycle, config, logger, 'tekil order-worker');
-    await watchMigrations(lifecycle, pool, logger, fail);
-    await requireSafeDatabase(
-      lifecycle,
-      { pool, venues: config.VENUES, poolSize: config.DATABASE_POOL_SIZE },
-      logger,
-      fail,
-    );
+    const pool = await openDatabase(lifecycle, { config, logger, fail }, 'tekil order-worker');
     startTask(lifecycle, { metrics, logger }, 'settings', async () => {
       await storeDayEnd(pool, config.TRADING_DAY_END);
       await storeGuardSetting(pool, config.STRICT_CLOSE_OUT_GUARD);

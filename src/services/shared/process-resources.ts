@@ -22,13 +22,15 @@ const MIGRATION_CHECK_INTERVAL_MS = 2_000;
 /** The sum of the sizes of a process's pools. */
 const connections = new WeakMap<Lifecycle, number>();
 
+type PoolChoices = Partial<Pick<PoolOptions, 'size' | 'readsByKey'>>;
+
 /** Creates a connection pool that is closed when the process stops. */
 export function openPool(
   lifecycle: Lifecycle,
   config: Config,
   logger: Logger,
   applicationName: string,
-  options: Partial<Pick<PoolOptions, 'size' | 'readsByKey'>> = {},
+  options: PoolChoices = {},
 ): Pool {
   const pool = createPool(
     {
@@ -45,6 +47,22 @@ export function openPool(
   logFailures(pool, logger);
   connections.set(lifecycle, (connections.get(lifecycle) ?? 0) + pool.options.max);
   lifecycle.started('database pool', () => pool.end());
+  return pool;
+}
+
+/** Opens the main pool of a process, and checks that it may run with this database. A fault that shows later goes to `fail`. */
+export async function openDatabase(
+  lifecycle: Lifecycle,
+  parts: { readonly config: Config; readonly logger: Logger; readonly fail: (error: unknown) => void },
+  applicationName: string,
+  options: PoolChoices = {},
+): Promise<Pool> {
+  const { config, logger, fail } = parts;
+  const pool = openPool(lifecycle, config, logger, applicationName, options);
+  // This comes first, because the other checks read tables that a later release may have changed.
+  await watchMigrations(lifecycle, pool, logger, fail);
+  const database = { pool, venues: config.VENUES, poolSize: config.DATABASE_POOL_SIZE };
+  await requireSafeDatabase(lifecycle, database, logger, fail);
   return pool;
 }
 
@@ -107,12 +125,11 @@ export async function requireSafeDatabase(
  * answer, the process continues.
  * @throws {NewerDatabaseError} if there is such a migration already.
  */
-export async function watchMigrations(
+async function watchMigrations(
   lifecycle: Lifecycle,
   pool: Pool,
   logger: Logger,
   fail: (error: unknown) => void,
-  intervalMs = MIGRATION_CHECK_INTERVAL_MS,
 ): Promise<void> {
   const findFault = async (): Promise<NewerDatabaseError | undefined> => {
     try {
@@ -129,7 +146,7 @@ export async function watchMigrations(
     if (fault !== undefined) return;
     fault = await findFault();
     if (fault !== undefined) fail(fault);
-  }, intervalMs);
+  }, MIGRATION_CHECK_INTERVAL_MS);
   lifecycle.started('check of the migrations', () => watch.stop());
 }
 
