@@ -4,6 +4,7 @@ import { REASONS } from '../../domain/attention';
 import type { OrderKey } from '../../domain/order';
 import { MAIN_VENUE } from '../../domain/venue';
 import { isOfKindThat } from './group-kinds';
+import { IS_OPEN } from '../order-status';
 import { allRows, firstRow, type Queryable } from '../pool';
 import { IS_SALE } from './close-link';
 
@@ -15,8 +16,7 @@ export interface OpenOrder extends OrderKey {
   readonly mayBeUnstarted: boolean;
 }
 
-/** Written out, so that PostgreSQL can use the index `orders_open`. */
-export const IS_OPEN = `status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')`;
+export { IS_OPEN };
 
 /** True for an order that has ended, and whose cancel is sent all the same. See `isCancellable`. */
 export const MAY_BE_LIVE = `attention = '${REASONS.may_be_live}'`;

@@ -8,6 +8,7 @@ import { notePairs, preferPairs } from '../valuation/currency-pairs';
 import { findRates, importRates } from './rates';
 import { importTerms } from '../positions/change-terms';
 import { findTerms, markSampleTerms } from '../money/terms';
+import { IS_OPEN } from '../order-status';
 import { allRows, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { withServerTimeZones } from './time-zones';
@@ -141,7 +142,7 @@ export async function listUnlistedSymbols(queryable: Queryable): Promise<string[
       select symbol as "symbol"
       from (select symbol from positions where quantity <> 0
             union select symbol from orders
-                  where status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')) held
+                  where ${IS_OPEN}) held
       where exists (select from instruments where not is_sample)
         and not exists (select from instruments i where i.symbol = held.symbol)
       order by symbol`,

@@ -1,6 +1,7 @@
 import type { PriceSnapshot } from '../../domain/margin/valuation';
 import type { MoneyEntry } from '../../domain/money';
 import { planByKey } from '../../platform/postgres-pool';
+import { IS_OPEN } from '../order-status';
 import { allRows, type PoolClient } from '../pool';
 
 /** Values accounts as a change would leave them. It takes no lock. */
@@ -10,7 +11,7 @@ export const PAGE_SIZE = 1_000;
 /** Compiling a valuation takes longer than running it, and the statistics of a new table can make it scan for each account. */
 export const PLAN_FOR_PAGES = 'set local jit = off; set local enable_seqscan = off';
 
-export const IS_OPEN_ORDER = `o.status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')`;
+export const IS_OPEN_ORDER = `o.${IS_OPEN}`;
 
 export type DueAmount = Pick<MoneyEntry, 'accountId' | 'currency' | 'amount'>;
 

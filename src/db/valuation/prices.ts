@@ -8,6 +8,7 @@ import {
 } from '../../domain/margin/readings';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
 import { valuesOf } from '../known-names';
+import { IS_OPEN } from '../order-status';
 import { allRows, firstRow, type Queryable } from '../pool';
 
 /** The rows of `margin_prices`, and the prices at the ends of trading days. */
@@ -55,7 +56,7 @@ export async function listUrgentSymbols(queryable: Queryable): Promise<string[]>
       with ${SYMBOLS_IN_USE}
       select symbol as "symbol" from valued t where ${IS_HELD}
       union select symbol from converting
-      union select symbol from orders where status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')`,
+      union select symbol from orders where ${IS_OPEN}`,
   });
   return rows.map(({ symbol }) => symbol);
 }

@@ -4,6 +4,7 @@ import { fillListQuery, fillPageBody } from '../../contracts/fill-api';
 import { listFills, type FillPlace } from '../../db/positions/fill-list';
 import { findTradingDays } from '../../db/trading-days';
 import type { TradingDays } from '../../domain/trading-day';
+import { parseJson } from '../../platform/json';
 import { accountOf } from '../authentication';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
@@ -68,12 +69,4 @@ function placeOf(cursor: string): FillPlace {
   const text = decodeCursor(cursor, (position) => place.safeParse(parseJson(position)).success);
   const [executedAt, source, executionId] = place.parse(parseJson(text));
   return { executedAt, source, executionId };
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { parseJson } from '../../platform/json';
 import type { DepthEvent, DepthSnapshot } from './depth-book';
 
 /** Supported streams. `BINANCE_STREAM` selects one. */
@@ -89,12 +90,4 @@ function parseData(stream: BinanceStream, symbol: string, data: unknown): Binanc
 export function parseSnapshot(text: string): DepthSnapshot | undefined {
   const parsed = depthSnapshot.safeParse(parseJson(text));
   return parsed.success ? parsed.data : undefined;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { fieldFaults } from '../../contracts/fields';
+import { parseJson } from '../../platform/json';
 import { Budget, type Method } from './budget';
 import type { AlpacaSettings } from './settings';
 
@@ -148,14 +149,6 @@ function failureText(status: number, json: unknown): string {
   return json === undefined
     ? `Alpaca's answer (${status}) is not JSON; Alpaca may be down, or a proxy has answered instead`
     : `Alpaca has answered with ${status} ${JSON.stringify(json).slice(0, 200)}`;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /** The content of a success. @throws {AlpacaError} for a refusal or other content */
