@@ -33,38 +33,84 @@ export interface AccountSince {
   readonly booked: readonly BookedAmount[];
 }
 
-/** With `account_id = a.id`, one account that has most fills would make the planner read the recent fills of all, for each. */
+// In these parts of `READ_ACCOUNTS`, `a` has an account's id and the day of its first night, and `first` is `FIRST_NIGHT`.
+
+/**
+ * The end of the first night, and the symbols whose positions have moved since.
+ * With `account_id = a.id`, one account that has most fills would make the planner read the recent fills of all, for each.
+ */
+const FIRST_NIGHT = `
+  select ends_at, array(
+    (select symbol from fills where (account_id, executed_at) >= (a.id, ends_at) and account_id <= a.id)
+    union
+    select symbol from position_adjustments where account_id = a.id and effective_at >= ends_at
+  ) as moved
+  from nights where day = a.day offset 0`;
+
+const BALANCES = `
+  select coalesce(json_object_agg(currency, balance::text), '{}') from balances where account_id = a.id`;
+
+/** The positions that are open, or may have been at the end of one of the nights. */
+const POSITIONS = `
+  select json_build_object(
+    'symbol', symbol, 'quantity', trim_scale(quantity)::text, 'settled', settled,
+    'hasMoved', symbol = any (moved))
+  from positions
+  where account_id = a.id and settled is not null and (quantity <> 0 or symbol = any (moved))
+  order by symbol`;
+
+const NIGHT_BEFORE_ENTRY = `select day from nights where ends_at <= occurred_at order by ends_at desc limit 1`;
+
+const LATER_ENTRIES = `
+  select json_build_object(
+    'after', after, 'currency', b.currency, 'amount', sum(amount)::text, 'hasPayout', bool_or(${IS_PAYOUT}))
+  from balances b, lateral (
+    select kind, amount, (${NIGHT_BEFORE_ENTRY}) as after
+    from money_entries
+    where account_id = b.account_id and currency = b.currency and occurred_at >= first.ends_at
+      and kind <> all ('{${TRADE_KINDS.join()}}')
+    order by occurred_at offset 0) e
+  where b.account_id = a.id
+  group by after, b.currency`;
+
+/** The `Conversion` that the plan `own.plan` had at the end of the night `n`, if any. */
+const CONVERSION = `
+  select case when fee_percent is not null
+    then json_build_object('currency', currency, 'feePercent', fee_percent::text, 'decimals', decimals) end
+  from plan_conversions where plan = own.plan and set_at < n.ends_at
+  order by set_at desc limit 1`;
+
+const TERMS_BY_NIGHT = `
+  select json_strip_nulls(
+    json_object_agg(n.day, json_build_object('plan', own.plan, 'conversion', (${CONVERSION}))))
+  from nights n, lateral (select ${planAt('a.id', 'n.ends_at')} as plan offset 0) own
+  where n.day >= a.day`;
+
+/** The kinds of movement that a night books. Their ids begin with this prefix and the day. */
+const NIGHT_KINDS = `values ('FINANCING', 'swap:'), ('CONVERSION', 'conversion:'), ('FEE', 'conversion:')`;
+
+/** The latest revision of each movement that the nights have booked. */
+const BOOKED_AMOUNTS = `
+  select distinct on (movement_id) json_build_object(
+    'day', split_part(movement_id, ':', 2), 'reference', movement_id, 'kind', m.kind, 'symbol', symbol,
+    'currency', currency, 'amount', amount::text, 'revision', revision)
+  from (${NIGHT_KINDS}) k (kind, prefix), lateral (
+    select * from movements
+    where account_id = a.id and source = '${FIRM_SOURCE}' and kind = k.kind
+      and movement_id >= prefix || a.day::text and starts_with(movement_id, prefix)
+    order by movement_id offset 0) m
+  order by movement_id, revision desc`;
+
 const READ_ACCOUNTS = `
-  select a.id as "accountId", a.day::text as "from", to_json(${splitsOf('a.id')}) as "splits",
-    (select coalesce(json_object_agg(currency, balance::text), '{}') from balances where account_id = a.id) as "balances",
-    to_json(array(
-      select json_build_object('symbol', symbol, 'quantity', trim_scale(quantity)::text, 'settled', settled, 'hasMoved', symbol = any (moved))
-      from positions where account_id = a.id and settled is not null and (quantity <> 0 or symbol = any (moved))
-      order by symbol)) as "positions",
-    to_json(array(
-      select json_build_object('after', after, 'currency', b.currency, 'amount', sum(amount)::text, 'hasPayout', bool_or(${IS_PAYOUT}))
-      from balances b, lateral (
-        select kind, amount, (select day from nights where ends_at <= occurred_at order by ends_at desc limit 1) as after from money_entries
-        where account_id = b.account_id and currency = b.currency and occurred_at >= first.ends_at
-          and kind <> all ('{${TRADE_KINDS.join()}}') order by occurred_at offset 0) e
-      where b.account_id = a.id group by after, b.currency)) as "laterEntries",
-    (select json_strip_nulls(json_object_agg(n.day, json_build_object('plan', own.plan, 'conversion', (
-       select case when fee_percent is not null
-                then json_build_object('currency', currency, 'feePercent', fee_percent::text, 'decimals', decimals) end
-       from plan_conversions where plan = own.plan and set_at < n.ends_at order by set_at desc limit 1))))
-     from nights n, lateral (select ${planAt('a.id', 'n.ends_at')} as plan offset 0) own where n.day >= a.day) as "terms",
-    to_json(array(
-      select distinct on (movement_id) json_build_object(
-        'day', split_part(movement_id, ':', 2), 'reference', movement_id, 'kind', m.kind, 'symbol', symbol, 'currency', currency,
-        'amount', amount::text, 'revision', revision)
-      from (values ('FINANCING', 'swap:'), ('CONVERSION', 'conversion:'), ('FEE', 'conversion:')) k (kind, prefix), lateral (
-        select * from movements where account_id = a.id and source = '${FIRM_SOURCE}' and kind = k.kind
-          and movement_id >= prefix || a.day::text and starts_with(movement_id, prefix) order by movement_id offset 0) m
-      order by movement_id, revision desc)) as "booked"
-  from unnest($1::text[], $2::date[]) a (id, day), lateral (
-    select ends_at, array((select symbol from fills where (account_id, executed_at) >= (a.id, ends_at) and account_id <= a.id)
-                          union select symbol from position_adjustments where account_id = a.id and effective_at >= ends_at) as moved
-    from nights where day = a.day offset 0) first`;
+  select a.id as "accountId",
+         a.day::text as "from",
+         to_json(${splitsOf('a.id')}) as "splits",
+         (${BALANCES}) as "balances",
+         to_json(array(${POSITIONS})) as "positions",
+         to_json(array(${LATER_ENTRIES})) as "laterEntries",
+         (${TERMS_BY_NIGHT}) as "terms",
+         to_json(array(${BOOKED_AMOUNTS})) as "booked"
+  from unnest($1::text[], $2::date[]) a (id, day), lateral (${FIRST_NIGHT}) first`;
 
 /** Leaves out the accounts without a first night. */
 export function readAccounts(

@@ -22,60 +22,97 @@ export interface Mark {
   readonly spentFrom?: string | undefined;
 }
 
-/** The times to which the changes since the mark `m` belong. Null means any time, as for a restatement. */
-const CHANGED_TIMES = `
-  select case when c.source = '' then (select effective_at from adjustments where id = c.execution_id) else (
-           select executed_at from fills f where f.source = c.source and f.execution_id = case
-             when c.event_type not in ('BUST', 'CORRECT') then c.execution_id
-             else (select root_execution_id from fill_amendments x
-                   where (x.source, x.event_type, x.execution_id) = (c.source, c.event_type, c.execution_id)) end) end
+// In these parts of `READ_MARKS`, `a` has an account's id, and `m` is its stored mark.
+
+/** The id of the fill that the position change `c` books or amends. */
+const CHANGED_FILL = `
+  case when c.event_type not in ('BUST', 'CORRECT') then c.execution_id else (
+    select root_execution_id from fill_amendments x
+    where (x.source, x.event_type, x.execution_id) = (c.source, c.event_type, c.execution_id)) end`;
+
+/** The times of the adjustments and fills that have changed a position since the mark. */
+const POSITION_TIMES = `
+  select case when c.source = ''
+    then (select effective_at from adjustments where id = c.execution_id)
+    else (select executed_at from fills f where f.source = c.source and f.execution_id = ${CHANGED_FILL}) end
   from positions p, coalesce((m.changes -> p.symbol)::bigint, 0) seen, lateral (
     select * from position_changes
-    where p.change_count > seen and account_id = p.account_id and symbol = p.symbol and sequence > seen offset 0) c
-  where p.account_id = m.account_id
-  union all
+    where p.change_count > seen and account_id = p.account_id and symbol = p.symbol and sequence > seen
+    offset 0) c
+  where p.account_id = m.account_id`;
+
+/** The times of the entries since the mark, except those of trades and of the nights themselves. */
+const ENTRY_TIMES = `
   select case when e.kind <> 'RESTATEMENT' then e.occurred_at end
   from balances b, lateral (
     select * from money_entries
-    where account_id = b.account_id and currency = b.currency and sequence > coalesce((m.entries -> b.currency)::bigint, 0)
+    where account_id = b.account_id and currency = b.currency
+      and sequence > coalesce((m.entries -> b.currency)::bigint, 0)
     order by sequence offset 0) e
   where b.account_id = m.account_id and (e.kind = 'RESTATEMENT' or e.kind <> all ('{${TRADE_KINDS.join()}}'))
     and (e.source = '${FIRM_SOURCE}' and e.reference not like 'charge:%') is not true`;
 
-/** The time of all that the account `a` has. Without a mark, this saves reading its history. */
+/** The earliest time of all that the account has. Without a mark, this saves reading its history. */
 const FIRST_TIME = `least(
-  (select min(executed_at) from fills where account_id = a.id), (select min(effective_at) from position_adjustments where account_id = a.id),
-  (select min((select min(occurred_at) from money_entries e where e.account_id = b.account_id and e.currency = b.currency))
+  (select min(executed_at) from fills where account_id = a.id),
+  (select min(effective_at) from position_adjustments where account_id = a.id),
+  (select min((
+     select min(occurred_at) from money_entries e where e.account_id = b.account_id and e.currency = b.currency))
    from balances b where account_id = a.id))`;
+
+/** The earliest time that has changed. A change without a time, such as a restatement, can concern any night. */
+const EARLIEST_CHANGE = `
+  select case when m.version is null then ${FIRST_TIME} else min(at) end as at,
+         bool_or(at is null) as is_unknown
+  from (${POSITION_TIMES} union all ${ENTRY_TIMES}) times (at)`;
+
+const CHANGED_NIGHT = `select day from nights where ends_at > since.at order by ends_at limit 1`;
+
+/** The oldest night that is still revised, the last night, and the revision that an account without a mark starts from. */
+const BOUNDS = `
+  select greatest(min(day), max(day) - ${REVISED_NIGHTS - 1}) as oldest,
+         max(day) as last,
+         (select min(number) - 1 from night_revisions where booked_to is not null) as booked
+  from nights`;
 
 /** True if the price of the wait `w` has come. */
 export const HAS_ITS_PRICE = `exists (
   select from night_symbols n where (n.day, n.symbol) = (w.day, w.symbol) and (n.price > 0 or n.source = 'operator') offset 0)`;
 
+// Each of these gives the first night that is due for one reason, or null.
+const DUE_FOR_CHANGE = `case when since.is_unknown or changed.day < oldest then oldest else changed.day end`;
+const DUE_FOR_PAYOUT = `case when m.spent_from < oldest then oldest else m.spent_from end`;
+const DUE_FOR_PRICE = `(
+  select min(day) from jsonb_to_recordset(m.waits) w (day date, symbol text) where ${HAS_ITS_PRICE})`;
+const DUE_FOR_REVISION = `(
+  select min(from_day) from night_revisions where number > coalesce(m.revision, booked) and from_day <= last)`;
+
+const DUE_NIGHT = `least(${DUE_FOR_CHANGE}, ${DUE_FOR_PAYOUT}, ${DUE_FOR_PRICE}, ${DUE_FOR_REVISION})`;
+
+const CHANGE_COUNTS = `
+  select coalesce(jsonb_object_agg(symbol, change_count), '{}') from positions where account_id = a.id`;
+
+const ENTRY_COUNTS = `
+  select coalesce(jsonb_object_agg(currency, entry_count), '{}') from balances where account_id = a.id`;
+
+const READ_MARKS = `
+  with bounds as materialized (${BOUNDS})
+  select a.id as "accountId",
+         coalesce(m.version, 0)::float8 as "version",
+         coalesce(m.waits, '[]') as "waits",
+         due.day::text as "from",
+         case when changed.day < due.day then changed.day::text end as "missedFrom",
+         (${CHANGE_COUNTS}) as "changes",
+         (${ENTRY_COUNTS}) as "entries"
+  from bounds, unnest($1::text[]) a (id)
+  left join lateral (select * from night_marks where account_id = a.id offset 0) m on true,
+  lateral (${EARLIEST_CHANGE} offset 0) since,
+  lateral (select (${CHANGED_NIGHT}) as day offset 0) changed,
+  lateral (select ${DUE_NIGHT} as day offset 0) due`;
+
 /** Reads the marks as they will be once the accounts are booked. */
 export function readMarks(queryable: Queryable, accountIds: readonly string[]): Promise<Mark[]> {
-  return allRows<Mark>(queryable, {
-    text: `
-      with bounds as materialized (
-        select greatest(min(day), max(day) - ${REVISED_NIGHTS - 1}) as oldest, max(day) as last,
-               (select min(number) - 1 from night_revisions where booked_to is not null) as booked
-        from nights)
-      select a.id as "accountId", coalesce(m.version, 0)::float8 as "version", coalesce(m.waits, '[]') as "waits",
-             due.day::text as "from", case when changed.day < due.day then changed.day::text end as "missedFrom",
-             (select coalesce(jsonb_object_agg(symbol, change_count), '{}') from positions where account_id = a.id) as "changes",
-             (select coalesce(jsonb_object_agg(currency, entry_count), '{}') from balances where account_id = a.id) as "entries"
-      from bounds, unnest($1::text[]) a (id)
-      left join lateral (select * from night_marks where account_id = a.id offset 0) m on true,
-      lateral (select case when m.version is null then ${FIRST_TIME} else min(at) end as at, bool_or(at is null) as is_unknown
-               from (${CHANGED_TIMES}) times (at) offset 0) since,
-      lateral (select (select day from nights where ends_at > since.at order by ends_at limit 1) as day offset 0) changed,
-      lateral (select least(
-        case when since.is_unknown or changed.day < oldest then oldest else changed.day end,
-        case when m.spent_from < oldest then oldest else m.spent_from end,
-        (select min(day) from jsonb_to_recordset(m.waits) w (day date, symbol text) where ${HAS_ITS_PRICE}),
-        (select min(from_day) from night_revisions where number > coalesce(m.revision, booked) and from_day <= last)) as day offset 0) due`,
-    values: [accountIds],
-  });
+  return allRows<Mark>(queryable, { text: READ_MARKS, values: [accountIds] });
 }
 
 /**
