@@ -24,5 +24,19 @@ const apiReference: Plugin = {
 export default defineConfig({
   root: import.meta.dirname,
   plugins: [apiReference],
-  build: { outDir: '../../dist/console', emptyOutDir: true, assetsInlineLimit: 0 },
+  build: {
+    outDir: '../../dist/console',
+    emptyOutDir: true,
+    assetsInlineLimit: 0,
+    rolldownOptions: {
+      input: {
+        index: join(import.meta.dirname, 'index.html'),
+        reference: join(import.meta.dirname, 'reference-page.ts'),
+      },
+      output: {
+        entryFileNames: ({ name }) =>
+          name === 'reference' ? 'reference/reference.js' : 'assets/[name]-[hash].js',
+      },
+    },
+  },
 });

@@ -26,6 +26,9 @@ a \`key\` in the header \`Idempotency-Key\`.
 A backend's key may call the operations whose \`x-backend\` is one of its rights. With \`trade\`, it names its client in the
 header \`Tekil-Account\`.
 
+The paths under \`/v1/operator\` concern all accounts, so a client's key can't call them. Their response header
+\`${NOTES_HEADER}\` warns of an unknown account or symbol.
+
 Quantities and prices are JSON strings, because most programs read a JSON number as a double and may lose digits.
 
 A later release may add fields to an answer, so ignore those that you don't know.
@@ -39,6 +42,7 @@ export function openApiDocument(): ReturnType<typeof createDocument> {
     openapi: '3.1.0',
     info: {
       title: 'Tekil',
+      // This stands for /v1. Generators give it to their packages, so it doesn't follow the release.
       version: '1.0.0',
       description: DESCRIPTION,
       license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
