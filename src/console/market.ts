@@ -1,3 +1,4 @@
+import { lowerCase } from '../domain/letter-case';
 import { roundedPrice, type Instrument } from './figures';
 import type { Schemas } from './schemas';
 import { durationText } from './times';
@@ -47,7 +48,7 @@ export function withUnquoted(
 ): Schemas['GateBoard'] {
   const quoted = new Set(board.symbols.map(({ symbol }) => symbol));
   const unquoted = instruments
-    .filter((symbol) => symbol.toUpperCase().includes(filter.toUpperCase()))
+    .filter((symbol) => lowerCase(symbol).includes(lowerCase(filter)))
     .filter((symbol) => !quoted.has(symbol) && covers(board, symbol))
     .map((symbol) => ({ ...NEVER_QUOTED, symbol }));
   return {

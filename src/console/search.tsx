@@ -3,6 +3,7 @@ import { Dialog } from '@base-ui/react/dialog';
 import { keepPreviousData } from '@tanstack/react-query';
 import { useEffect, useState, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
+import { lowerCase } from '../domain/letter-case';
 import { orderPath } from './address';
 import { api, dataOf, messageOf, useRead } from './api';
 import { useSymbols } from './books';
@@ -123,7 +124,7 @@ function useHits(text: string): { readonly hits: readonly Hit[]; readonly none: 
 
 /** Makes `EUR/USD` find `EURUSD`. */
 function plain(name: string): string {
-  return name.toLowerCase().replaceAll(/[^a-z0-9]/g, '');
+  return lowerCase(name).replaceAll(/[^\p{L}\d]/gu, '');
 }
 
 async function findOrders(text: string): Promise<readonly Order[]> {

@@ -1,10 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { AuditAction, LogEntryBody } from '../contracts/audit-log';
+import { lowerCase } from '../domain/letter-case';
 import type { OrderKey } from '../domain/order';
 import type { Names } from './known-names';
 import { exclusive, LOCKS } from './locks';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from './pool';
 import { RECEIPT } from './receipts';
+import { contains, lowerId, searchFor } from './text-search';
 import { atomically, type Database } from './transaction';
 
 /** Who does something, and why. */
@@ -157,9 +159,9 @@ const EARLIER_ENTRIES = `
 const matches = (values: string): string => `
   action <> '${RECEIPT}' and ($2::text is null or subject = $2::text)
   and ($4::text is null or audit_names(subject, ${values}) && ($4::text || array(select key_id from api_keys where account_id = $4::text)))
-  and ($5::text is null or done_by not like 'api-key:%' and strpos(lower(done_by), lower($5::text)) > 0
-       or done_by in (select 'api-key:' || key_id from api_keys where strpos(lower(account_id), lower($5::text)) > 0))
-  and ($6::text is null or strpos(lower(action), lower($6::text)) > 0)`;
+  and ($5::text[] is null or done_by not like 'api-key:%' and ${contains('done_by', '$5::text[]')}
+       or done_by in (select 'api-key:' || key_id from api_keys where ${contains('account_id', '$5::text[]')}))
+  and ($6::text is null or strpos(${lowerId('action')}, $6::text) > 0)`;
 
 const IS_BEFORE = `done_at < coalesce($3::timestamptz + least($7::integer, 1) * interval '1 microsecond', 'infinity')`;
 
@@ -236,6 +238,6 @@ export async function listActions(
       with start as materialized (${PAGE_START})
       select ${ENTRY_COLUMNS} from (${SHOWN_ENTRIES}) l where ${IS_BEFORE}
       order by l.done_at desc, l.number desc, l.action, l.subject offset $7::integer limit $1::integer`,
-    values: [limit, subject, before, accountId, by, action, listed],
+    values: [limit, subject, before, accountId, searchFor(by), action && lowerCase(action), listed],
   });
 }

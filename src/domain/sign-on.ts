@@ -1,4 +1,5 @@
 import type { ApiKeyScope } from './api-key-scopes';
+import { lowerCase } from './letter-case';
 
 /** What the provider says about a person. */
 export type Claims = Readonly<Record<string, unknown>> & { readonly sub: string };
@@ -67,7 +68,7 @@ export function nameIn(claims: Claims): string {
 
 /** The name before the `@` as a valid account, with a number if that is taken. */
 export function accountFor(name: string, taken: ReadonlySet<string>): string {
-  const words = name
+  const words = lowerCase(name)
     .normalize('NFKD')
     .replaceAll(/@.*|\p{M}/gsu, '')
     .toLowerCase()

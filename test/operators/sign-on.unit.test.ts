@@ -44,6 +44,7 @@ test.each([['Desk'], ['helpdesk'], [''], [['/desk']], [[['desk']]], [{ desk: tru
 test.each([
   ['Café.Desk@firm.example', 'cafe-desk'],
   ['_<b>\u0000x', 'b-x'],
+  ['Işık.Yılmaz@firm.example', 'isik-yilmaz'],
   ['交易', 'person'],
   ['taken', 'taken-3'],
   ['x'.repeat(300), 'x'.repeat(56)],

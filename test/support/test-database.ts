@@ -32,6 +32,13 @@ export async function createEmptyDatabase(): Promise<TestDatabase> {
   return openTestDatabase('template template0 strategy file_copy');
 }
 
+/** Creates a migrated database with the options of a locale, which a copy of the template can't have. */
+export async function createDatabaseWith(locale: string): Promise<TestDatabase> {
+  const database = await openTestDatabase(`template template0 strategy file_copy ${locale}`);
+  await migrate({ connectionString: database.url, dedupLayout: 'plain' }, silentLogger());
+  return database;
+}
+
 /** Counts the connections to this database that are waiting for a lock. */
 export async function countLockWaits(pool: Pool): Promise<number> {
   const { rowCount } = await pool.query(

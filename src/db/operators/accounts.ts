@@ -1,9 +1,11 @@
 import type { AccountBody, AccountName } from '../../contracts/accounts';
+import { lowerCase } from '../../domain/letter-case';
 import { ACCOUNT_ID } from '../../domain/order';
 import { lockSubject, recordAction, type Author } from '../audit-log';
 import { requireAccount, UnknownNameError } from '../known-names';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+import { contains, lowerId, searchFor } from '../text-search';
 import { atomically, type Database } from '../transaction';
 
 interface AccountFilter {
@@ -23,7 +25,7 @@ const pageFrom = (table: string, condition: string): string => `(
 const ofRule = (column: string): string =>
   `(select ${column} from trading_rules r where r.account_id = a.account_id and ${column} is not null)`;
 
-const ID_MATCHES = `($2::text is null or strpos(replace(replace(lower(account_id collate "C"), '-', ''), '_', ''), $3::text) > 0)`;
+const ID_MATCHES = `($2::text[] is null or strpos(replace(replace(${lowerId('account_id')}, '-', ''), '_', ''), $3::text) > 0)`;
 
 /** Lists the accounts that were opened, or have a key to trade with, a position or a display name. */
 export async function listAccounts(
@@ -31,8 +33,8 @@ export async function listAccounts(
   { accountIds, text = '', after = '', limit }: AccountFilter = {},
 ): Promise<AccountBody[]> {
   const isClient = `scope not in ('observer', 'operator') and not (may_move_money and scope = 'read') and backend is null`;
-  const nameMatches = `display_name is not null and (${ID_MATCHES} or strpos(lower(display_name), lower($2::text)) > 0)`;
-  const plain = text.toLowerCase().replaceAll(/[^\p{L}\d]/gu, '');
+  const nameMatches = `display_name is not null and (${ID_MATCHES} or ${contains('display_name', '$2::text[]')})`;
+  const plain = lowerCase(text).replaceAll(/[^\p{L}\d]/gu, '');
   const rows = await allRows<Record<keyof AccountBody, unknown>>(queryable, {
     text: `
       select a.account_id as "accountId",
@@ -44,7 +46,7 @@ export async function listAccounts(
             union ${pageFrom('trading_rules', `opened_at is not null and ${ID_MATCHES}`)}
             union ${pageFrom('display_names', nameMatches)}) a
       order by a.account_id limit $5::integer`,
-    values: [accountIds, text || null, plain || null, after, limit],
+    values: [accountIds, searchFor(text), plain || null, after, limit],
   });
   return rows.map(
     (row) => Object.fromEntries(Object.entries(row).filter(([, value]) => value !== null)) as AccountBody,

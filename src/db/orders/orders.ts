@@ -6,6 +6,7 @@ import type { BooksState } from '../../contracts/system-state';
 import { assert } from '../../domain/assert';
 import type { CommissionTerms } from '../../domain/commission-terms';
 import { averagePrice, decimal, decimalText, ZERO } from '../../domain/decimal';
+import { lowerCase } from '../../domain/letter-case';
 import {
   isTerminal,
   type OrderKey,
@@ -20,6 +21,7 @@ import type { Route } from '../../domain/venue';
 import { SOURCES } from '../positions/fill-list';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { BOOKS_STATE } from '../books';
+import { lowerId } from '../text-search';
 import { IS_OPEN } from './open-orders';
 
 /** The current state of an order. Decimals are canonical text, times RFC 3339 UTC. */
@@ -237,8 +239,8 @@ const MATCHES = `
   and ($9::timestamptz is null or o.accepted_at < $9::timestamptz)
   and (not $10::boolean or o.attention is not null)
   and ($11::text is null
-       or ((strpos(lower(concat_ws(' ', o.client_order_id, o.account_id, o.symbol)), lower($11::text)) > 0
-            or translate(lower(o.symbol), '/._-', '') = translate(lower($11::text), '/._-', ''))
+       or ((strpos(${lowerId(`concat_ws(' ', o.client_order_id, o.account_id, o.symbol)`)}, $11::text) > 0
+            or translate(${lowerId('o.symbol')}, '/._-', '') = translate($11::text, '/._-', ''))
            and o.id > (select max(id) from orders) - ${MAX_SEARCHED}))
   and ($12::text is null or o.refusal_code = $12::text)
   and ($13::text is null or o.id = any (array(
@@ -259,7 +261,7 @@ function matchValues(page: OrderPage): unknown[] {
     page.from,
     page.to,
     page.needsAttention ?? false,
-    page.text,
+    page.text && lowerCase(page.text),
     page.refusalCode,
     page.executionId,
   ];
