@@ -2,12 +2,16 @@ import { Option, type Command } from 'commander';
 import { loadConfig } from '../config/config';
 import type { DayReport, Report } from '../contracts/day-report';
 import { dayField, monthField } from '../contracts/fields';
+import { databaseFault, isDatabaseOutage, isDataException } from '../db/errors';
 import { refuseMisspeltNames } from '../db/known-names';
 import type { Pool } from '../db/pool';
 import { closeDay, findDayReport, NightWaitsError } from '../db/reconciliation/day-reports';
 import { findMonthReport } from '../db/reconciliation/month-report';
 import { listOpenAccounts } from '../db/reconciliation/open-days';
 import { listUnresolved } from '../db/reconciliation/unresolved';
+import { findTradingDays } from '../db/trading-days';
+import type { TradingDayEnd } from '../domain/deadlines';
+import { nextDay } from '../domain/trading-day';
 import { unresolvedAccount, unresolvedOf, unresolvedText } from '../domain/unresolved';
 import { formatReport, type ReportFormat } from '../http/reconciliation/day-report-formats';
 import { readDayEnd } from './day-end';
@@ -23,6 +27,7 @@ import {
 } from './shared';
 
 const FORMATS: readonly ReportFormat[] = ['csv', 'json', 'page'];
+const PREVIOUS = 'previous';
 
 interface DayOptions extends ReadOptions {
   readonly account: string;
@@ -56,7 +61,8 @@ export function addDayCommands(statement: Command): void {
     .action(({ databaseUrl, account: accountId, day, format }: DayOptions) =>
       withPool('statement', databaseUrl, async (pool) => {
         printNotes(await refuseMisspeltNames(pool, { accountId }));
-        const report = await findDayReport(pool, { accountId, day }, await readDayEnd(pool));
+        const end = await readDayEnd(pool);
+        const report = await findDayReport(pool, { accountId, day: await resolveDay(pool, day, end) }, end);
         await printReport(pool, report, format);
       }),
     );
@@ -87,7 +93,23 @@ async function printReport(pool: Pool, report: Report, format: ReportFormat): Pr
 }
 
 function dayOption(): Option {
-  return new Option('--day <date>', 'trading day, e.g. 2026-03-14').argParser(parseField(dayField));
+  return new Option(
+    '--day <date>',
+    `trading day, e.g. 2026-03-14, or "${PREVIOUS}" for the last one that has ended`,
+  ).argParser((text) => (text === PREVIOUS ? text : parseField(dayField)(text)));
+}
+
+/** A timer can't take the day from its calendar, because a trading day has its own end and time zone. */
+async function resolveDay(pool: Pool, given: string, end: TradingDayEnd): Promise<string> {
+  if (given !== PREVIOUS) return given;
+  const days = await findTradingDays(pool, end);
+  return nextDay(days.dayOf(Date.now()), -1);
+}
+
+/** True if the day of other accounts can still be closed. A report that takes too long is such a case. */
+function concernsOneAccount(error: unknown): error is Error {
+  if (error instanceof NightWaitsError || isDataException(error)) return true;
+  return databaseFault(error) === 'retryable' && !isDatabaseOutage(error);
 }
 
 function monthOption(): Option {
@@ -95,7 +117,7 @@ function monthOption(): Option {
 }
 
 function close(
-  { databaseUrl, account, allAccounts, day, format, json, by, reason }: CloseOptions,
+  { databaseUrl, account, allAccounts, day: given, format, json, by, reason }: CloseOptions,
   command: Command,
 ): Promise<void> {
   if ((account ?? allAccounts) === undefined) command.error('error: --account or --all-accounts is required');
@@ -109,6 +131,7 @@ function close(
       ),
     );
     const end = await readDayEnd(pool);
+    const day = await resolveDay(pool, given, end);
     const closeFor = async (accountId: string): Promise<DayReport> => {
       const { notes, ...report } = await closeDay(pool, { accountId, day }, end, { by, reason });
       printNotes(notes);
@@ -126,7 +149,7 @@ function close(
         closed.push(accountId);
         printProgress({ json }, `closed ${day} of ${accountId}`);
       } catch (error) {
-        if (!(error instanceof NightWaitsError)) throw error;
+        if (!concernsOneAccount(error)) throw error;
         printNotes([`${accountId} is not closed: ${error.message}`]);
         process.exitCode = 1;
       }

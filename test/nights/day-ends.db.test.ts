@@ -68,6 +68,28 @@ describe('a day has one end', () => {
     expect(err).toContain('order-worker ends the day at 17:00 America/New_York');
   });
 
+  test('a timer closes the previous day, past an account that fails, and a second run closes the rest', async () => {
+    await setup(today());
+    // Half a day from now, so that no day ends during the test.
+    const end = { minuteOfDay: ((new Date().getUTCHours() + 12) % 24) * 60, timeZone: 'UTC' };
+    await storeDayEnd(api.pool, end);
+    const day = nextDay(tradingDayOf(Date.now(), end), -1);
+    const [first, second] = [client.accountId, (await broker.client()).accountId].toSorted();
+    await api.pool.query(
+      `alter table day_reports add constraint fails check (1 / (account_id <> '${first}')::integer = 1)`,
+    );
+    const close = () =>
+      tekil(registerStatement, 'statement close-day --all-accounts --day previous --reason timer');
+    expect(await close()).toEqual({
+      out: `closed ${day} of ${second}`,
+      err: expect.stringContaining(`${first} is not closed: division by zero`) as string,
+      exitCode: 1,
+    });
+    await api.pool.query('alter table day_reports drop constraint fails');
+    expect(await close()).toMatchObject({ out: `closed ${day} of ${first}`, exitCode: 0 });
+    expect(await close()).toMatchObject({ out: `${day} is not open for any account`, exitCode: 0 });
+  });
+
   test.each(['command', 'API'])("the %s opens nights at order-worker's end", async (way) => {
     await setup(nextDay(today(), -3));
     await storeDayEnd(api.pool, { minuteOfDay: 23 * 60, timeZone: 'UTC' });
