@@ -3,6 +3,7 @@ import { Link } from 'wouter';
 import { roundedMoney } from '../domain/money-text';
 import { closingPrice as priceToClose } from '../domain/price';
 import { MAIN_VENUE } from '../domain/venue';
+import { accountColumn } from './account-column';
 import { orderPath, positionPath } from './address';
 import { useInstruments, useKnownQuotes, type Position, type Quote } from './books';
 import { useNow } from './clock';
@@ -59,7 +60,7 @@ function termColumns(instrumentOf: InstrumentOf): readonly Column<ListedOrder>[]
       text: ({ acceptedAt }) => acceptedAt,
       cell: ({ acceptedAt }) => <Clock at={acceptedAt} />,
     },
-    { name: 'Account', text: ({ accountId }) => accountId },
+    accountColumn(),
     {
       name: 'Order',
       text: ({ clientOrderId }) => clientOrderId,
@@ -175,7 +176,7 @@ export function positionColumns(
   const profitOf = (position: Position): string | undefined =>
     openProfit(position, closingPrice(position, quoteOf(position.symbol)));
   return [
-    { name: 'Account', text: ({ accountId }) => accountId },
+    accountColumn(),
     {
       name: 'Symbol',
       text: ({ symbol }) => symbol,

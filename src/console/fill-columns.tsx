@@ -1,5 +1,6 @@
 import { useMemo, type ReactElement } from 'react';
 import { roundedMoney } from '../domain/money-text';
+import { accountColumn } from './account-column';
 import { orderPath } from './address';
 import { useInstruments } from './books';
 import { currencyOf, exactMoney, priceText, quantityText, type Instrument } from './figures';
@@ -72,7 +73,7 @@ function accountFillColumns(
   const currencyIn = ({ symbol, currency }: AccountFill): string => currency ?? currencyOf(symbol);
   return [
     { ...EXECUTED, under: 'Account', isMinor: true },
-    { name: 'Account', text: ({ accountId }) => accountId },
+    accountColumn(),
     { ...orderColumn((fill: AccountFill) => fill.accountId), under: 'Account' },
     { name: 'Symbol', text: ({ symbol }) => symbol },
     ...tradeColumns(instrumentOf),

@@ -1,4 +1,5 @@
 import type { ReactElement } from 'react';
+import { accountColumn } from './account-column';
 import { groupPath } from './address';
 import { quantityText } from './figures';
 import { groupStatusName, groupStatusOf, partsText, shortfallOf, type GroupOutline } from './groups';
@@ -20,7 +21,7 @@ export const GROUP_COLUMNS: readonly Column<GroupOutline>[] = [
     text: ({ acceptedAt }) => acceptedAt,
     cell: ({ acceptedAt }) => <Clock at={acceptedAt} />,
   },
-  { name: 'Account', under: 'Group', text: ({ accountId }) => accountId },
+  { ...accountColumn(), under: 'Group' },
   {
     name: 'Group',
     text: ({ groupId }) => groupId,

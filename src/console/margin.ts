@@ -1,4 +1,5 @@
 import { decimal, decimalText, largest, ZERO } from '../domain/decimal';
+import { depositToEndCall } from '../domain/margin/level';
 import { amountText, availableText, isNegative, requiredText } from './figures';
 import type { Schemas } from './schemas';
 import type { Fact, Kind } from './tickets';
@@ -17,6 +18,20 @@ const LEVELS: Readonly<Record<string, Label>> = {
 export function levelLabel(level: string, equity: string | null = null): Label {
   if (level === 'OK' && isNegative(equity ?? '')) return { text: 'In debt', tone: 'bad' };
   return LEVELS[level] ?? { text: plainWords(level), tone: 'warn' };
+}
+
+/** Says what ends an account's margin call at the present prices. */
+export function depositText({
+  equity,
+  initialMargin,
+  currency,
+}: Pick<Schemas['AccountMargin'], 'equity' | 'initialMargin' | 'currency'>): string | undefined {
+  if (equity === null || initialMargin === null || currency === null) return undefined;
+  const deposit = depositToEndCall({ equity, initialMargin });
+  return (
+    deposit &&
+    `a deposit of ${requiredText(deposit, currency)} ends the call, at a margin level of 105\u00a0%`
+  );
 }
 
 /** What an operator should know beside the figures. */

@@ -1,6 +1,5 @@
-import { Fragment, useEffect, useRef, type ReactElement } from 'react';
+import { Fragment, type ReactElement } from 'react';
 import { Link, useLocation } from 'wouter';
-import { afterPaint } from './after-paint';
 import { useFeatures, useOverview, useQuotes, useRisks } from './books';
 import { faultsIn } from './faults';
 import { countText } from './words';
@@ -80,21 +79,8 @@ function PageLink({ item }: { readonly item: Item }): ReactElement {
   const [path = '/', name] = Object.entries(item)[0] ?? [];
   const count = Object.keys(item).reduce((sum, each) => sum + (counts[each] ?? 0), 0);
   const isCurrent = `/${here.split('/')[1]}` in item;
-  const badges = Object.values(counts).filter(Boolean).length;
-  const link = useRef<HTMLAnchorElement>(null);
-  useEffect(() => {
-    // On a phone, not all links of the menu fit beside each other, and a new badge shifts them.
-    const show = (): void =>
-      link.current?.closest('nav > a')?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
-    return isCurrent ? afterPaint(show) : undefined;
-  }, [isCurrent, badges]);
   return (
-    <Link
-      ref={link}
-      href={path}
-      className={isCurrent ? 'here' : ''}
-      aria-current={isCurrent ? 'page' : undefined}
-    >
+    <Link href={path} className={isCurrent ? 'here' : ''} aria-current={isCurrent ? 'page' : undefined}>
       {name}
       {count === 0 ? null : <i title={countText(count, 'task')}>{count}</i>}
     </Link>

@@ -2,6 +2,7 @@ import { orderPath, positionPath } from './address';
 import { api, dataOf } from './api';
 import type { Task } from './faults';
 import { amountText, quantityText } from './figures';
+import { depositText } from './margin';
 import type { Schemas } from './schemas';
 import { attentionText, countText, differenceText, namesText, plainWords, setAsideText } from './words';
 
@@ -56,6 +57,9 @@ export const RISKS: Readonly<Record<Risk['kind'], Omit<Task, 'about'>>> = {
   CLOSED_OUT: { title: 'Closed out', path: '/audit?action=close+out' },
 };
 
+/** The kinds whose accounts are in a margin call. */
+export const CALLS: readonly Risk['kind'][] = ['MARGIN_CALL', 'CLOSING', 'UNCOVERED'];
+
 export function riskTasks({ kind, count, first }: Risk): readonly Task[] {
   const tasks = first.map(({ accountId, clientOrderId, since, ...facts }) => ({
     ...RISKS[kind],
@@ -64,6 +68,7 @@ export function riskTasks({ kind, count, first }: Risk): readonly Task[] {
       facts.displayName,
       accountId,
       clientOrderId === null && equityText(facts, kind),
+      CALLS.includes(kind) && depositText(facts),
       facts.detail?.replace(/(?<=^(buy|sell) )\S+/, quantityText),
     ]
       .filter(Boolean)

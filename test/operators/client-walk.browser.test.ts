@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import type { Route } from 'playwright-core';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { createApiKey, listApiKeys } from '../../src/db/operators/api-keys';
 import { importInstruments } from '../../src/db/trading/instruments';
@@ -202,7 +203,9 @@ testWithBrowser('its margin call shows itself, and its close-out is explained on
   const { page, see } = opened!;
   await follow('Now');
   quote(1.08);
-  await page.locator('.task', { hasText: /^Margin call/ }).click();
+  // 10,800 × 105 % − 8,000
+  await page.locator('.task', { hasText: /^Margin call.*a deposit of 3,340.00 USD ends/ }).click();
+  await see('At these prices, a deposit of 3,340.00 USD ends the call');
   // 12,000 + 200,000 × (p − 1.1) = 200,000 × p × 2.5 %
   await page.getByRole('row', { name: '1.02000 1.06667' }).waitFor();
   await see(/74\s%/);
@@ -260,7 +263,21 @@ testWithBrowser('search finds its name, its debt is written off, and its stateme
   await follow('Statements');
   await page.getByRole('row', { name: '2,020.00 0.00 USD write-off' }).waitFor();
   await examine('statement');
+  const isNarrow = '(table) => table.offsetWidth < table.parentElement.clientWidth - 1';
+  expect(await page.evaluate(`[...document.querySelectorAll('.paper table')].some(${isNarrow})`)).toBe(false);
   expect((await print()).text).toContain(`${NAME}, account birch`);
+});
+
+testWithBrowser("the lists have its name, and the commissions its plan's schedule", async () => {
+  const { page, open } = opened!;
+  for (const path of ['/orders', '/balances', '/days', '/commissions']) {
+    await open(path);
+    await page
+      .getByRole('cell', { name: `birch ${NAME}` })
+      .first()
+      .waitFor();
+  }
+  await page.getByRole('row', { name: 'plan retail, all symbols 0.0001 a unit, in USD' }).waitFor();
 });
 
 testWithBrowser("its name, its plan's terms and its plan are changed", async () => {
@@ -293,3 +310,47 @@ testWithBrowser('a closed account that is charged shows on Now, and can be reope
   await finish();
   await page.getByRole('button', { name: 'Close account' }).waitFor();
 });
+
+testWithBrowser(
+  'closing a day for all shows its progress, stops with its dialog, and can be run again',
+  async () => {
+    const { page, dialog, open, begin, submit, see } = opened!;
+    await system.database.pool.query(
+      `insert into positions (account_id, symbol, quantity) values ('cedar', 'EURUSD', 0)`,
+    );
+    const held: Route[] = [];
+    await page.route('**/days/*/*/close', (route) => held.push(route));
+    const requestOf = async (accountId: string) => {
+      // A request that is held for long is sent again.
+      const route = await waitFor('the next request', () => held.splice(0).at(-1));
+      expect(route.request().url()).toContain(`/${accountId}/`);
+      return route;
+    };
+    // An order that gets `attention` meanwhile would change the question.
+    await page.route('**/unresolved', (route) => route.fulfill({ json: { accounts: [] } }));
+    const start = async () => {
+      await begin('Close for all accounts');
+      await submit();
+      await see('Close it?');
+      await submit();
+    };
+    await open('/days?day=2026-03-13');
+    await start();
+    await see('0 of 3 accounts closed');
+    await dialog.getByRole('button', { name: 'Cancel' }).click();
+    await page.locator('.dialog').waitFor({ state: 'detached' });
+    await (await requestOf('alder')).continue();
+    await see('stopped with 1 of 3 accounts closed');
+
+    await start();
+    await (await requestOf('birch')).continue({ postData: '{}' });
+    await see('0 of 2 accounts closed, 1 failed');
+    await (await requestOf('cedar')).continue();
+    await see('It failed for birch: ');
+    await examine('closing');
+    await submit();
+    await (await requestOf('birch')).continue();
+    await page.getByRole('row', { name: 'birch Birch Ltd closed by ops' }).waitFor();
+    expect(await page.getByText('stopped with').count()).toBe(0);
+  },
+);

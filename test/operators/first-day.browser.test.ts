@@ -346,16 +346,13 @@ testWithBrowser('the digits in which a statement differs are in view', async () 
     expect(await rightEdgeOf(part)).toBeLessThan(await rightEdgeOf(table));
 });
 
-testWithBrowser('a phone keeps the current tab in view when the count of breaks appears', async () => {
-  const { page } = await visit('/accounts', { width: 390, height: 844 });
-  await page.route('**/overview', (route) => route.abort());
-  await page.goto('/controls');
-  const tab = page.locator('nav .here');
-  const isInView = async () => (await rightEdgeOf(tab)) < 391;
-  await waitFor('the tab to be in view', isInView);
-  await page.unrouteAll();
+testWithBrowser('a phone shows the whole menu, also with the count of breaks', async () => {
+  const { page } = await visit('/controls', { width: 390, height: 844 });
   await page.getByRole('link', { name: /^Reconciliation ?\d/ }).waitFor();
-  await waitFor('the tab to be in view again', isInView);
+  const items = await page.locator('nav > :is(a, button)').all();
+  expect(items.length).toBeGreaterThan(10);
+  for (const item of items) expect(await rightEdgeOf(item)).toBeLessThan(390);
+  expect(await page.evaluate('document.querySelector("nav").scrollLeft')).toBe(0);
 });
 
 testWithBrowser('a phone shows the account of an order and all lights', async () => {

@@ -2,6 +2,7 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { firmEntryName } from '../../domain/money';
 import { netMoney, roundedMoney } from '../../domain/money-text';
+import { accountColumn } from '../account-column';
 import { useFilter } from '../address';
 import { api, usePages } from '../api';
 import { exactMoney, isNegative } from '../figures';
@@ -116,10 +117,8 @@ export function Balances({ accountId }: { readonly accountId: string | undefined
             {...paging}
             columns={[
               {
-                name: 'Account',
+                ...accountColumn((row) => `/accounts/${row.accountId}`),
                 isOnlyInFiles: accountId !== undefined,
-                text: (row) => row.accountId,
-                cell: (row) => <Link href={`/accounts/${row.accountId}`}>{row.accountId}</Link>,
               },
               { ...CURRENCY, cell: (row) => <Link href={entriesPath(row)}>{row.currency}</Link> },
               amountColumn('Balance', 'balance'),

@@ -1,10 +1,12 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { placesOf } from '../../domain/money-text';
+import { accountColumn } from '../account-column';
 import { Action, amountIn, filledIn, textIn } from '../action';
 import { useFilter } from '../address';
 import { api, useMayMoveMoney, usePages, type Answer } from '../api';
 import { usePeople, useSchedules, useSymbols } from '../books';
+import { usePlans } from '../client';
 import { useToday } from '../clock';
 import { AccountField, Amount, Options, Text } from '../fields';
 import { difference, exactMoney, isZero, quantityText, sumByCurrency } from '../figures';
@@ -24,8 +26,8 @@ export function CommissionsPage(): ReactElement {
       <Title>Commissions</Title>
       <Card title="Schedules" more={<SetCommission />}>
         <p className="quiet">
-          An account’s schedule comes first, then its plan’s (shown under Plans), then a general one. An order
-          keeps that of its acceptance.
+          An account’s schedule comes first, then its plan’s, then a general one. An order keeps that of its
+          acceptance.
         </p>
         <Schedules />
       </Card>
@@ -96,7 +98,12 @@ export function SetCommission(given: { readonly accountId?: string; readonly pla
   );
 }
 
+function ownerText({ plan, accountId, symbol }: Schedule): string {
+  return scopeOf({ accountId: plan === undefined ? accountId : `plan ${plan}`, symbol });
+}
+
 function Schedules(): ReactElement {
+  const ofPlans = usePlans().flatMap(({ commissions }) => commissions);
   const nameOf = usePeople();
   const { paging, ...list } = usePages(
     ['schedules', 'all'],
@@ -110,12 +117,12 @@ function Schedules(): ReactElement {
           name="Commission schedules"
           noun="schedule"
           sortKey="sort-schedules"
-          rows={schedules}
+          rows={[...ofPlans, ...schedules]}
           {...paging}
-          keyOf={scopeOf}
-          empty="No schedule is set, so only plans charge commissions."
+          keyOf={ownerText}
+          empty="No schedule is set, so no commission is charged."
           columns={[
-            { name: 'For', text: scopeOf },
+            { name: 'For', text: ownerText },
             { name: 'Commission', text: pricesText },
             { name: 'Reason', isMinor: true, text: ({ reason }) => reason },
             { name: 'By', isMinor: true, text: ({ changedBy }) => nameOf(changedBy) },
@@ -173,7 +180,7 @@ function Report(): ReactElement {
               empty="No commission was charged in this period."
               {...paging}
               columns={[
-                { name: 'Account', text: (row) => row.accountId },
+                accountColumn(),
                 {
                   name: 'Day',
                   text: ({ day }) => day,

@@ -1,7 +1,8 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { nextDay } from '../../domain/trading-day';
-import { Action, doEach } from '../action';
+import { accountColumn } from '../account-column';
+import { Action } from '../action';
 import { api, readAll, useLive, usePages } from '../api';
 import { usePeople } from '../books';
 import { boundsOf, useToday } from '../clock';
@@ -13,11 +14,11 @@ import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { minuteText } from '../times';
 import { deedText, namesText } from '../words';
+import { CLOSE_ALL, useClosing } from './close-days';
 import { UnresolvedList, unresolvedWarning, useUnresolved } from './unresolved';
 
 type AccountDay = Schemas['DayList']['accounts'][number];
 
-const PATIENT = { timeoutMs: 60_000 };
 const SLOWLY = { refetchInterval: 30_000 };
 
 const readDay = (day: string) => (page: { readonly limit: number }) =>
@@ -94,11 +95,7 @@ function Reports(): ReactElement {
             keyOf={({ accountId }) => accountId}
             empty="No account has traded yet."
             columns={[
-              {
-                name: 'Account',
-                text: ({ accountId }) => accountId,
-                cell: ({ accountId }) => <Link href={`/days/${accountId}/${day}`}>{accountId}</Link>,
-              },
+              accountColumn(({ accountId }) => `/days/${accountId}/${day}`),
               { name: 'State', text: stateOf },
             ]}
           />
@@ -122,34 +119,28 @@ function CloseAll({
       ?.days.map((each) => each.day)
       .filter((each) => each < day) ?? [];
   const unresolved = useUnresolved();
+  const { run, progress } = useClosing(day, () =>
+    readAll(readDay(day), (page) => page.accounts.filter(isOpen).map(({ accountId }) => accountId), Infinity),
+  );
   const skipped =
     earlier.length === 0 ? '' : `Earlier open days get no report of their own: ${namesText(earlier)}. `;
   return (
     <Action
-      name="Close for all accounts"
+      name={CLOSE_ALL}
       isOffered={areMany || hasOpen}
       effect={`Stores the reports of ${day} that are still open. What belongs to the day and arrives later is in the next report.`}
       question={() =>
         `${unresolvedWarning(unresolved)}${skipped}A closed day cannot be opened again. Close it?`
       }
-      run={async (reason) =>
-        doEach(
-          await readAll(readDay(day), (page) => page.accounts.filter(isOpen), Infinity),
-          ({ accountId }) =>
-            api.POST(
-              '/v1/operator/days/{accountId}/{day}/close',
-              { params: { path: { accountId, day } }, body: { reason } },
-              PATIENT,
-            ),
-        )
-      }
+      run={run}
     >
       {areMany ? (
         <p className="late">
-          This tab closes one account after another, so keep it open. For thousands, use{' '}
-          <code>tekil statement close-day --all-accounts</code>.
+          This dialog closes one account after another. If you leave it, it stops, and you can run it again.
+          For thousands, use <code>tekil statement close-day --all-accounts</code>.
         </p>
       ) : null}
+      {progress}
       <UnresolvedList accounts={unresolved} />
     </Action>
   );

@@ -1,13 +1,14 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { boundedMoney, roundedMoney } from '../../domain/money-text';
+import { accountColumn } from '../account-column';
 import { orderPath, useFilter } from '../address';
 import { api, usePages, VALUED_PAGE_SIZE } from '../api';
 import { useOwnRules } from '../books';
 import { useMargin, type Client } from '../client';
 import { amountText, isNegative, isZero, multiply, percentOf, quantityText } from '../figures';
 import { Check } from '../filters';
-import { levelLabel, remarkOf } from '../margin';
+import { depositText, levelLabel, remarkOf } from '../margin';
 import { Badge, Card, Clock, Data, Title } from '../parts';
 import type { Column } from '../rows';
 import type { Schemas } from '../schemas';
@@ -80,11 +81,7 @@ function figureColumn(name: Figure, layout: Partial<Column<Account>> = {}): Colu
 }
 
 const COLUMNS: readonly Column<Account>[] = [
-  {
-    name: 'Account',
-    text: ({ accountId }) => accountId,
-    cell: ({ accountId }) => <Link href={`/accounts/${accountId}`}>{accountId}</Link>,
-  },
+  accountColumn(({ accountId }) => `/accounts/${accountId}`),
   {
     name: 'Level',
     under: 'Account',
@@ -160,6 +157,12 @@ export function MarginPage(): ReactElement {
   );
 }
 
+function Deposit({ of: account }: Of): ReactElement | null {
+  const text =
+    account.level === 'MARGIN_CALL' || account.level === 'CLOSE_OUT' ? depositText(account) : undefined;
+  return text === undefined ? null : <p className="late">At these prices, {text}.</p>;
+}
+
 export function AccountFigures({ accountId }: Client): ReactElement | null {
   const account = useMargin(accountId);
   if (account?.currency == null) return null;
@@ -192,6 +195,7 @@ export function AccountFigures({ accountId }: Client): ReactElement | null {
           ? null
           : (['available', 'usedMargin', 'maintenanceMargin'] as const).map(figure)}
       </div>
+      <Deposit of={account} />
       {remarkOf(account) === '' ? null : <p className="late">{remarkOf(account)}</p>}
     </>
   );

@@ -11,7 +11,7 @@ import { useAwaited } from '../known';
 import { Age, Card, Data, Figure, Title } from '../parts';
 import type { Schemas } from '../schemas';
 import { ShortTable } from '../rows';
-import { closedAccountTasks, nightTasks, readTasks, RISKS, riskTasks } from '../tasks';
+import { CALLS, closedAccountTasks, nightTasks, readTasks, RISKS, riskTasks } from '../tasks';
 import { LastHour } from './last-hour';
 
 type RiskKind = Schemas['Risk']['kind'];
@@ -20,10 +20,10 @@ const SHOWN_ROWS = 10;
 const REFRESH_MS = 5_000;
 
 const MARGIN_TILES = {
-  'Margin calls': ['MARGIN_CALL', 'CLOSING', 'UNCOVERED'],
+  'Margin calls': CALLS,
   'Close-outs today': ['CLOSED_OUT'],
 } as const;
-const TILES = { Debts: ['DEBT'], 'Without terms or stops': ['NO_TERMS', 'NO_STOP'] } as const;
+const TILES = { Debts: ['DEBT'], 'Without terms': ['NO_TERMS'], 'Failed stop losses': ['NO_STOP'] } as const;
 
 export function NowPage(): ReactElement {
   const overview = useOverview();

@@ -132,7 +132,15 @@ function levelAt(figures: Figures, before: Level): Level {
   return equity.lt(callThreshold(figures, before)) ? 'MARGIN_CALL' : 'OK';
 }
 
-function callThreshold({ initialMargin }: Figures, before: Level): Decimal {
+/** The equity that an account lacks to leave its margin call. Undefined if the call is about to end by itself. */
+export function depositToEndCall(figures: Pick<Figures, 'equity' | 'initialMargin'>): string | undefined {
+  const threshold = callThreshold(figures, 'MARGIN_CALL');
+  return threshold.gt(ZERO) && threshold.gt(figures.equity)
+    ? decimalText(threshold.minus(figures.equity))
+    : undefined;
+}
+
+function callThreshold({ initialMargin }: Pick<Figures, 'initialMargin'>, before: Level): Decimal {
   return before === 'OK' ? decimal(initialMargin) : decimal(initialMargin).times(RECOVERED);
 }
 

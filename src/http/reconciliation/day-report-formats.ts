@@ -167,7 +167,7 @@ const STYLE = `
 body { font: 11pt/1.4 system-ui, sans-serif; margin: 2rem auto; padding: 0 1rem; max-width: 84rem; color: #111; background: #fff; }
 header { font-size: 1.2rem; font-weight: 600; margin-bottom: 1rem; padding-bottom: .4rem; border-bottom: 2px solid; overflow-wrap: anywhere; }
 h1 { font-size: 1.4rem; margin: 0; } h2 { font-size: 1.05rem; margin: 1.6rem 0 .3rem; } p { margin: .2rem 0; }
-table { border-collapse: collapse; min-width: 40%; font-size: .85rem; }
+table { border-collapse: collapse; width: 100%; font-size: .85rem; }
 th, td { text-align: left; vertical-align: top; padding: .25rem 1.2rem .25rem 0; border-bottom: 1px solid #ccc; white-space: nowrap; }
 .n { text-align: right; font-variant-numeric: tabular-nums; }
 h2 { break-after: avoid; } thead { display: table-header-group; } tr { break-inside: avoid; }
