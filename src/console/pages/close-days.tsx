@@ -52,7 +52,10 @@ function countsText({ total, closed, failed }: Counts): string {
 }
 
 /** Returns the `run` of an action, and the progress for its dialog. Each run reads anew which accounts are open. */
-export function useClosing(day: string, readOpen: () => Promise<readonly string[]>) {
+export function useClosing(
+  day: string,
+  readOpen: () => Promise<readonly string[]>,
+): { readonly run: (reason: string) => Promise<Answer<undefined>>; readonly progress: ReactElement } {
   const [counts, setCounts] = useState<Counts>();
   const running = useRef<AbortController>(undefined);
   const stop = useCallback(() => {
