@@ -39,17 +39,17 @@ export async function requireDownloadTools() {
   const pip = await execute('python3', ['-m', 'pip', '--version'], { timeoutMs: VERSION_TIMEOUT_MS });
   const minor = /\(python 3\.(\d+)\)/.exec(pip.output)?.[1];
   if (Number(minor) >= OLDEST_PYTHON_MINOR || (await hasOneOf('micromamba', 'mamba', 'conda'))) return;
-  if (await canDoWithoutConda({ hasPip: pip.code === 0 })) return;
+  if (await canDoWithoutConda(pip)) return;
   throw new Error(
     `Python 3.${OLDEST_PYTHON_MINOR} or later with pip is missing: ${pythonRemedy(minor)}. It downloads the servers.`,
   );
 }
 
-async function canDoWithoutConda({ hasPip }) {
-  const { TEMPORAL_ADDRESS, KAFKA_BROKERS, KAFKA_HOME } = process.env;
-  const getsTemporal = TEMPORAL_ADDRESS || hasPip || (await hasOneOf('temporal'));
-  const getsKafka = KAFKA_BROKERS || KAFKA_HOME || (await hasOneOf('mvn'));
-  return Boolean(getsTemporal && getsKafka);
+async function canDoWithoutConda(pip) {
+  const isSet = (variable) => Boolean(process.env[variable]);
+  const getsTemporal = isSet('TEMPORAL_ADDRESS') || pip.code === 0 || (await hasOneOf('temporal'));
+  const getsKafka = isSet('KAFKA_BROKERS') || isSet('KAFKA_HOME') || (await hasOneOf('mvn'));
+  return getsTemporal && getsKafka;
 }
 
 async function hasOneOf(...commands) {

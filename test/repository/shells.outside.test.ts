@@ -23,7 +23,9 @@ async function callsIn(shell: Shell, commands: readonly string[]): Promise<strin
 function commandsOf(page: string): string[] {
   return codeBlocks()
     .filter(({ place, info }) => place.startsWith(`${page}:`) && /^(sh|console)\b/.test(info))
-    .flatMap((block) => (block.info.startsWith('sh') ? [block] : commandsOfSession(block)))
+    .flatMap<{ readonly text: string }>((block) =>
+      block.info.startsWith('sh') ? [block] : commandsOfSession(block),
+    )
     .map(({ text }) => text);
 }
 
