@@ -26,9 +26,13 @@ testWithBrowser(
       page.on('console', (message) => message.type() === 'error' && errors.push(message.text()));
       page.on('pageerror', (error) => errors.push(error.message));
 
-      const response = await page.goto(address);
+      // A bookmark of 0.7.0 has the operation's tag in place of its subject.
+      const response = await page.goto(`${address}#/Operator/revokeApiKey`);
       expect(response?.headers()['content-security-policy']).toContain("default-src 'self'");
       expect((await page.locator('.title .version').first().innerText()).trim()).toBe(VERSION);
+      await page.locator('.opblock.is-open[id$="-revokeApiKey"]').waitFor();
+
+      await page.getByRole('navigation').getByRole('button', { name: 'Orders', exact: true }).click();
       const operation = page.locator('#operations-Orders-submitOrder');
       await operation.getByText('Submit an order').click();
       await operation.getByText('The order was accepted', { exact: true }).waitFor();
@@ -50,11 +54,6 @@ testWithBrowser(
       await search.fill('');
       await page.getByRole('navigation').getByRole('button', { name: 'Operator: Nights' }).click();
       await page.getByText('Book the swaps and conversions that are due').waitFor();
-
-      // A bookmark of 0.7.0 has the operation's tag in place of its subject.
-      await page.goto('about:blank');
-      await page.goto(`${address}/#/Operator/revokeApiKey`);
-      await page.locator('.opblock.is-open[id$="-revokeApiKey"]').waitFor();
 
       expect(requests.filter((url) => !url.startsWith(address))).toEqual([]);
       expect(errors).toEqual([]);
