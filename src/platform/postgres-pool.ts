@@ -71,6 +71,8 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
     // eslint-disable-next-line typescript/no-misused-promises -- the pool waits for it, although its type says otherwise
     onConnect: async (connection) => {
       await connection.query(sessionSettings(options));
+      // Without the present sizes, the first check would discard new plans. A standby may refuse this before the isolation is set.
+      if (options.checkIntervalMs !== undefined) await connection.query(REFRESH_PLANS);
     },
   });
   // The pool replaces a broken idle connection. Without a listener, the error would end the process.
@@ -123,15 +125,13 @@ function checkConnections(pool: Pool, intervalMs: number, logger: Logger): void 
 }
 
 /** The settings of a connection. PgBouncer refuses connections that send them as startup parameters, so they are a statement. */
-function sessionSettings({ statementTimeoutMs, schema, readsByKey, checkIntervalMs }: PoolOptions): string {
+function sessionSettings({ statementTimeoutMs, schema, readsByKey }: PoolOptions): string {
   return `
     set statement_timeout = ${statementTimeoutMs};
     set lock_timeout = ${statementTimeoutMs};
     set idle_in_transaction_session_timeout = ${statementTimeoutMs * 2};
     ${schema === undefined ? '' : `set search_path = ${escapeIdentifier(schema)};`}
     ${readsByKey === true ? `${planByKey('session')};` : ''}
-    -- Without the present sizes, the first check would discard the plans that were just made.
-    ${checkIntervalMs === undefined ? '' : `${REFRESH_PLANS};`}
     -- The rules about parked executions and partitions depend on it, and the server's default can differ.
     set default_transaction_isolation = 'read committed'`;
 }

@@ -108,9 +108,9 @@ test('a connection plans again when a table has doubled since its last plans, or
     silentLogger(),
   );
   const plannedAt = async () =>
-    (await firstRow(pool, { name: 'at', text: 'select planned_at() as at' }))?.['at'];
+    (await firstRow<{ at: string }>(pool, { name: 'at', text: 'select planned_at() as at' }))?.at;
   const plansAfter = async (change: string): Promise<boolean> => {
-    const before: unknown = await plannedAt();
+    const before = await plannedAt();
     await pool.query(`${change}; select pg_stat_force_next_flush()`);
     await pool.query(REFRESH_PLANS);
     return (await plannedAt()) !== before;
