@@ -110,19 +110,14 @@ async function tryHoldings(planning: Planning, accountId: string, given: StoredC
   if (verdict.verdict !== 'open') return passOver(refusalIn(symbol, verdict.reason));
   const spared = await spareHoldings(planning, accountId, situation, next);
   if (spared !== undefined) return tryHoldings(planning, accountId, spared);
-  const [valuation, earlierCancels] = await together([
-    valueCloseOut(connection, accountId, situation),
-    listEarlierCancels(connection, accountId, symbol),
-  ]);
+  const valuation = await valueCloseOut(connection, accountId, situation);
   const plan = planCloseOut(situation, valuation);
   if (plan.place === undefined) return { plan, symbol };
   const { venue, ...unrouted } = plan.place;
-  const stored = await storeClosingOrder(
-    planning,
-    accountId,
-    given.hasSeveralVenues ? plan.place : unrouted,
-    given,
-  );
+  const [earlierCancels, stored] = await together([
+    listEarlierCancels(connection, accountId, symbol),
+    storeClosingOrder(planning, accountId, given.hasSeveralVenues ? plan.place : unrouted, given),
+  ]);
   if (typeof stored === 'string') return passOver(stored);
   const evidence = evidenceOf(situation, valuation, plan, earlierCancels);
   const { equity, maintenanceMargin, currency } = evidence;
