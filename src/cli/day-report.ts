@@ -3,6 +3,7 @@ import { loadConfig } from '../config/config';
 import type { DayReport, Report } from '../contracts/day-report';
 import { dayField, monthField } from '../contracts/fields';
 import { databaseFault, isDatabaseOutage, isDataException } from '../db/errors';
+import { MAX_NEW_TIMEOUTS } from '../db/isolation';
 import { refuseMisspeltNames } from '../db/known-names';
 import type { Pool } from '../db/pool';
 import { closeDay, findDayReport, NightWaitsError } from '../db/reconciliation/day-reports';
@@ -103,7 +104,9 @@ function dayOption(): Option {
 async function resolveDay(pool: Pool, given: string, end: TradingDayEnd): Promise<string> {
   if (given !== PREVIOUS) return given;
   const days = await findTradingDays(pool, end);
-  return nextDay(days.dayOf(Date.now()), -1);
+  const day = nextDay(days.dayOf(Date.now()), -1);
+  printNotes([`the previous trading day is ${day}`]);
+  return day;
 }
 
 /** True if the day of other accounts can still be closed. A report that takes too long is such a case. */
@@ -143,13 +146,16 @@ function close(
     }
     const open = await listOpenAccounts(pool, day);
     const closed: string[] = [];
+    let timeouts = 0;
     for (const accountId of open) {
       try {
         await closeFor(accountId);
         closed.push(accountId);
+        timeouts = 0;
         printProgress({ json }, `closed ${day} of ${accountId}`);
       } catch (error) {
-        if (!concernsOneAccount(error)) throw error;
+        if (databaseFault(error) === 'retryable') timeouts += 1;
+        if (!concernsOneAccount(error) || timeouts === MAX_NEW_TIMEOUTS) throw error;
         printNotes([`${accountId} is not closed: ${error.message}`]);
         process.exitCode = 1;
       }

@@ -90,6 +90,21 @@ describe('a day has one end', () => {
     expect(await close()).toMatchObject({ out: `${day} is not open for any account`, exitCode: 0 });
   });
 
+  test('a timer gives up after three accounts in a row have met a time limit', async () => {
+    await setup(today());
+    for (let count = 0; count < 3; count += 1) await broker.client();
+    await api.pool.query(`
+      create sequence tries;
+      create function stall() returns trigger language plpgsql as $$ begin perform nextval('tries'); raise lock_not_available; end $$;
+      create trigger stall before insert on day_reports execute function stall()`);
+    const closing = tekil(
+      registerStatement,
+      'statement close-day --all-accounts --day previous --reason timer',
+    );
+    await expect(closing).rejects.toThrow('lock_not_available');
+    expect((await api.pool.query('select last_value from tries')).rows).toEqual([{ last_value: '3' }]);
+  });
+
   test.each(['command', 'API'])("the %s opens nights at order-worker's end", async (way) => {
     await setup(nextDay(today(), -3));
     await storeDayEnd(api.pool, { minuteOfDay: 23 * 60, timeZone: 'UTC' });
