@@ -11,6 +11,7 @@ const NAMES = {
   a3: 'Yılmaz Gül'.normalize('NFD'),
   a4: 'Οδυσσέας Иванов',
   a5: 'Strauß (a.b) \\ 𠮷',
+  a6: 'İlker'.toLowerCase(),
   'IBIS-1': 'Zed',
 };
 
@@ -34,6 +35,7 @@ describe.each([`locale 'C'`, `locale 'C' locale_provider icu icu_locale 'tr-TR'`
     ['a3', ['YILMAZ', 'yilmaz gül', 'GÜL']],
     ['a4', ['ΟΔΥΣ', 'ΟΔΥΣΣΈΑΣ', 'иванов']],
     ['a5', ['STRAUẞ', '(A.B', '.', '\\', '𠮷']],
+    ['a6', ['İlker', 'ilker']],
   ])('the name of %s is found among accounts and operators by %j', async (accountId, texts) => {
     for (const text of texts) {
       expect([text, await accounts(text)]).toEqual([text, [accountId]]);
