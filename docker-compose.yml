@@ -1,8 +1,11 @@
 # Runs the whole system in containers. Needs Docker Compose 2.23.1 or later.
 #
 #   docker compose up --build
-#   docker compose logs --no-log-prefix bootstrap   # the keys of a new installation, and an order to try
-#   docker compose exec order-api node dist/src/cli/main.js api-key create --account demo   # any "tekil" command
+#
+# The first of these prints the keys of a new installation, and an order to try. The second can run any "tekil" command.
+#
+#   docker compose logs --no-log-prefix bootstrap
+#   docker compose exec order-api node dist/src/cli/main.js api-key create --account demo
 #
 # API          http://127.0.0.1:8080   (change the port with TEKIL_API_PORT)
 # Console      http://127.0.0.1:8060   (TEKIL_CONSOLE_PORT)

@@ -46,7 +46,7 @@ export const PLAN_OPERATIONS = {
     retry: 'key',
     permission: 'funds',
     summary: 'Create or change a plan',
-    description: `${NEEDS_FUNDS} A changed term reaches the accounts that still have the old value, before the answer.`,
+    description: `${NEEDS_FUNDS} A changed term reaches the accounts that have no value of their own, before the answer.`,
     body: { schema: planChangeBody, example: { ...EXAMPLE_TERMS, minMarginRate: '20%' } },
     answer: { description: 'The plan', schema: planBody, example: EXAMPLE_PLAN },
     handle: async ({ pool }, { body, response, once }) =>
