@@ -6,6 +6,7 @@ import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { startMarginTasks } from '../../src/services/tasks/margin';
 import { samplePrices } from '../../src/services/tasks/margin-prices';
+import { seeded } from '../../test/support/seeded';
 import { benchPool, databaseAt, migrateBench } from './bench-postgres';
 import { ownMs, printRounds, type Round } from './cases';
 import { withCleanup } from './processes';
@@ -116,9 +117,11 @@ async function measureCalm(pool: Pool, postgres: number, mids: Map<string, numbe
     node: ownMs(),
     atMs: performance.now(),
   });
+  // The work depends on how far prices wander, so each run has the same walk.
+  const random = seeded(1);
   const before = read();
   for (let seconds = 0; seconds < CALM_SECONDS; seconds += 1) {
-    for (const [symbol, mid] of mids) mids.set(symbol, mid * (Math.random() < 0.5 ? 1 - STEP : 1 + STEP));
+    for (const [symbol, mid] of mids) mids.set(symbol, mid * (random() < 0.5 ? 1 - STEP : 1 + STEP));
     await pause(1_000);
   }
   const after = read();
