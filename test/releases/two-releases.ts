@@ -139,13 +139,17 @@ export class TwoReleases {
     const body = aBody({ type: 'limit', limitPrice: '1.08', timeInForce: 'gtc' });
     const { clientOrderId } = body;
     const path = `/v1/orders/${clientOrderId}`;
+    const workflowId = orderWorkflowId({ accountId: client.accountId, clientOrderId });
     const reach = (status: string) =>
-      waitFor(status, async () => (await client.request('GET', path)).json['status'] === status);
+      waitFor(status, async () => (await client.request('GET', path)).json['status'] === status).catch(
+        async (cause: unknown) => {
+          throw new Error(`not ${status}: ${await this.#describe(clientOrderId, workflowId)}`, { cause });
+        },
+      );
     await finalAnswer(client, body);
     await reach('NEW');
     await finalAnswer(client, { replaceId: 'slow', limitPrice: '1.09' }, undefined, `${path}/replace`);
     await reach('PARTIALLY_FILLED');
-    const workflowId = orderWorkflowId({ accountId: client.accountId, clientOrderId });
     // The cancel makes the workflow compute its timer again, from the replacement's deadline.
     await waitFor('the cancel', async () => (await client.request('POST', `${path}/cancel`)).status < 300);
     await waitFor('the cancel to be rejected and the replacement to be given up', async () => {
@@ -159,6 +163,16 @@ export class TwoReleases {
     });
     this.venue.ledger.get(clientOrderId)!.refusesCancels = false;
     return { clientOrderId, workflowId, client, refusals };
+  }
+
+  /** Tells a command that was too late from a workflow that has stopped. */
+  async #describe(clientOrderId: string, workflowId: string): Promise<string> {
+    const { rows: timeline } = await this.system.database.pool.query(
+      'select recorded_at, type, detail from order_events where client_order_id = $1 order by sequence',
+      [clientOrderId],
+    );
+    const { raw } = await this.operator.client.workflow.getHandle(workflowId).describe();
+    return JSON.stringify({ timeline, task: raw.pendingWorkflowTask, activities: raw.pendingActivities });
   }
 
   #start(
