@@ -177,7 +177,12 @@ async function drill(lifecycle: Lifecycle): Promise<boolean> {
   lifecycle.started('log', () => log.close());
   const installation = await install({ folder, root, protocol, log }, lifecycle);
   const { postgres, balancer } = installation;
-  const traffic = new Traffic(await createClients(postgres.url, balancer.apiUrl), rate, () => postgres.url);
+  const clients = await createClients(
+    postgres.url,
+    balancer.apiUrl,
+    installation.processes['order-api'][0]!.root,
+  );
+  const traffic = new Traffic(clients, rate, () => postgres.url);
   lifecycle.started('traffic', async () => {
     writeFileSync(join(folder, 'orders.json'), JSON.stringify(traffic.requests));
     await traffic.stop();

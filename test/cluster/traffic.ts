@@ -1,7 +1,9 @@
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Pool } from 'pg';
 import { Tekil } from '../../src/client/tekil';
-import { createApiKey } from '../../src/db/operators/api-keys';
+import type * as Keys from '../../src/db/operators/api-keys';
 import { inTransaction } from '../../src/db/transaction';
 import { repeat, type Repetition } from '../../src/platform/repeat';
 import { SYMBOL } from '../support/system';
@@ -59,8 +61,14 @@ interface Client {
   readonly tekil: Tekil;
 }
 
-/** Creates the accounts beforehand, because the database is away at times. */
-export async function createClients(databaseUrl: string, url: string): Promise<Client[]> {
+/**
+ * Creates the accounts beforehand, because the database is away at times.
+ * @param root the installed build, whose statements fit the schema
+ */
+export async function createClients(databaseUrl: string, url: string, root: string): Promise<Client[]> {
+  const { createApiKey } = createRequire(__filename)(
+    join(root, 'dist/src/db/operators/api-keys.js'),
+  ) as typeof Keys;
   const pool = new Pool({ connectionString: databaseUrl });
   const clients: Client[] = [];
   await inTransaction(pool, async (connection) => {
