@@ -34,19 +34,6 @@ function amountFields(form: HTMLFormElement | null): HTMLInputElement[] {
   return [...(form?.querySelectorAll<HTMLInputElement>('[data-amount]') ?? [])];
 }
 
-/**
- * Does the same with each row. A failure doesn't keep it from the others.
- * @throws {Error} if something has failed
- */
-export async function doEach<R>(
-  rows: readonly R[],
-  run: (row: R) => Promise<Answer<unknown>>,
-): Promise<Answer<number>> {
-  const faults: string[] = [];
-  for (const row of rows) await dataOf(run(row)).catch((error: unknown) => faults.push(messageOf(error)));
-  return answerOfMany(rows.length, faults);
-}
-
 /** @throws {Error} if something has failed */
 export function answerOfMany(count: number, faults: readonly string[]): Answer<number> {
   const [first] = faults;

@@ -27,7 +27,7 @@ import { recordNotes } from './notes';
 import { sendChange } from './retries';
 import type { Schemas } from './schemas';
 import { recordSignOn } from './sign-on';
-import { fieldName, inWords } from './words';
+import { problemText } from './words';
 
 /** An operator should soon see that the console doesn't answer. */
 const TIMEOUT_MS = 5_000;
@@ -130,9 +130,7 @@ export class ApiError extends Error {
   readonly problem: Schemas['Problem'];
 
   constructor(problem: Schemas['Problem']) {
-    const { title, detail, errors } = problem;
-    const faults = errors?.map(({ field, message }) => `${fieldName(field)} ${message}`).join('; ');
-    super(inWords(faults ?? detail ?? title));
+    super(problemText(problem));
     this.problem = problem;
   }
 }

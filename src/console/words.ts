@@ -346,6 +346,12 @@ export function countText(count: number, noun: string): string {
   return `${quantityText(String(count))} ${nounFor(count, noun)}`;
 }
 
+/** The reason for a refusal, for people. */
+export function problemText({ title, detail, errors }: Schemas['Problem']): string {
+  const faults = errors?.map(({ field, message }) => `${fieldName(field)} ${message}`).join('; ');
+  return inWords(faults ?? detail ?? title);
+}
+
 const MAX_NAMED = 4;
 
 /** Names the first few, and counts the others: `acme and north`, `acme, cobalt, north and 9 more`. */

@@ -336,17 +336,17 @@ testWithBrowser(
     };
     await open('/days?day=2026-03-13');
     await start();
-    await see('0 of 3 accounts closed');
+    await see('0 of 3 done');
     await dialog.getByRole('button', { name: 'Cancel' }).click();
     await page.locator('.dialog').waitFor({ state: 'detached' });
     await (await requestOf('alder')).continue();
-    await see('stopped with 1 of 3 accounts closed');
+    await see('stopped with 1 of 3 done');
 
     await start();
     await (await requestOf('birch')).continue({ postData: '{}' });
-    await see('0 of 2 accounts closed, 1 failed');
+    await see('0 of 2 done, 1 refused');
     await (await requestOf('cedar')).continue();
-    await see('It failed for birch: ');
+    await see('It was refused for birch: ');
     await examine('closing');
     await submit();
     await (await requestOf('birch')).continue();

@@ -1,8 +1,9 @@
 import { useState, type ReactElement } from 'react';
-import { Action, doEach } from '../action';
+import { Action } from '../action';
 import type { Filter } from '../address';
 import { api, readAll, type Answer } from '../api';
-import type { Schemas } from '../schemas';
+import { doEach } from '../do-each';
+import type { Order, Schemas } from '../schemas';
 import { countText, namesText } from '../words';
 
 type Count = Schemas['OrderCount'];
@@ -50,7 +51,7 @@ async function cancelListed(filter: Filter, reason: string): Promise<Answer<unkn
     (page) => page.orders,
     Infinity,
   );
-  return doEach(orders, async ({ accountId, clientOrderId }) => {
+  const cancel = async ({ accountId, clientOrderId }: Order): Promise<Answer<unknown>> => {
     const params = { path: { accountId, clientOrderId } };
     const answer = await api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/cancel', {
       params,
@@ -58,7 +59,8 @@ async function cancelListed(filter: Filter, reason: string): Promise<Answer<unkn
     });
     // An order that has ended in the meantime needs no cancel.
     return answer.refusal?.code === 'ORDER_NOT_CANCELLABLE' ? { data: undefined } : answer;
-  });
+  };
+  return doEach(orders, cancel, { nameOf: (order) => `${order.clientOrderId} of ${order.accountId}` });
 }
 
 function Progress({ asked, count }: { readonly asked: number; readonly count: Count }): ReactElement {

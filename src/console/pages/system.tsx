@@ -1,7 +1,8 @@
 import type { ReactElement } from 'react';
-import { Action, doEach } from '../action';
+import { Action } from '../action';
 import { api, useLive } from '../api';
 import { useOverview, usePeople } from '../books';
+import { doEach } from '../do-each';
 import { findingOf } from '../faults';
 import { quantityText } from '../figures';
 import { Age, Badge, Card, Data, Title } from '../parts';
@@ -158,7 +159,11 @@ function LostActions({ lostActions }: Pick<Recovery, 'lostActions'>): ReactEleme
         name="Apply all again"
         effect={`Repeats ${applicable.length} actions in their order.`}
         isOffered={applicable.length > 1}
-        run={(reason) => doEach(applicable, ({ number }) => decide(number, 'apply', reason))}
+        run={(reason) =>
+          doEach(applicable, ({ number }) => decide(number, 'apply', reason), {
+            nameOf: ({ number }) => `number ${number}`,
+          })
+        }
       />{' '}
     </>
   );

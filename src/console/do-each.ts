@@ -1,0 +1,83 @@
+import { OutcomeUnknownError, type Answered } from '../client/outcome';
+import { quantityText } from './figures';
+import { namesText, problemText } from './words';
+
+/** After this many requests in a row that the server hasn't served, the cause is unlikely to be in the rows. */
+const MAX_UNSERVED = 3;
+/** Refusals that any other row would get, too. */
+const GENERAL_REFUSALS = new Set(['UNAUTHENTICATED', 'RATE_LIMITED', 'OVERLOADED', 'ORDERS_MISSING']);
+
+export type Counts = Readonly<Record<'total' | 'done' | 'refused' | 'unknown', number>>;
+
+interface Options<R> {
+  readonly nameOf: (row: R) => string;
+  /** Stops before the next row. */
+  readonly signal?: AbortSignal;
+  readonly onProgress?: (counts: Counts) => void;
+}
+
+interface Refused {
+  readonly name: string;
+  readonly why: string;
+}
+
+/**
+ * Sends a request for one row after another. A refusal that concerns one row holds up no other.
+ * @throws {Error} unless all are known to be done
+ */
+export async function doEach<R>(
+  rows: readonly R[],
+  run: (row: R) => Promise<Answered<'data', unknown>>,
+  { nameOf, signal = new AbortController().signal, onProgress = () => undefined }: Options<R>,
+): Promise<Answered<'data', number>> {
+  const refused: Refused[] = [];
+  const unknown: string[] = [];
+  let done = 0;
+  let unserved = 0;
+  const counts = (): Counts => ({
+    total: rows.length,
+    done,
+    refused: refused.length,
+    unknown: unknown.length,
+  });
+  onProgress(counts());
+  for (const row of rows) {
+    if (signal.aborted || unserved === MAX_UNSERVED) break;
+    const answer = await run(row).catch(asUnanswered);
+    if (answer === undefined) unknown.push(nameOf(row));
+    else if (answer.refusal === undefined) done += 1;
+    else refused.push({ name: nameOf(row), why: problemText(answer.refusal) });
+    unserved = isServed(answer) ? 0 : unserved + 1;
+    onProgress(counts());
+  }
+  if (done === rows.length) return { data: done };
+  throw new Error(endText(counts(), refused, unknown));
+}
+
+function asUnanswered(error: unknown): undefined {
+  if (!(error instanceof OutcomeUnknownError)) throw error;
+}
+
+function isServed(answer: Answered<'data', unknown> | undefined): boolean {
+  return answer !== undefined && !GENERAL_REFUSALS.has(answer.refusal?.code ?? '');
+}
+
+/** `1 of 4 done, 1 refused, 2 without an answer` */
+export function countsText({ total, done, refused, unknown }: Counts): string {
+  const text = (count: number): string => quantityText(String(count));
+  const parts = [`${text(done)} of ${text(total)} done`];
+  if (refused > 0) parts.push(`${text(refused)} refused`);
+  if (unknown > 0) parts.push(`${text(unknown)} without an answer`);
+  return parts.join(', ');
+}
+
+function endText(counts: Counts, [first, ...others]: readonly Refused[], unknown: readonly string[]): string {
+  const isStopped = counts.done + counts.refused + counts.unknown < counts.total;
+  const sentences = [`${isStopped ? 'stopped' : 'ended'} with ${countsText(counts)}.`];
+  if (first !== undefined) sentences.push(`It was refused for ${first.name}: ${first.why}.`);
+  if (others.length > 0)
+    sentences.push(`It was also refused for ${namesText(others.map(({ name }) => name))}.`);
+  if (unknown.length > 0)
+    sentences.push(`There was no answer for ${namesText(unknown)}, which may be done all the same.`);
+  return [...sentences, 'Run it again for the rest.'].join(' ');
+}
