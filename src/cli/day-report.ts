@@ -2,11 +2,17 @@ import { Option, type Command } from 'commander';
 import { loadConfig } from '../config/config';
 import type { DayReport, Report } from '../contracts/day-report';
 import { dayField, monthField } from '../contracts/fields';
-import { databaseFault, isDatabaseOutage, isDataException } from '../db/errors';
-import { MAX_NEW_TIMEOUTS } from '../db/isolation';
+import { IncompleteBooksError } from '../db/books';
+import { isDatabaseOutage } from '../db/errors';
+import { isolateInTurn } from '../db/isolation';
 import { refuseMisspeltNames } from '../db/known-names';
 import type { Pool } from '../db/pool';
-import { closeDay, findDayReport, NightWaitsError } from '../db/reconciliation/day-reports';
+import {
+  closeDay,
+  DayNotClosableError,
+  findDayReport,
+  NightWaitsError,
+} from '../db/reconciliation/day-reports';
 import { findMonthReport } from '../db/reconciliation/month-report';
 import { listOpenAccounts } from '../db/reconciliation/open-days';
 import { listUnresolved } from '../db/reconciliation/unresolved';
@@ -109,12 +115,6 @@ async function resolveDay(pool: Pool, given: string, end: TradingDayEnd): Promis
   return day;
 }
 
-/** True if the day of other accounts can still be closed. A report that takes too long is such a case. */
-function concernsOneAccount(error: unknown): error is Error {
-  if (error instanceof NightWaitsError || isDataException(error)) return true;
-  return databaseFault(error) === 'retryable' && !isDatabaseOutage(error);
-}
-
 function monthOption(): Option {
   return new Option('--month <month>', 'e.g. 2026-03').argParser(parseField(monthField));
 }
@@ -146,22 +146,43 @@ function close(
     }
     const open = await listOpenAccounts(pool, day);
     const closed: string[] = [];
-    let timeouts = 0;
-    for (const accountId of open) {
-      try {
-        await closeFor(accountId);
-        closed.push(accountId);
-        timeouts = 0;
-        printProgress({ json }, `closed ${day} of ${accountId}`);
-      } catch (error) {
-        if (databaseFault(error) === 'retryable') timeouts += 1;
-        if (!concernsOneAccount(error) || timeouts === MAX_NEW_TIMEOUTS) throw error;
-        printNotes([`${accountId} is not closed: ${error.message}`]);
-        process.exitCode = 1;
-      }
-    }
+    await closeInTurn(pool, open, async (accountId) => {
+      await closeFor(accountId);
+      closed.push(accountId);
+      printProgress({ json }, `closed ${day} of ${accountId}`);
+    });
+    if (closed.length < open.length) process.exitCode = 1;
     printOne({ json }, { day, closed }, () =>
       open.length === 0 ? `${day} is not open for any account` : [],
     );
   });
+}
+
+/** Names each account that stays open. @throws if the cause concerns all accounts */
+async function closeInTurn(
+  pool: Pool,
+  accountIds: readonly string[],
+  closeOne: (accountId: string) => Promise<void>,
+): Promise<void> {
+  let obstacle: Error | undefined;
+  await isolateInTurn(pool, 'close_day', accountIds, (accountId) =>
+    closeOne(accountId).catch((error: unknown) => {
+      if (concernsAll(error)) {
+        obstacle = error;
+        return 'stop';
+      }
+      // If the connection was lost at the commit, the day may be closed.
+      if (isDatabaseOutage(error)) throw error;
+      printNotes([`${accountId} is not closed: ${(error as Error).message}`]);
+      // The night reports its own waits.
+      if (error instanceof NightWaitsError) return undefined;
+      throw error;
+    }),
+  );
+  if (obstacle !== undefined) throw obstacle;
+}
+
+function concernsAll(error: unknown): error is Error {
+  if (error instanceof NightWaitsError) return false;
+  return error instanceof DayNotClosableError || error instanceof IncompleteBooksError;
 }

@@ -23,7 +23,7 @@ type Item =
   | Readonly<Record<'accountId' | 'groupId', string>>;
 
 /** If this many items in a row meet a lock or a time limit for the first time, the cause is in the database. */
-export const MAX_NEW_TIMEOUTS = 3;
+const MAX_NEW_TIMEOUTS = 3;
 /** Names, because this folder can't import the classes. */
 const TEMPORAL_OUTAGES = new Set(['TemporalUnavailableError', 'TemporalNotReadyError']);
 

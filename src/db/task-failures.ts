@@ -4,7 +4,7 @@ import { allRows, firstRow, growingPause, type Queryable } from './pool';
 
 /** The rows of `task_failures`. Tasks write them through `isolation.ts`. */
 
-/** The night, and names from the list of background tasks. */
+/** The night, the command `close-day`, and names from the list of background tasks. */
 export type IsolatedTask =
   | 'mass_cancels'
   | 'expiries'
@@ -21,6 +21,7 @@ export type IsolatedTask =
   | 'long_stops'
   | 'overdue_replacements'
   | 'late_fills'
+  | 'close_day'
   | 'night';
 
 export interface FailureKey {

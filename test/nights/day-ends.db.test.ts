@@ -18,6 +18,8 @@ import { nextDay, tradingDayOf } from '../../src/domain/trading-day';
 import { TESTER } from '../support/author';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { runTekil } from '../support/run-tekil';
+import { countLockWaits } from '../support/test-database';
+import { waitFor } from '../support/wait-for';
 import { at, Broker, MON, TUE, tradingDayEnd, type Client } from './broker';
 
 let api: HttpApi;
@@ -90,7 +92,7 @@ describe('a day has one end', () => {
     expect(await close()).toMatchObject({ out: `${day} is not open for any account`, exitCode: 0 });
   });
 
-  test('a timer gives up after three accounts in a row have met a time limit', async () => {
+  test('a timer gives up after three accounts in a row have met a time limit, and a second run gets past them', async () => {
     await setup(today());
     for (let count = 0; count < 3; count += 1) await broker.client();
     await api.pool.query(`
@@ -103,6 +105,37 @@ describe('a day has one end', () => {
     );
     await expect(closing).rejects.toThrow('lock_not_available');
     expect((await api.pool.query('select last_value from tries')).rows).toEqual([{ last_value: '3' }]);
+    const { err, exitCode } = await tekil(
+      registerStatement,
+      'statement close-day --all-accounts --day previous --reason timer',
+    );
+    expect([err.match(/is not closed/g)?.length, exitCode]).toEqual([4, 1]);
+  });
+
+  test('a day that has not ended is refused once, and is the failure of no account', async () => {
+    await setup(today());
+    const line = `statement close-day --all-accounts --day ${nextDay(today(), 2)} --reason early`;
+    await expect(tekil(registerStatement, line)).rejects.toThrow('has not ended yet');
+    expect((await api.pool.query('select from task_failures')).rowCount).toBe(0);
+  });
+
+  test('two who close a day together both get the one report', async () => {
+    await setup();
+    const blocker = await api.pool.connect();
+    await blocker.query('begin; lock table day_reports in share mode');
+    const closings = [];
+    try {
+      for (const count of [1, 2]) {
+        closings.push(client.close(MON));
+        await waitFor('its insert', async () => (await countLockWaits(api.pool)) === count);
+      }
+    } finally {
+      await blocker.query('rollback');
+      blocker.release();
+    }
+    const [first, second] = await Promise.all(closings);
+    expect({ ...first, notes: [] }).toEqual({ ...second, notes: [] });
+    expect(await listActionsSince(api.pool, at(MON), ['close day'])).toHaveLength(1);
   });
 
   test.each(['command', 'API'])("the %s opens nights at order-worker's end", async (way) => {

@@ -5,6 +5,7 @@ import { LIVE_STATUSES } from '../../domain/order';
 import type { TradingDays } from '../../domain/trading-day';
 import { recordAction, type Author } from '../audit-log';
 import { requireCompleteBooks } from '../books';
+import { databaseFault } from '../errors';
 import { refuseMisspeltNames, type Noted } from '../known-names';
 import { listDifferences } from './differences';
 import { bookBeforeClosing, findUnbooked } from '../nights/run-night';
@@ -89,6 +90,23 @@ export async function closeDay(
   database: Database,
   key: DayKey,
   end: TradingDayEnd,
+  author: Author,
+): Promise<Noted<DayReport>> {
+  try {
+    return await storeDay(database, key, end, author);
+  } catch (error) {
+    // Somebody else may have closed it meanwhile, which only a new snapshot shows.
+    const canLook = !('release' in database) && databaseFault(error) === 'retryable';
+    const stored = canLook ? await findStored(database, key) : undefined;
+    if (stored === undefined) throw error;
+    return { ...stored, notes: [] };
+  }
+}
+
+async function storeDay(
+  database: Database,
+  key: DayKey,
+  end: TradingDayEnd,
   { by, reason }: Author,
 ): Promise<Noted<DayReport>> {
   const { accountId, day } = key;
@@ -111,7 +129,7 @@ export async function closeDay(
     const digest = digestOf(made);
     const report = await withReplaced(connection, made, digest);
     notes.push(...noteMissingEquity(report), ...noteReplaced(report));
-    // If somebody else closes it at this moment, this fails as retryable, and a retry finds the stored report.
+    // If somebody else closes it at this moment, this fails as retryable.
     const row = await firstRow<{ at: string }>(connection, {
       text: `
         insert into day_reports (account_id, day, report, places, closed_by, reason)
