@@ -6,12 +6,12 @@ import { ROOT } from './lib/checkout.mjs';
 import { takeHistories } from './lib/history-pictures.mjs';
 
 // `npm run screenshots` takes the pictures of the documentation again, from the system that `npm start` is running.
-// With the argument `histories`, it takes only those of the Temporal UI, which need no demo.
+// With the argument `histories`, it takes only those of the Temporal UI, which need no demo. With `pages`, it takes the others.
 
 const IMAGES = join(ROOT, 'docs', 'images');
 const TIMEOUT_MS = 30_000;
-/** A page updates itself; this is how long it gets after its first content is there. */
-const SETTLE_MS = 2_000;
+/** A page updates itself; this is how long it gets after its first content is there. Clients' names come last. */
+const SETTLE_MS = 5_000;
 
 const require = createRequire(import.meta.url);
 const { readRunningSystem } = require(`${ROOT}/dist/src/dev/running-system.js`);
@@ -25,10 +25,10 @@ const browser = await chromium.launch({
 });
 try {
   if (process.argv[2] !== 'histories') {
-    await take('quote-gate.png', system.gateUrl, 'EURUSD', { width: 900, height: 560 });
+    await take('quote-gate.png', system.gateUrl, 'EURUSD', { width: 900, height: 600 });
     await takeConsole(await findOrder());
   }
-  await takeHistories(browser, system);
+  if (process.argv[2] !== 'pages') await takeHistories(browser, system);
 } finally {
   await browser.close();
 }
