@@ -90,6 +90,9 @@ export class Tekil extends Reads {
 
   /** Returns a client that acts for an opened account. @throws {Error} unless the key is a backend's */
   forAccount(accountId: string): Tekil {
+    // In a header, a missing id would become "undefined", which is a valid id.
+    if (typeof accountId !== 'string' || accountId === '')
+      throw new TypeError('accountId must be the id of an opened account, as a string');
     const { url, headers } = this.#connection;
     const all = new Headers(headers);
     // A server of version 0.7.0 would ignore the header, and trade for the key's own account.

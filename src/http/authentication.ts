@@ -99,7 +99,8 @@ export function accountOf(response: Response): string {
   throw invalidRequest([
     {
       field: ACCOUNT_HEADER,
-      message: "is required with a backend's key: send the client's account in this header",
+      message:
+        "is required with a backend's key: send the client's account in this header, as forAccount() of tekil/client does",
     },
   ]);
 }

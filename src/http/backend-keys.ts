@@ -21,7 +21,8 @@ export function namedAccount(request: Request, key: KeyHolder): string | undefin
     throw new ProblemError('NOT_PERMITTED', detail);
   }
   if (request.path.startsWith('/v1/operator/')) {
-    throw invalidRequest([{ field: ACCOUNT_HEADER, message: 'must be left out under /v1/operator' }]);
+    const message = 'must be left out under /v1/operator; in tekil/client, call this without forAccount()';
+    throw invalidRequest([{ field: ACCOUNT_HEADER, message }]);
   }
   requireRight(key, 'trade');
   return accountId;

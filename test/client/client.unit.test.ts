@@ -178,3 +178,8 @@ describe('the client', () => {
     expect(() => new Tekil({ url: '127.0.0.1:8080' })).toThrow(/URL/);
   });
 });
+
+test.each([undefined, null, '', 7, {}])('forAccount refuses %j as the id of an account', (accountId) => {
+  const backend = new Tekil({ url: 'http://127.0.0.1', apiKey: 'tb_key' });
+  expect(() => backend.forAccount(accountId as string)).toThrow('accountId must be');
+});
