@@ -1,12 +1,19 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import { createApiKey } from '../src/db/operators/api-keys';
-import { heading, percentile, runBenchmark, spreadText, table } from './support/measurements';
+import { Command } from 'commander';
+import { againstOption, rootsOf } from './support/builds';
+import { runRounds, type Case, type Round } from './support/cases';
+import { heading, load, percentile, runBenchmark } from './support/measurements';
+import { filledOrders } from './support/order-lives';
 import { anOrderBody, statusOfOrder } from './support/order-requests';
-import { startRig, startServers, type Rig } from './support/rig';
+import { createKey, startRig, startServers, type Rig } from './support/rig';
 
 /** Measures how long one account's orders take while another account and a stranger flood the API. */
 const ROUNDS = 3;
+const WARM_UP_ORDERS = 1_000;
+const WARM_UP_CLIENTS = 4;
+/** Keeps the warm-up below the key's rate limit. */
+const WARM_UP_PAUSE_MS = 50;
 const ORDERS = 100;
 const PAUSE_MS = 200;
 const FLOOD_CONNECTIONS = 100;
@@ -40,48 +47,49 @@ function flood(send: () => Promise<unknown>): () => Promise<void> {
   };
 }
 
-async function measure(rig: Rig): Promise<void> {
-  const { key } = await createApiKey(rig.pool, 'flood');
-  const answers = new Map<number, number>();
-  const asAccount = async (): Promise<void> => {
-    const status = await submit(rig, key);
-    answers.set(status, (answers.get(status) ?? 0) + 1);
+async function measureRound(rig: Rig, floodKey: string): Promise<Round> {
+  const answers: Record<string, number> = {};
+  const send = async (who: string, key: string): Promise<void> => {
+    const name = `answers to ${who} with ${await submit(rig, key)}`;
+    answers[name] = (answers[name] ?? 0) + 1;
   };
-  const asStranger = (): Promise<number> =>
-    submit(rig, `tk_${randomBytes(8).toString('hex')}_${'A'.repeat(43)}`);
-  await measureOrders(rig);
-  const rounds: { readonly usual: number[]; readonly flooded: number[] }[] = [];
-  for (let round = 0; round < ROUNDS; round += 1) {
-    const usual = await measureOrders(rig);
-    const stops = [flood(asAccount), flood(asStranger)];
-    await pause(SETTLE_MS);
-    const flooded = await measureOrders(rig);
-    await Promise.all(stops.map((stop) => stop()));
-    await pause(SETTLE_MS);
-    rounds.push({ usual, flooded });
-  }
-  const p99 = (times: readonly number[]): number => percentile(times, 0.99);
-  const within = rounds.map(({ usual, flooded }) => flooded.filter((ms) => ms <= 2 * p99(usual)).length);
-  console.log(heading(`npm run bench:floods`));
-  console.log(
-    table(
-      ['orders of one account', 'p50 ms', 'p99 ms'],
-      [
-        ['usually', ...spreads(rounds.map(({ usual }) => usual))],
-        ['during the floods', ...spreads(rounds.map(({ flooded }) => flooded))],
-      ],
-    ),
-  );
-  console.log(`within twice the usual p99: ${spreadText(within, 0)} of ${ORDERS}`);
-  console.log('answers to the flooding account:', Object.fromEntries(answers));
-
-  function spreads(all: readonly number[][]): string[] {
-    return [all.map((times) => percentile(times, 0.5)), all.map(p99)].map((values) => spreadText(values, 1));
-  }
+  const usual = await measureOrders(rig);
+  const stops = [
+    flood(() => send('the account', floodKey)),
+    flood(() => send('the stranger', `tk_${randomBytes(8).toString('hex')}_${'A'.repeat(43)}`)),
+  ];
+  await pause(SETTLE_MS);
+  const flooded = await measureOrders(rig);
+  await Promise.all(stops.map((stop) => stop()));
+  await pause(SETTLE_MS);
+  return {
+    'p50 usually, ms': percentile(usual, 0.5),
+    'p50 in the floods, ms': percentile(flooded, 0.5),
+    'p99 usually, ms': percentile(usual, 0.99),
+    'p99 in the floods, ms': percentile(flooded, 0.99),
+    ...answers,
+  };
 }
+
+async function warmUp(rig: Rig): Promise<void> {
+  const { call, finish } = await filledOrders(rig);
+  await load(WARM_UP_CLIENTS, WARM_UP_ORDERS, (index) => Promise.all([call(index), pause(WARM_UP_PAUSE_MS)]));
+  await finish();
+}
+
+const command = new Command('npm run bench:floods --').addOption(againstOption()).parse();
 
 runBenchmark(async (defer) => {
   // The defaults. Other benchmarks need higher limits.
   const env = { API_KEY_REQUESTS_PER_SECOND: '100', API_ACCOUNT_REQUESTS_PER_SECOND: '200' };
-  await measure(await startRig(defer, await startServers(defer), { env }));
+  const servers = await startServers(defer);
+  const cases: Case[] = [];
+  for (const [id, root] of Object.entries(rootsOf(command.opts()))) {
+    const rig = await startRig(defer, servers, { id, root, env });
+    const key = await createKey(rig.tekil, 'flood');
+    await warmUp(rig);
+    cases.push({ name: id, run: () => measureRound(rig, key) });
+  }
+  console.log(`${heading('npm run bench:floods')}\n`);
+  await runRounds('orders of another account', cases, ROUNDS);
 });

@@ -1,10 +1,9 @@
-import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { Argument, Command, InvalidArgumentError } from 'commander';
-import { packageRoot } from '../src/platform/package-root';
 import { measureBackendKey } from './support/backend-key';
 import { BAD_DAY, DEFAULT_LIMITS, measureBadDay, type BadDayOptions } from './support/bad-day';
+import { againstOption, rootsOf } from './support/builds';
 import {
   measureBatch,
   measureCancelAll,
@@ -29,6 +28,7 @@ import { measurePriceStreams, STREAM_FEED } from './support/price-streams';
 import { withCleanup, type Defer, type Env } from './support/processes';
 import { compareRelay } from './support/relay';
 import { measureReplay, prepareReplay } from './support/replay';
+import { compareRetail } from './support/retail-orders';
 import { startRig, startServers, type Rig, type Servers } from './support/rig';
 import { printStatements } from './support/statement-counts';
 import { measureValuation } from './support/valuation';
@@ -67,6 +67,10 @@ const SETTINGS = {
 /** In the order in which they run. Those that leave open orders behind come last. */
 const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
   filled,
+  retail: ({ servers, env, tekil, ...options }) =>
+    withCleanup(async (defer) =>
+      compareRetail(await startRig(defer, servers, { id: 'retail', env }), tekil, options),
+    ),
   backend: (bench) => measureBackendKey(bench.tekil, bench),
   latency: (bench) =>
     compare(bench, 'at half the highest rate', async (rig) =>
@@ -259,7 +263,7 @@ const command = new Command('npm run bench --')
       .choices([...Object.keys(PARTS), ...BAD_DAY, ...NETWORK, ...Object.keys(SETS), 'idle'])
       .default(['filled', 'latency', 'overload', 'quiet', 'new']),
   )
-  .option('--against <folder>', 'alternate with the built checkout in this folder')
+  .addOption(againstOption())
   .option('--balances', 'also fill orders of an instrument that moves balances')
   .option('--set <NAME=VALUE...>', 'change settings in all builds')
   .option('--profile <folder>', 'write CPU profiles of the processes to this folder')
@@ -282,7 +286,7 @@ const command = new Command('npm run bench --')
   )
   .option(
     '--groups <number>',
-    'groups or accounts in the parts of "bursts" and "network"',
+    'groups or accounts in "retail" and the parts of "bursts" and "network"',
     positiveNumber,
     200,
   )
@@ -292,6 +296,7 @@ const command = new Command('npm run bench --')
   .addHelpText(
     'after',
     `
+"retail" compares plain orders with those of margin accounts that pay a commission.
 "busy" measures cancels, replacements and fills of many orders. "bursts" runs these parts:
   plain-speed  filled orders and cancel-all, only with --against
   gap          resting orders fill in one batch, then the entries of brackets, then their take profits
@@ -312,8 +317,6 @@ const command = new Command('npm run bench --')
 const parts = (command.processedArgs as [string[]])[0].flatMap((part) => SETS[part] ?? [part]);
 const { against, profile, set = [] } = command.opts<Options>();
 if (process.platform !== 'linux') command.error('this benchmark reads /proc, so it needs Linux');
-if (against !== undefined && !existsSync(join(against, 'dist', 'workflow-bundle.js')))
-  command.error(`--against must name a built checkout; run "npm ci && npm run build" in ${against}`);
 if (parts.includes('idle') && parts.length > 1) command.error('run "idle" without other parts');
 if (parts.includes('price-streams') && parts.length > 1)
   command.error('run "price-streams" without other parts');
@@ -333,7 +336,7 @@ if (isNetwork) {
     command.error(`these parts need relays, so run them without others: ${NETWORK.join(', ')}`);
   useDefaults(NETWORK_DEFAULTS);
 }
-const roots = { tekil: packageRoot(), ...(against === undefined ? {} : { other: resolve(against) }) };
+const roots = rootsOf(command.opts());
 const headline = `${heading([command.name(), ...process.argv.slice(2)].join(' '))}\n`;
 
 function useDefaults(defaults: Partial<Options>): void {
@@ -359,8 +362,7 @@ runBenchmark(async (defer) => {
   const servers = await startServers(defer, parts.includes('statements'));
   const tekil = await startRig(defer, servers, { env, profiles: profile });
   const builds: [Rig, ...Rig[]] = [tekil];
-  if (against !== undefined)
-    builds.push(await startRig(defer, servers, { id: 'other', root: resolve(against), env }));
+  if (against !== undefined) builds.push(await startRig(defer, servers, { id: 'other', root: against, env }));
   for (const rig of builds) await warm(options, await filledOrders(rig));
   console.log(headline);
   const bench = { ...options, defer, env, servers, tekil, builds, rates: new Map<Rig, number>() };

@@ -1,15 +1,20 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { createMetrics } from '../src/platform/metrics';
+import { Command } from 'commander';
+import type * as Metrics from '../src/platform/metrics';
 import { silentLogger } from '../src/platform/logger';
+import { packageRoot } from '../src/platform/package-root';
 import { encodeMoldPacket } from '../src/quotes/feed/moldudp64';
-import { QuoteBook } from '../src/quotes/feed/quote-book';
+import type * as Books from '../src/quotes/feed/quote-book';
 import { encodeQuoteMessage } from '../src/quotes/feed/quote-decoder';
-import { listenUdp } from '../src/quotes/feed/udp-feed';
+import type * as Udp from '../src/quotes/feed/udp-feed';
+import { againstOption, rootsOf } from './support/builds';
 import { heading, runBenchmark, spreadText, table } from './support/measurements';
 
 /**
@@ -23,6 +28,20 @@ const SETTLE_MS = 200;
 const HOST = '127.0.0.1';
 const MEMORY_SYMBOLS = 10_000;
 const THRESHOLDS = { maxSilenceMs: 1_000, maxSourceAgeMs: 2_000, maxClockOffsetMs: 500 };
+
+const roots = rootsOf(new Command('npm run bench:quotes --').addOption(againstOption()).parse().opts());
+
+type Build = typeof Books & typeof Metrics & typeof Udp;
+
+/** Loads the compiled code, which is what a process runs. */
+function buildAt(root: string): Build {
+  const fromBuild = createRequire(join(root, 'package.json'));
+  return {
+    ...(fromBuild('./dist/src/platform/metrics') as typeof Metrics),
+    ...(fromBuild('./dist/src/quotes/feed/quote-book') as typeof Books),
+    ...(fromBuild('./dist/src/quotes/feed/udp-feed') as typeof Udp),
+  };
+}
 
 interface Receiver {
   readonly port: number;
@@ -44,21 +63,21 @@ async function startEmptyLoop(): Promise<Receiver> {
   return { port: socket.address().port, received: () => received, close };
 }
 
-function bookOf(lines: readonly string[]): () => Promise<Receiver> {
+function bookOf(build: Build, lines: readonly string[]): () => Promise<Receiver> {
   return async () => {
-    const book = newBook(lines);
+    const book = newBook(build, lines);
     let received = 0;
     const receive = (datagram: Buffer): void => {
       received += 1;
       book.receive(datagram);
       if (lines.length > 1) book.receive(datagram, 1);
     };
-    const { port, close } = await listenUdp({ host: HOST, port: 0 }, receive, silentLogger());
+    const { port, close } = await build.listenUdp({ host: HOST, port: 0 }, receive, silentLogger());
     return { port, received: () => received, close };
   };
 }
 
-function newBook(lines: readonly string[]): QuoteBook {
+function newBook({ QuoteBook, createMetrics }: Build, lines: readonly string[]): Books.QuoteBook {
   const rules = { kind: 'full', heartbeatSequence: 'next' } as const;
   return new QuoteBook({ feed: 'bench', rules, thresholds: THRESHOLDS, lines }, createMetrics());
 }
@@ -90,10 +109,12 @@ async function measure(start: () => Promise<Receiver>, sender: ChildProcess): Pr
 async function compare(symbols: number, perPacket: number): Promise<string[][]> {
   const sender = fork(require.resolve('./support/quote-sender'), [String(symbols), String(perPacket)]);
   const receivers = [
-    { name: 'empty receive loop', start: startEmptyLoop, rates: [] as Rate[] },
-    { name: 'parse and evaluate', start: bookOf(['A']), rates: [] as Rate[] },
-    { name: 'two lines, each packet twice', start: bookOf(['A', 'B']), rates: [] as Rate[] },
-  ];
+    { name: 'empty receive loop', start: startEmptyLoop },
+    ...Object.entries(roots).flatMap(([id, root]) => [
+      { name: `${id}: parse and evaluate`, start: bookOf(buildAt(root), ['A']) },
+      { name: `${id}: two lines, each packet twice`, start: bookOf(buildAt(root), ['A', 'B']) },
+    ]),
+  ].map(({ name, start }) => ({ name, start, rates: [] as Rate[] }));
   for (const { start } of receivers) await measure(start, sender);
   for (let round = 0; round < ROUNDS; round += 1) {
     for (const { start, rates } of receivers) rates.push(await measure(start, sender));
@@ -115,7 +136,7 @@ async function compare(symbols: number, perPacket: number): Promise<string[][]> 
 function memoryOfSymbols(): string {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
-  const book = newBook(['A']);
+  const book = newBook(buildAt(packageRoot()), ['A']);
   const feed = (): void => {
     for (let index = 0; index < MEMORY_SYMBOLS; index += 1) {
       const quote = {

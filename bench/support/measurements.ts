@@ -43,14 +43,14 @@ export async function load(
 export async function atRate<T>(
   perSecond: number,
   durationMs: number,
-  call: (dueMs: number) => Promise<T>,
+  call: (dueMs: number, index: number) => Promise<T>,
 ): Promise<T[]> {
   const startedAtMs = Date.now();
   return Promise.all(
     Array.from({ length: Math.ceil((perSecond * durationMs) / 1_000) }, async (_, index) => {
       const afterMs = Math.round((index * 1_000) / perSecond);
       await pause(Math.max(0, startedAtMs + afterMs - Date.now()));
-      return call(startedAtMs + afterMs);
+      return call(startedAtMs + afterMs, index);
     }),
   );
 }

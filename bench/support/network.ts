@@ -8,7 +8,7 @@ import { fillAtOnce, filledOrders, newOrders, waitForVenue } from './order-lives
 import { FAILED_LOCALLY, readHistories } from './order-loads';
 import { anOrderBody, submitOrder } from './order-requests';
 import type { Defer, Env } from './processes';
-import { RETAIL_TERMS } from './retail-clients';
+import { RETAIL_TERMS, WARM_UP_CLIENTS } from './retail-clients';
 import { startServers } from './rig';
 
 /** Measures Tekil while PostgreSQL or Temporal is a network away. */
@@ -26,8 +26,6 @@ type Measure = (rig: DistantRig, options: NetworkOptions) => Promise<Round>;
 
 const NEAR_MS = 5;
 const FAR_MS = 10;
-/** With all callers, cold processes on a small machine miss the prices that margin accounts need. */
-const WARM_UP_CLIENTS = 6;
 const SINGLE_ORDERS = 15;
 const SINGLE_POLL_INTERVAL_MS = 5;
 const BYSTANDER_INTERVAL_MS = 1_000;

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Client, Connection } from '@temporalio/client';
 import { temporal } from '@temporalio/proto';
-import { orderWorkflowId } from '../../src/domain/order';
+import { orderWorkflowId, type OrderKey } from '../../src/domain/order';
 import { forEachLimited } from '../../src/platform/limiter';
 import type { Round } from './cases';
 import { atRate, percentile, table } from './measurements';
@@ -15,12 +15,14 @@ const USUAL_PAUSE_MS = 300;
 const USUAL_ORDERS = 11;
 const PARALLEL_HISTORIES = 8;
 
-interface SentOrder {
-  readonly id: string;
-  readonly status: number;
+interface TimedOrder extends OrderKey {
   /** When it was due, so that a slow benchmark can't hide a delay. */
   readonly dueMs: number;
   readonly answeredMs: number;
+}
+
+interface SentOrder extends TimedOrder {
+  readonly status: number;
 }
 
 /** Sends orders at a fixed rate, whatever becomes of the earlier ones, and waits until the accepted ones are filled. */
@@ -29,26 +31,36 @@ async function sendAtRate(rig: Rig, perSecond: number, durationMs: number): Prom
   const sent = await atRate(perSecond, durationMs, async (dueMs) => {
     const order = anOrderBody();
     const status = await statusOfOrder(`${rig.apiUrl}/v1/orders`, rig.apiKey, order);
-    return { id: order.clientOrderId, status, dueMs, answeredMs: Date.now() };
+    return {
+      accountId: ACCOUNT_ID,
+      clientOrderId: order.clientOrderId,
+      status,
+      dueMs,
+      answeredMs: Date.now(),
+    };
   });
   await waitForVenue(rig, acceptedIds(sent), 'FILLED');
   return sent;
 }
 
 function acceptedIds(sent: readonly SentOrder[]): string[] {
-  return sent.filter(({ status }) => status === 201).map(({ id }) => id);
+  return sent.filter(({ status }) => status === 201).map(({ clientOrderId }) => clientOrderId);
+}
+
+export async function measureLatency(rig: Rig, perSecond: number, durationMs: number): Promise<Round> {
+  return latenciesOf(rig, perSecond, await sendAtRate(rig, perSecond, durationMs));
 }
 
 /** The time from the request to the answer, and to the end of the transaction that books the fill, without its commit. */
-export async function measureLatency(rig: Rig, perSecond: number, durationMs: number): Promise<Round> {
-  const sent = await sendAtRate(rig, perSecond, durationMs);
+export async function latenciesOf(rig: Rig, perSecond: number, sent: readonly TimedOrder[]): Promise<Round> {
   const { rows } = await rig.pool.query<{ id: string; at: Date }>(
-    'select client_order_id as id, updated_at as at from orders where account_id = $1 and client_order_id = any($2)',
-    [ACCOUNT_ID, acceptedIds(sent)],
+    `select client_order_id as id, updated_at as at from orders
+     where (account_id, client_order_id) in (select * from unnest($1::text[], $2::text[])) and status = 'FILLED'`,
+    [sent.map(({ accountId }) => accountId), sent.map(({ clientOrderId }) => clientOrderId)],
   );
   const bookedMs = new Map(rows.map(({ id, at }) => [id, at.getTime()]));
   const answers = sent.map(({ dueMs, answeredMs }) => answeredMs - dueMs);
-  const fills = sent.map(({ id, dueMs }) => (bookedMs.get(id) ?? Infinity) - dueMs);
+  const fills = sent.map(({ clientOrderId, dueMs }) => (bookedMs.get(clientOrderId) ?? Infinity) - dueMs);
   return {
     'orders a second': perSecond,
     'answer, p50 ms': percentile(answers, 0.5),

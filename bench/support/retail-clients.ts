@@ -9,6 +9,8 @@ import type { Rig } from './rig';
 /** Margin accounts that pay a commission, and their market orders. */
 
 export const RETAIL_TERMS = { symbol: 'GBPUSD', quantity: '1000' } as const;
+/** With all callers, cold processes on a small machine miss the prices that margin accounts need. */
+export const WARM_UP_CLIENTS = 6;
 const TIMEOUT_MS = 300_000;
 const POLL_INTERVAL_MS = 100;
 

@@ -102,7 +102,7 @@ export async function startRig(defer: Defer, servers: Servers, options: RigOptio
   await ensureNamespace(servers.temporalAddress, id);
   await servers.pool.query(`create database ${id}`);
   await tekil('bootstrap');
-  const [apiKey = ''] = /tk_[\w-]{40,}/.exec(await tekil('api-key', 'create', '--account', ACCOUNT_ID)) ?? [];
+  const apiKey = await createKey(tekil, ACCOUNT_ID);
   const pool = benchPool(env.DATABASE_URL, 4);
   defer(() => pool.end());
   const services = new Map<string, Service>();
@@ -133,6 +133,10 @@ export async function startRig(defer: Defer, servers: Servers, options: RigOptio
     setPrice: (price, symbol = 'EURUSD') =>
       control(env, 'POST', 'feed/price', { symbol, price: price.toFixed(5) }),
   };
+}
+
+export async function createKey(tekil: Rig['tekil'], accountId: string): Promise<string> {
+  return /tk_[\w-]{40,}/.exec(await tekil('api-key', 'create', '--account', accountId))?.[0] ?? '';
 }
 
 async function control(env: Env, method: string, path: string, body: object): Promise<void> {

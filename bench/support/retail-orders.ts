@@ -1,0 +1,62 @@
+import type { OrderKey } from '../../src/domain/order';
+import { RATE, runRounds, steadyRound, type Round, type Work } from './cases';
+import { atRate, load, percentile } from './measurements';
+import { filledOrders } from './order-lives';
+import { latenciesOf, measureLatency } from './order-loads';
+import { openRetailClients, WARM_UP_CLIENTS, type RetailClients } from './retail-clients';
+import type { Rig } from './rig';
+
+type Options = Readonly<Record<'rounds' | 'seconds' | 'warmUp' | 'groups', number>>;
+
+/** Compares the orders of retail clients with plain ones: at their highest rates, and then both at half the lower one. */
+export async function compareRetail(retail: Rig, plain: Rig, options: Options): Promise<void> {
+  const durationMs = options.seconds * 1_000;
+  const compare = (title: string, ofRetail: () => Promise<Round>, ofPlain: () => Promise<Round>) => {
+    const cases = [
+      { name: 'retail', run: ofRetail },
+      { name: 'plain', run: ofPlain },
+    ];
+    return runRounds(title, cases, options.rounds);
+  };
+  const clients = await openRetailClients(retail, options.groups);
+  const work = await retailOrders(retail, clients);
+  await load(WARM_UP_CLIENTS, options.warmUp, work.call);
+  await work.finish();
+  const measured = await compare(
+    'filled orders',
+    () => steadyRound(work, durationMs),
+    async () => steadyRound(await filledOrders(plain), durationMs),
+  );
+  const rates = measured.map((rounds) => rounds.map((round) => round[RATE] ?? 0));
+  const perSecond = Math.min(...rates.map((each) => percentile(each, 0.5))) / 2;
+  await compare(
+    'at half the lower rate',
+    () => retailLatency(retail, clients, perSecond, durationMs),
+    () => measureLatency(plain, perSecond, durationMs),
+  );
+}
+
+async function retailOrders(rig: Rig, clients: RetailClients): Promise<Required<Work>> {
+  const { processes } = await filledOrders(rig);
+  const orders: OrderKey[] = [];
+  return {
+    processes,
+    call: async (index) => orders.push(await clients.submit(index)),
+    finish: () => clients.waitForFills(orders.splice(0)),
+  };
+}
+
+async function retailLatency(
+  rig: Rig,
+  clients: RetailClients,
+  perSecond: number,
+  durationMs: number,
+): Promise<Round> {
+  const sent = await atRate(perSecond, durationMs, async (dueMs, index) => ({
+    ...(await clients.submit(index)),
+    dueMs,
+    answeredMs: Date.now(),
+  }));
+  await clients.waitForFills(sent);
+  return latenciesOf(rig, perSecond, sent);
+}
