@@ -447,6 +447,20 @@ tests:
           - labels: 'ALERTS{alertname="PositionsUnprotected", alertstate="firing", severity="page"}'
             value: 1
 
+  - name: PositionsUnprotected fires while the order of a close is overdue
+    interval: 1m
+    input_series:
+      - series: 'tekil_unprotected_groups'
+        values: '0x60'
+      - series: 'tekil_attention_orders{reason="unprotected"}'
+        values: '0x20 1x40'
+    promql_expr_test:
+      - expr: ALERTS{alertname="PositionsUnprotected", alertstate="firing"}
+        eval_time: 60m
+        exp_samples:
+          - labels: 'ALERTS{alertname="PositionsUnprotected", alertstate="firing", severity="page"}'
+            value: 1
+
   - name: PositionsUnprotected is quiet once the stop works
     interval: 1m
     input_series:

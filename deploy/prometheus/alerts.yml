@@ -252,10 +252,10 @@ groups:
           runbook: docs/order-groups.md#a-group-needs-attention
 
       - alert: PositionsUnprotected
-        expr: max(tekil_unprotected_groups) > 0
+        expr: max(tekil_unprotected_groups or tekil_attention_orders{reason="unprotected"}) > 0
         labels: { severity: page }
         annotations:
-          summary: 'The positions of {{ $value }} order groups lack a confirmed stop'
+          summary: 'The positions of {{ $value }} order groups or closes lack a confirmed stop'
           action: Find them among the orders that need attention, and send a stop or close the position.
           runbook: docs/order-groups.md#a-position-is-unprotected
 
