@@ -15,6 +15,7 @@ import {
   type ActionOptions,
 } from './shared';
 
+/** Printed up to the last one that has a value, so that no column moves. */
 const OPTIONAL_COLUMNS = ['displayName', 'openedAt', 'closedAt'];
 
 /** `tekil accounts list|set|open|close|reopen` */
@@ -31,8 +32,8 @@ export function registerAccounts(program: Command): void {
     .action(({ text, ...options }: ReadOptions & { readonly text?: string }) =>
       withPool('accounts', options.databaseUrl, async (pool) => {
         const accounts = await listAccounts(pool, { text });
-        const used = OPTIONAL_COLUMNS.filter((name) => accounts.some((account) => name in account));
-        const columns = ['accountId', 'openOrders', ...used];
+        const last = OPTIONAL_COLUMNS.findLastIndex((name) => accounts.some((account) => name in account));
+        const columns = ['accountId', 'openOrders', ...OPTIONAL_COLUMNS.slice(0, last + 1)];
         await printCsv({ table: process.stdout.isTTY, ...options }, accounts, {
           columns,
           alwaysHasHeader: true,

@@ -24,6 +24,11 @@ const name = (displayName: string | null) =>
     body: JSON.stringify({ displayName, reason: 'a test' }),
   });
 
+async function listed(text: string) {
+  const url = api.pool.options.connectionString!;
+  return (await runTekil(registerAccounts, ['accounts', 'list', '--text', text, '--database-url', url])).out;
+}
+
 test('accounts come in pages, and are found by a part of their id or display name', async () => {
   await name(' Northern 100% Ltd ');
   expect(await ids('text=NORTH&limit=2')).toEqual(['north-1', 'north-2']);
@@ -43,16 +48,14 @@ test('a display name is one line, and stays text in a spreadsheet', async () => 
   for (const text of [' ', 'a\nb', 'a\u202eb', 'a'.repeat(101)])
     expect((await name(text)).json).toMatchObject({ errors: [{ field: 'displayName' }] });
   await name('=1+1');
-  const url = api.pool.options.connectionString!;
-  const { out } = await runTekil(registerAccounts, [
-    'accounts',
-    'list',
-    '--text',
-    'south',
-    '--database-url',
-    url,
-  ]);
-  expect(out).toBe("accountId,openOrders,displayName\nsouth,0,'=1+1");
+  expect(await listed('south')).toBe("accountId,openOrders,displayName\nsouth,0,'=1+1");
+});
+
+test('the time of opening has the same column with and without display names', async () => {
+  await api.pool.query(
+    `insert into trading_rules (account_id, opened_at, reason, changed_by) values ('west', '2026-01-02Z', 'a test', 'desk')`,
+  );
+  expect(await listed('west')).toMatch(/^accountId,openOrders,displayName,openedAt\nwest,0,,2026-01-02/);
 });
 
 test.each([
