@@ -9,6 +9,10 @@ test.each(RELEASES_WITH_TYPES)(
   },
 );
 
+test("today's types can be compared, so that their record will pass", async () => {
+  expect(await brokenTypes(offeredTypes(), offeredTypes())).toBe('');
+});
+
 test.each([
   ['a type is gone', 'src/venues/kit/index', 'Backlog, ', '', 'Backlog'],
   ['an option becomes required', 'src/venues/kit/venue-adapter', 'ids?:', 'ids:', 'ids'],

@@ -10,11 +10,14 @@ const OPTIONS = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext
 /** The compiler can't compare two versions of this method. Its types are derived from the API, which offered.unit compares. */
 const GENERIC_METHOD = `'request'`;
 
-/** A class as a program sees it. Methods become functions, whose parameters are compared strictly. */
+/**
+ * A class as a program sees it. Methods become functions, whose parameters are compared strictly. An instance that a method returns
+ * isn't compared again, because it has the generic method.
+ */
 const PRELUDE = `
-  type Strict<F> = F extends (...args: infer A) => infer R ? (...args: A) => R : F;
+  type Strict<F, I> = F extends (...args: infer A) => infer R ? (...args: A) => ([R] extends [I] ? 'an instance' : R) : F;
   type Seen<V> = V extends new (...args: infer A) => infer I
-    ? (...args: A) => { [K in Exclude<keyof I, ${GENERIC_METHOD}>]: Strict<I[K]> }
+    ? (...args: A) => { [K in Exclude<keyof I, ${GENERIC_METHOD}>]: Strict<I[K], I> }
     : V;`;
 
 /** Returns the compiler's errors for a program that was written for `released` and uses all that it exports. */
