@@ -64,13 +64,9 @@ const SETTINGS = {
   API_MAX_ORDERS_IN_PROGRESS: String(2 * CLIENTS),
 };
 
-/** In the order in which they run. Those that leave open orders behind come last. */
+/** In the order in which they run. Those that leave open orders or margin accounts behind come last. */
 const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
   filled,
-  retail: ({ servers, env, tekil, ...options }) =>
-    withCleanup(async (defer) =>
-      compareRetail(await startRig(defer, servers, { id: 'retail', env }), tekil, options),
-    ),
   backend: (bench) => measureBackendKey(bench.tekil, bench),
   latency: (bench) =>
     compare(bench, 'at half the highest rate', async (rig) =>
@@ -123,6 +119,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
     }));
     await runRounds('processed events that are read again', cases, rounds);
   },
+  retail: (bench) => compareRetail(bench.tekil, bench),
   night: ({ tekil }) => measureNight(tekil),
 };
 

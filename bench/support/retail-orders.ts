@@ -1,4 +1,7 @@
+import { importInstruments } from '../../src/db/trading/instruments';
 import type { OrderKey } from '../../src/domain/order';
+import { anInstrument } from '../../test/money/funded-account';
+import { TESTER } from '../../test/support/author';
 import { RATE, runRounds, steadyRound, type Round, type Work } from './cases';
 import { atRate, load, percentile } from './measurements';
 import { filledOrders } from './order-lives';
@@ -9,7 +12,7 @@ import type { Rig } from './rig';
 type Options = Readonly<Record<'rounds' | 'seconds' | 'warmUp' | 'groups', number>>;
 
 /** Compares the orders of retail clients with plain ones: at their highest rates, and then both at half the lower one. */
-export async function compareRetail(retail: Rig, plain: Rig, options: Options): Promise<void> {
+export async function compareRetail(rig: Rig, options: Options): Promise<void> {
   const durationMs = options.seconds * 1_000;
   const compare = (title: string, ofRetail: () => Promise<Round>, ofPlain: () => Promise<Round>) => {
     const cases = [
@@ -18,21 +21,27 @@ export async function compareRetail(retail: Rig, plain: Rig, options: Options): 
     ];
     return runRounds(title, cases, options.rounds);
   };
-  const clients = await openRetailClients(retail, options.groups);
-  const work = await retailOrders(retail, clients);
+  // Once there are instruments, plain orders need one, too.
+  await importInstruments(
+    rig.pool,
+    [anInstrument('EURUSD', { baseCurrency: 'EUR', tickSize: '0.00001' })],
+    TESTER,
+  );
+  const clients = await openRetailClients(rig, options.groups);
+  const work = await retailOrders(rig, clients);
   await load(WARM_UP_CLIENTS, options.warmUp, work.call);
   await work.finish();
   const measured = await compare(
     'filled orders',
     () => steadyRound(work, durationMs),
-    async () => steadyRound(await filledOrders(plain), durationMs),
+    async () => steadyRound(await filledOrders(rig), durationMs),
   );
   const rates = measured.map((rounds) => rounds.map((round) => round[RATE] ?? 0));
   const perSecond = Math.min(...rates.map((each) => percentile(each, 0.5))) / 2;
   await compare(
     'at half the lower rate',
-    () => retailLatency(retail, clients, perSecond, durationMs),
-    () => measureLatency(plain, perSecond, durationMs),
+    () => retailLatency(rig, clients, perSecond, durationMs),
+    () => measureLatency(rig, perSecond, durationMs),
   );
 }
 
