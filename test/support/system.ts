@@ -25,7 +25,8 @@ export const PATIENT_LIMITS = {
   QUOTE_GATE_TIMEOUT_MS: '15000',
   QUOTE_MAX_CLOCK_OFFSET_MS: '60000',
   QUOTE_MAX_SILENCE_MS: '60000',
-  QUOTE_MAX_SOURCE_AGE_MS: '60000',
+  // A test that holds the price sends one quote, which must last as long as a test may take.
+  QUOTE_MAX_SOURCE_AGE_MS: '300000',
   TEMPORAL_RPC_TIMEOUT_MS: '15000',
 };
 
