@@ -11,6 +11,8 @@ export type Counts = Readonly<Record<'total' | 'done' | 'refused' | 'unknown', n
 
 interface Options<R> {
   readonly nameOf: (row: R) => string;
+  /** With it, unserved requests stop only the rows of their own account. */
+  readonly accountOf?: (row: R) => string;
   /** Stops before the next row. */
   readonly signal?: AbortSignal;
   readonly onProgress?: (counts: Counts) => void;
@@ -28,12 +30,17 @@ interface Refused {
 export async function doEach<R>(
   rows: readonly R[],
   run: (row: R) => Promise<Answered<'data', unknown>>,
-  { nameOf, signal = new AbortController().signal, onProgress = () => undefined }: Options<R>,
+  {
+    nameOf,
+    accountOf = () => '',
+    signal = new AbortController().signal,
+    onProgress = () => undefined,
+  }: Options<R>,
 ): Promise<Answered<'data', number>> {
   const refused: Refused[] = [];
   const unknown: string[] = [];
+  const unservedOf = new Map<string, number>();
   let done = 0;
-  let unserved = 0;
   const counts = (): Counts => ({
     total: rows.length,
     done,
@@ -42,12 +49,14 @@ export async function doEach<R>(
   });
   onProgress(counts());
   for (const row of rows) {
-    if (signal.aborted || unserved === MAX_UNSERVED) break;
+    if (signal.aborted) break;
+    const unserved = unservedOf.get(accountOf(row)) ?? 0;
+    if (unserved === MAX_UNSERVED) continue;
     const answer = await run(row).catch(asUnanswered);
     if (answer === undefined) unknown.push(nameOf(row));
     else if (answer.refusal === undefined) done += 1;
     else refused.push({ name: nameOf(row), why: problemText(answer.refusal) });
-    unserved = isServed(answer) ? 0 : unserved + 1;
+    unservedOf.set(accountOf(row), isServed(answer) ? 0 : unserved + 1);
     onProgress(counts());
   }
   if (done === rows.length) return { data: done };

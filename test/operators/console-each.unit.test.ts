@@ -52,6 +52,15 @@ test('rows that are refused for their own reasons hold up no other', async () =>
   await expect(ended).rejects.toThrow('ended with 1 of 5 done, 4 refused.');
 });
 
+test("an account's unanswered rows hold up no other account's", async () => {
+  const run = jest.fn((account: string) => answer(account === 'live' ? 'done' : 'lost'));
+  const rows = ['a', 'a', 'a', 'b', 'c', 'live', 'a', 'live'];
+  await expect(doEach(rows, run, { nameOf: String, accountOf: String })).rejects.toThrow(
+    'stopped with 2 of 8 done, 5 without an answer',
+  );
+  expect(run.mock.calls.flat()).toEqual(['a', 'a', 'a', 'b', 'c', 'live', 'live']);
+});
+
 test('a stopped run still names the outcome of its last request', async () => {
   const { ended, controller } = setup('lost', 'done');
   controller.abort();

@@ -60,7 +60,10 @@ async function cancelListed(filter: Filter, reason: string): Promise<Answer<unkn
     // An order that has ended in the meantime needs no cancel.
     return answer.refusal?.code === 'ORDER_NOT_CANCELLABLE' ? { data: undefined } : answer;
   };
-  return doEach(orders, cancel, { nameOf: (order) => `${order.clientOrderId} of ${order.accountId}` });
+  return doEach(orders, cancel, {
+    nameOf: (order) => `${order.clientOrderId} of ${order.accountId}`,
+    accountOf: (order) => order.accountId,
+  });
 }
 
 function Progress({ asked, count }: { readonly asked: number; readonly count: Count }): ReactElement {
