@@ -9,6 +9,7 @@ import { FAILED_LOCALLY, readHistories } from './order-loads';
 import { anOrderBody, submitOrder } from './order-requests';
 import type { Defer, Env } from './processes';
 import { RETAIL_TERMS, WARM_UP_CLIENTS } from './retail-clients';
+import { retailOrders } from './retail-orders';
 import { startServers } from './rig';
 
 /** Measures Tekil while PostgreSQL or Temporal is a network away. */
@@ -81,11 +82,10 @@ async function filledPerSecond(
   accounts: number,
   clients = CLIENTS,
 ): Promise<number> {
-  await filledOrders(rig);
-  const orders: OrderKey[] = [];
+  const { call, finish } = await retailOrders(rig, rig.clients);
   const startedAtMs = performance.now();
-  await load(clients, count, async (index) => orders.push(await rig.clients.submit(index % accounts)));
-  await rig.clients.waitForFills(orders);
+  await load(clients, count, (index) => call(index % accounts));
+  await finish();
   return count / secondsSince(startedAtMs);
 }
 

@@ -45,7 +45,7 @@ export async function compareRetail(rig: Rig, options: Options): Promise<void> {
   );
 }
 
-async function retailOrders(rig: Rig, clients: RetailClients): Promise<Required<Work>> {
+export async function retailOrders(rig: Rig, clients: RetailClients): Promise<Required<Work>> {
   const { processes } = await filledOrders(rig);
   const orders: OrderKey[] = [];
   return {

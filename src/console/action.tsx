@@ -7,7 +7,7 @@ import { Known } from './known';
 import { recordNotes } from './notes';
 import { forgetKeys } from './retries';
 import type { Deal } from './trades';
-import { capitalised, inWords } from './words';
+import { capitalised } from './words';
 
 /** The text of a form's field. */
 export function textIn(form: FormData, name: string): string {
@@ -32,14 +32,6 @@ export function filledIn<N extends string>(
 
 function amountFields(form: HTMLFormElement | null): HTMLInputElement[] {
   return [...(form?.querySelectorAll<HTMLInputElement>('[data-amount]') ?? [])];
-}
-
-/** @throws {Error} if something has failed */
-export function answerOfMany(count: number, faults: readonly string[]): Answer<number> {
-  const [first] = faults;
-  if (first === undefined) return { data: count };
-  const others = faults.length === count ? '' : ' The others are done.';
-  throw new Error(`${faults.length} of ${count} have failed: ${inWords(first)}.${others}`);
 }
 
 interface ActionProps<T> {

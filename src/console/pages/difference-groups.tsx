@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react';
-import { Action, answerOfMany } from '../action';
+import { Action } from '../action';
 import { api, dataOf, useLive, useSession, type Answer } from '../api';
 import { usePeople } from '../books';
 import { causeText, decisionEffect, type DecisionName, type DifferenceGroup } from '../differences';
@@ -7,7 +7,7 @@ import { quantityText } from '../figures';
 import { Age } from '../parts';
 import { ShortTable } from '../rows';
 import type { Schemas } from '../schemas';
-import { capitalised } from '../words';
+import { capitalised, inWords } from '../words';
 
 /** The API decides this many differences in one request. */
 const MAX_DECIDED = 100;
@@ -105,5 +105,8 @@ async function decideAll(
     );
     refusals.push(...answer.refusals.map(({ detail }) => detail));
   }
-  return answerOfMany(ids.length, refusals);
+  const [first] = refusals;
+  if (first === undefined) return { data: ids.length };
+  const others = refusals.length === ids.length ? '' : ' The others are done.';
+  throw new Error(`${refusals.length} of ${ids.length} have failed: ${inWords(first)}.${others}`);
 }
