@@ -1,4 +1,4 @@
-// Stands in for your venue adapter: sends one trade twice, in the format of json-fills.mjs. See docs/fill-relay.md.
+// Stands in for your venue adapter: each run sends a new trade twice, in the format of json-fills.mjs. See docs/fill-relay.md.
 import { randomUUID } from 'node:crypto';
 import kafkajs from 'kafkajs';
 
