@@ -38,6 +38,11 @@ export function decoderOf(release: string): string {
   return join(folderOf(release), 'csv-decoder.cjs');
 }
 
+/** The path of a decoder for fills that was written for the release. */
+export function fillDecoderOf(release: string): string {
+  return join(folderOf(release), 'json-fills.mjs');
+}
+
 /** @throws {Error} if the release has a record. */
 export function writeRecord(release: string, offered: Readonly<Record<Subject, Offers>>): void {
   if (RELEASES.includes(release)) throw new Error(`${release} is released, so its record can't change`);
@@ -46,6 +51,7 @@ export function writeRecord(release: string, offered: Readonly<Record<Subject, O
     writeFileSync(join(folderOf(release), `${subject}.yaml`), textOf(offers));
   }
   copyFileSync(join(packageRoot(), 'docs', 'examples', 'csv-decoder.cjs'), decoderOf(release));
+  copyFileSync(join(packageRoot(), 'docs', 'examples', 'json-fills.mjs'), fillDecoderOf(release));
   writeFileSync(typesFileOf(release), gzipSync(JSON.stringify(offeredTypes())));
   copyFileSync(
     join(packageRoot(), 'docs', 'examples', 'rest-adapter.mjs'),
