@@ -30,16 +30,11 @@ interface Refused {
 export async function doEach<R>(
   rows: readonly R[],
   run: (row: R) => Promise<Answered<'data', unknown>>,
-  {
-    nameOf,
-    accountOf = () => '',
-    signal = new AbortController().signal,
-    onProgress = () => undefined,
-  }: Options<R>,
+  { nameOf, accountOf, signal = new AbortController().signal, onProgress = () => undefined }: Options<R>,
 ): Promise<Answered<'data', number>> {
   const refused: Refused[] = [];
   const unknown: string[] = [];
-  const unservedOf = new Map<string, number>();
+  const unserved = countUnserved(accountOf);
   let done = 0;
   const counts = (): Counts => ({
     total: rows.length,
@@ -50,17 +45,31 @@ export async function doEach<R>(
   onProgress(counts());
   for (const row of rows) {
     if (signal.aborted) break;
-    const unserved = unservedOf.get(accountOf(row)) ?? 0;
-    if (unserved === MAX_UNSERVED) continue;
+    if (unserved.before(row) === MAX_UNSERVED) continue;
     const answer = await run(row).catch(asUnanswered);
     if (answer === undefined) unknown.push(nameOf(row));
     else if (answer.refusal === undefined) done += 1;
     else refused.push({ name: nameOf(row), why: problemText(answer.refusal) });
-    unservedOf.set(accountOf(row), isServed(answer) ? 0 : unserved + 1);
+    unserved.note(row, answer);
     onProgress(counts());
   }
   if (done === rows.length) return { data: done };
   throw new Error(endText(counts(), refused, unknown));
+}
+
+/** Counts each account's unserved requests since its last served one. */
+function countUnserved<R>(accountOf: (row: R) => string = () => ''): {
+  readonly before: (row: R) => number;
+  readonly note: (row: R, answer: Answered<'data', unknown> | undefined) => void;
+} {
+  const counts = new Map<string, number>();
+  const before = (row: R): number => counts.get(accountOf(row)) ?? 0;
+  return {
+    before,
+    note: (row, answer) => {
+      counts.set(accountOf(row), isServed(answer) ? 0 : before(row) + 1);
+    },
+  };
 }
 
 function asUnanswered(error: unknown): undefined {
