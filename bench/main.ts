@@ -73,7 +73,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
       measureLatency(rig, (await highestRate(bench, rig)) / 2, bench.seconds * 1_000),
     ),
   overload: (bench) =>
-    compare({ ...bench, builds: [bench.tekil] }, 'at three times the highest rate', async (rig) =>
+    compare(bench, 'at three times the highest rate', async (rig) =>
       measureOverload(rig, await highestRate(bench, rig), bench.seconds * 1_000),
     ),
   quiet: (bench) => compare({ ...bench, builds: [bench.tekil] }, 'the answer', measureQuiet),
