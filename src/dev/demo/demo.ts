@@ -1,5 +1,6 @@
 import { codeOf } from '../../client/tekil';
 import { decimal, decimalText } from '../../domain/decimal';
+import type { OrderStatus } from '../../domain/order';
 import { commandText } from '../home';
 import { findRunningSystem, type RunningSystem } from '../running-system';
 import { showCloseOut } from './close-out';
@@ -11,6 +12,7 @@ const NORMAL = { default: {}, symbols: {} };
 const SYMBOL = 'EURUSD';
 /** The API takes longer to restart. */
 const READ_TIMEOUT_MS = 500;
+const STATUS_TIMEOUT_MS = 60_000;
 
 function newOrder(run: string, name: string, quantity = '1') {
   return {
@@ -21,6 +23,15 @@ function newOrder(run: string, name: string, quantity = '1') {
     type: 'market',
     timeInForce: 'gtc',
   } as const;
+}
+
+function awaitStatus(
+  { tekil }: DemoClient,
+  { clientOrderId }: { readonly clientOrderId: string },
+  status: OrderStatus,
+): Promise<void> {
+  const hasStatus = async () => (await tekil.order(clientOrderId))?.status === status;
+  return eventually(`${clientOrderId} to be ${status}`, hasStatus, STATUS_TIMEOUT_MS);
 }
 
 async function sendOrderFiveTimes(client: DemoClient, run: string): Promise<void> {
@@ -40,9 +51,9 @@ async function sendOrderFiveTimes(client: DemoClient, run: string): Promise<void
   check('Four of them are marked as replayed.', replayed === 4, replayed);
   const rows = await client.countRows('orders', order.clientOrderId);
   check('PostgreSQL contains one order.', rows === 1, rows);
-  const countCommands = () => client.countMessages('venueCommands', order.clientOrderId);
-  await eventually('the command to the venue', async () => (await countCommands()) > 0);
-  const commands = await countCommands();
+  // A later fill would move the position that step 3 measures.
+  await awaitStatus(client, order, 'FILLED');
+  const commands = await client.countMessages('venueCommands', order.clientOrderId);
   check('The venue was sent one order.', commands === 1, commands);
 
   step(2, 'The client sends the same client order id again, but with quantity 10 instead of 1.');
@@ -59,6 +70,7 @@ async function deliverFillThreeTimes(client: DemoClient, run: string): Promise<v
   await client.venue('PUT', '/v1/behaviour', { ...NORMAL, default: { order: 'rest' } });
   const order = newOrder(run, 'three-fills', '10');
   await client.tekil.submit(order);
+  await awaitStatus(client, order, 'NEW');
   const positionBefore = await readPosition(client);
   const duplicatesBefore = await readDuplicates(client);
   const execution = {
@@ -74,6 +86,8 @@ async function deliverFillThreeTimes(client: DemoClient, run: string): Promise<v
     executedAt: new Date().toISOString(),
   };
   await client.venue('POST', '/v1/executions', { execution, times: 3 });
+  // fill-bridge can count the copies before the fill is booked.
+  await awaitStatus(client, order, 'PARTIALLY_FILLED');
   const countDuplicates = async () => (await readDuplicates(client)) - duplicatesBefore;
   await eventually('the duplicates to be counted', async () => (await countDuplicates()) >= 2);
   const messages = await client.countMessages('executions', order.clientOrderId);
@@ -204,12 +218,7 @@ async function failVenue(client: DemoClient, run: string, pid: number): Promise<
   const body = { accountId: system.accountId, symbol, venues: ['b', 'main'], reason: 'the demo' };
   await operator.request('PATCH', '/v1/operator/trading-rules', { body });
   const orderOf = (name: string) => ({ ...newOrder(run, name), symbol });
-  const awaitFill = (name: string) =>
-    eventually(
-      'the fill',
-      async () => (await tekil.order(orderOf(name).clientOrderId))?.status === 'FILLED',
-      60_000,
-    );
+  const awaitFill = (name: string) => awaitStatus(client, orderOf(name), 'FILLED');
   const awaitHealth = (wanted: string) =>
     eventually(`b to be ${wanted}`, async () => {
       const { data } = await operator.request('GET', '/v1/operator/venues');
