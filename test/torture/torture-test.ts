@@ -7,7 +7,7 @@ import { shortfalls, type Traffic } from './traffic';
 /** Longer than the pause between two questions to the venue, of which an outage can swallow some. */
 const REST_TIMEOUT_MS = 150_000;
 /** Each step has a limit of its own. This one only ends a run that hangs. */
-const RUN_TIMEOUT_MS = 1_200_000;
+const RUN_TIMEOUT_MS = 1_800_000;
 const STOP_TIMEOUT_MS = 120_000;
 
 /** A run with a list of faults, none of them in a server. */

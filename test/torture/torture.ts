@@ -166,9 +166,10 @@ async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<Tortu
     return Promise.resolve();
   });
   const treasurer = await system.client('treasury', 'operator', { mayMoveMoney: true });
-  const office = { system, today, log, operator: treasurer, signal: stopping.signal };
+  const isOverloaded = options.isImpatient === true;
+  const office = { system, today, log, operator: treasurer, isOverloaded, signal: stopping.signal };
   // A recovery creates schedules, and takes too long for the orders of an overload.
-  const restores = !sharesServers && options.isImpatient !== true;
+  const restores = !sharesServers && !isOverloaded;
   const night = startNight({ ...office, ...workload.desk, venue, tape, restores }, services, options.folder);
 
   const faults = faultsOf({ system, servers, services, operator, recentOrders: () => workload.workflowIds });

@@ -9,6 +9,8 @@ import type { TradingDay } from './set-up';
 
 /** Longer than any series of faults. */
 const STEP = { timeoutMs: 240_000, intervalMs: 500 };
+/** An overload lasts until its clients have all their answers, long after the last fault. */
+const OVERLOADED_STEP = { ...STEP, timeoutMs: 900_000 };
 const FIRST_RUN = { timeoutMs: 60_000, intervalMs: 100 };
 /** Fills wait for the balances that the first run has locked. */
 const SECOND_RUN = { timeoutMs: 10_000, intervalMs: 50 };
@@ -21,16 +23,18 @@ export interface Office {
   /** Its key may move money. */
   readonly operator: ApiClient;
   readonly log: Pick<RunLog, 'write'>;
+  readonly isOverloaded: boolean;
   /** Aborts when the system stops. */
   readonly signal: AbortSignal;
 }
 
 /** Repeats a step while it throws or returns false. */
 export async function insist<T>(
-  { signal }: Office,
+  { signal, isOverloaded }: Office,
   what: string,
   step: () => Promise<T | false>,
 ): Promise<T> {
+  const limits = isOverloaded ? OVERLOADED_STEP : STEP;
   let cause: unknown;
   const done = await pollUntil(async () => {
     signal.throwIfAborted();
@@ -39,7 +43,7 @@ export async function insist<T>(
       return false as const;
     });
     return result === false ? undefined : { result };
-  }, STEP);
+  }, limits);
   if (done === undefined) throw new Error(`gave up on ${what}`, { cause });
   return done.result;
 }
