@@ -7,7 +7,8 @@ import { shortfalls, type Traffic } from './traffic';
 /** Longer than the pause between two questions to the venue, of which an outage can swallow some. */
 const REST_TIMEOUT_MS = 150_000;
 /** Each step has a limit of its own. This one only ends a run that hangs. */
-const RUN_TIMEOUT_MS = 1_800_000;
+const RUN_TIMEOUT_MS = 1_200_000;
+const OVERLOAD_TIMEOUT_MS = 1_800_000;
 const STOP_TIMEOUT_MS = 120_000;
 
 /** A run with a list of faults, none of them in a server. */
@@ -46,11 +47,12 @@ export function testTorture(
   options: Omit<TortureOptions, 'restTimeoutMs' | 'folder' | 'signal'> & { readonly leastTraffic: Traffic },
 ): void {
   const { seed, protocol, faults, isImpatient = false, leastTraffic } = options;
+  const timeoutMs = isImpatient ? OVERLOAD_TIMEOUT_MS : RUN_TIMEOUT_MS;
   test(
     `after ${isImpatient ? 'overload' : 'load'} and faults (${protocol}, seed ${seed}), every row, message and workflow run agrees with the venue's ledger`,
     async () => {
       const folder = mkdtempSync(join(tmpdir(), 'tekil-torture-log-'));
-      const signal = AbortSignal.timeout(RUN_TIMEOUT_MS);
+      const signal = AbortSignal.timeout(timeoutMs);
       const result = await torture({ ...options, restTimeoutMs: REST_TIMEOUT_MS, folder, signal });
       for (const { order, detail } of result.lateFills)
         process.stderr.write(`late fill of ${order}: ${detail}\n`);
@@ -61,6 +63,6 @@ export function testTorture(
       if ('kinds' in faults) expect([...result.faults.keys()]).toEqual(faults.kinds);
       rmSync(folder, { recursive: true });
     },
-    RUN_TIMEOUT_MS + STOP_TIMEOUT_MS,
+    timeoutMs + STOP_TIMEOUT_MS,
   );
 }
