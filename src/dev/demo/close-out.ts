@@ -2,7 +2,7 @@ import type { Tekil } from '../../client/tekil';
 import { decimal, type Decimal } from '../../domain/decimal';
 import { MARGIN_SYMBOL as SYMBOL } from '../first-data';
 import type { DemoClient } from './demo-client';
-import { check, eventually, happens, step } from './steps';
+import { awaitStatus, check, eventually, happens, step } from './steps';
 
 const DEPOSIT = '10000';
 const NOTIONAL = '420000';
@@ -15,6 +15,7 @@ const MAX_BAD_TICKS = 10;
 const READING_TIMEOUT_MS = 5_000;
 /** An earlier step has killed the process that takes the readings. */
 const PRICE_TIMEOUT_MS = 30_000;
+const FILL_TIMEOUT_MS = 30_000;
 const CLOSING_ORDER = `close-out:${SYMBOL}:1`;
 
 interface Holder {
@@ -76,7 +77,7 @@ async function buy(client: DemoClient, accountId: string, price: Decimal): Promi
   const terms = { symbol: SYMBOL, side: 'buy', type: 'market', timeInForce: 'gtc' } as const;
   const { refusal } = await tekil.submit({ ...terms, clientOrderId, quantity });
   check('The order passes the margin check.', refusal === undefined, refusal);
-  await eventually('the fill', async () => (await tekil.order(clientOrderId))?.status === 'FILLED');
+  await awaitStatus(tekil, clientOrderId, 'FILLED', FILL_TIMEOUT_MS);
   return { accountId, tekil, quantity, price };
 }
 
@@ -94,11 +95,7 @@ async function sendBadTick(client: DemoClient, { tekil, price }: Holder): Promis
 }
 
 async function awaitCloseOut(client: DemoClient, { accountId, tekil, quantity }: Holder): Promise<void> {
-  await eventually(
-    'the close-out',
-    async () => (await tekil.order(CLOSING_ORDER))?.status === 'FILLED',
-    60_000,
-  );
+  await awaitStatus(tekil, CLOSING_ORDER, 'FILLED');
   await eventually('the level OK', async () => (await tekil.margin()).level === 'OK');
   const closing: string[] = [];
   for await (const { closeOut, clientOrderId } of tekil.orders())

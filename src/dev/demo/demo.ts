@@ -1,18 +1,16 @@
 import { codeOf } from '../../client/tekil';
 import { decimal, decimalText } from '../../domain/decimal';
-import type { OrderStatus } from '../../domain/order';
 import { commandText } from '../home';
 import { findRunningSystem, type RunningSystem } from '../running-system';
 import { showCloseOut } from './close-out';
 import { DemoClient } from './demo-client';
-import { check, eventually, interruption, step } from './steps';
+import { awaitStatus, check, eventually, interruption, step } from './steps';
 
 /** The simulated venue's normal behaviour. Every step that changes it restores it. */
 const NORMAL = { default: {}, symbols: {} };
 const SYMBOL = 'EURUSD';
 /** The API takes longer to restart. */
 const READ_TIMEOUT_MS = 500;
-const STATUS_TIMEOUT_MS = 60_000;
 
 function newOrder(run: string, name: string, quantity = '1') {
   return {
@@ -23,15 +21,6 @@ function newOrder(run: string, name: string, quantity = '1') {
     type: 'market',
     timeInForce: 'gtc',
   } as const;
-}
-
-function awaitStatus(
-  { tekil }: DemoClient,
-  { clientOrderId }: { readonly clientOrderId: string },
-  status: OrderStatus,
-): Promise<void> {
-  const hasStatus = async () => (await tekil.order(clientOrderId))?.status === status;
-  return eventually(`${clientOrderId} to be ${status}`, hasStatus, STATUS_TIMEOUT_MS);
 }
 
 async function sendOrderFiveTimes(client: DemoClient, run: string): Promise<void> {
@@ -52,7 +41,7 @@ async function sendOrderFiveTimes(client: DemoClient, run: string): Promise<void
   const rows = await client.countRows('orders', order.clientOrderId);
   check('PostgreSQL contains one order.', rows === 1, rows);
   // A later fill would move the position that step 3 measures.
-  await awaitStatus(client, order, 'FILLED');
+  await awaitStatus(client.tekil, order.clientOrderId, 'FILLED');
   const commands = await client.countMessages('venueCommands', order.clientOrderId);
   check('The venue was sent one order.', commands === 1, commands);
 
@@ -69,8 +58,9 @@ async function deliverFillThreeTimes(client: DemoClient, run: string): Promise<v
   step(3, 'The venue fills 4 of an order of 10, and Kafka delivers the fill three times.');
   await client.venue('PUT', '/v1/behaviour', { ...NORMAL, default: { order: 'rest' } });
   const order = newOrder(run, 'three-fills', '10');
-  await client.tekil.submit(order);
-  await awaitStatus(client, order, 'NEW');
+  const { refusal } = await client.tekil.submit(order);
+  check('The order is accepted.', refusal === undefined, refusal);
+  await awaitStatus(client.tekil, order.clientOrderId, 'NEW');
   const positionBefore = await readPosition(client);
   const duplicatesBefore = await readDuplicates(client);
   const execution = {
@@ -87,7 +77,7 @@ async function deliverFillThreeTimes(client: DemoClient, run: string): Promise<v
   };
   await client.venue('POST', '/v1/executions', { execution, times: 3 });
   // fill-bridge can count the copies before the fill is booked.
-  await awaitStatus(client, order, 'PARTIALLY_FILLED');
+  await awaitStatus(client.tekil, order.clientOrderId, 'PARTIALLY_FILLED');
   const countDuplicates = async () => (await readDuplicates(client)) - duplicatesBefore;
   await eventually('the duplicates to be counted', async () => (await countDuplicates()) >= 2);
   const messages = await client.countMessages('executions', order.clientOrderId);
@@ -130,6 +120,7 @@ async function killProcesses(client: DemoClient, run: string): Promise<void> {
   const positionBefore = await readPosition(client);
   const groupId = await startTwap(client, run);
   const first = await client.tekil.submit(order);
+  check('The order is accepted.', first.refusal === undefined, first.refusal);
   const readStatus = async () =>
     (await client.tekil.order(order.clientOrderId, { timeoutMs: READ_TIMEOUT_MS }))?.status;
   await eventually('the first fill', async () => (await client.countRows('fills', order.clientOrderId)) > 0);
@@ -218,7 +209,7 @@ async function failVenue(client: DemoClient, run: string, pid: number): Promise<
   const body = { accountId: system.accountId, symbol, venues: ['b', 'main'], reason: 'the demo' };
   await operator.request('PATCH', '/v1/operator/trading-rules', { body });
   const orderOf = (name: string) => ({ ...newOrder(run, name), symbol });
-  const awaitFill = (name: string) => awaitStatus(client, orderOf(name), 'FILLED');
+  const awaitFill = (name: string) => awaitStatus(tekil, orderOf(name).clientOrderId, 'FILLED');
   const awaitHealth = (wanted: string) =>
     eventually(`b to be ${wanted}`, async () => {
       const { data } = await operator.request('GET', '/v1/operator/venues');
@@ -230,12 +221,12 @@ async function failVenue(client: DemoClient, run: string, pid: number): Promise<
   await awaitFill('at-b');
   await whileFrozen(pid, async () => {
     await awaitHealth('down');
-    const { order } = await tekil.submit(orderOf('failover'));
-    await awaitFill('failover');
+    const next = await tekil.submit(orderOf('failover'));
+    if (next.order !== undefined) await awaitFill('failover');
     check(
       'b is down. The next order fails over to main, and is filled.',
-      order?.routedBy === 'failover',
-      order,
+      next.order?.routedBy === 'failover',
+      next,
     );
     const { refusal } = await tekil.submit({ ...orderOf('only-b'), venue: 'b' });
     check(
@@ -252,8 +243,8 @@ async function failVenue(client: DemoClient, run: string, pid: number): Promise<
     );
   });
   await awaitHealth('up');
-  const { order } = await tekil.submit(orderOf('back'));
-  check('b is back, and gets the next order.', order?.venue === 'b', order);
+  const last = await tekil.submit(orderOf('back'));
+  check('b is back, and gets the next order.', last.order?.venue === 'b', last);
 }
 
 async function whileFrozen(pid: number, work: () => Promise<void>): Promise<void> {

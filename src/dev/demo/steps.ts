@@ -1,6 +1,9 @@
+import type { Tekil } from '../../client/tekil';
+import type { OrderStatus } from '../../domain/order';
 import { pollUntil } from '../../platform/repeat';
 
 const POLL_INTERVAL_MS = 50;
+const STATUS_TIMEOUT_MS = 60_000;
 
 /** Ends the demo at its next step, check or wait, so that nothing starts while it cleans up. */
 export const interruption = new AbortController();
@@ -33,4 +36,15 @@ export async function eventually(
   timeoutMs = 30_000,
 ): Promise<void> {
   if (!(await happens(holds, timeoutMs))) throw new Error(`Waited ${timeoutMs / 1_000} s for ${what}.`);
+}
+
+/** Waits until an order has the status. @throws {Error} after `timeoutMs` */
+export function awaitStatus(
+  tekil: Tekil,
+  clientOrderId: string,
+  status: OrderStatus,
+  timeoutMs = STATUS_TIMEOUT_MS,
+): Promise<void> {
+  const hasStatus = async () => (await tekil.order(clientOrderId))?.status === status;
+  return eventually(`${clientOrderId} to be ${status}`, hasStatus, timeoutMs);
 }
