@@ -43,6 +43,20 @@ export class AssignedPartitions {
     return state;
   }
 
+  list(): [number, PartitionState][] {
+    return [...this.#partitions];
+  }
+
+  /** Reads a partition again from an offset, whatever the group has committed. */
+  goBack(partition: number, offset: number): void {
+    this.stateOf(partition).end();
+    const state = new PartitionState();
+    state.startOffset = String(offset);
+    state.recordFetch(offset);
+    this.#partitions.set(partition, state);
+    this.#seek(partition, state.startOffset);
+  }
+
   isCurrent(partition: number, state: PartitionState): boolean {
     return this.#partitions.get(partition) === state;
   }
@@ -59,11 +73,15 @@ export class AssignedPartitions {
   async seekIfNeeded(batch: Batch, state: PartitionState): Promise<boolean> {
     const { partition } = batch;
     const offset = (await this.#fetchCommitted()).get(partition);
+    // A seek for an earlier state would replace that of `goBack`.
+    if (!this.isCurrent(partition, state) && this.#partitions.get(partition)?.startOffset !== undefined)
+      return true;
     if (!state.hasStarted) {
       state.hasStarted = true;
       state.committed = offset;
-      if (batch.firstOffset() === offset) return false;
-      this.#seek(partition, offset ?? EARLIEST_OFFSET);
+      const start = state.startOffset ?? offset;
+      if (batch.firstOffset() === start) return false;
+      this.#seek(partition, start ?? EARLIEST_OFFSET);
       return true;
     }
     if (offset !== undefined || state.committed === undefined) return false;
@@ -116,6 +134,11 @@ export class PartitionState {
   /** True once reading has started at the committed offset. */
   hasStarted = false;
   committed: string | undefined;
+  /** Where reading starts, if not at the committed offset. */
+  startOffset: string | undefined;
+  /** The offsets that are done, without a jump, and that PostgreSQL wasn't told of yet. `end` isn't one of them. */
+  unstored: { from: number; end: number } | undefined;
+  #nextFetch = 0;
   #round = 0;
   #failedAttempts = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -124,6 +147,21 @@ export class PartitionState {
   /** Increases with each retry and at the end. A slice of an earlier round must not start anything new. */
   get round(): number {
     return this.#round;
+  }
+
+  /** Must be called with the offset that was asked for. That of the first message would take compaction for a jump. */
+  recordFetch(offset: number): void {
+    if (this.unstored === undefined || offset < this.unstored.from || offset > this.#nextFetch)
+      this.unstored = { from: offset, end: offset };
+    this.#nextFetch = offset;
+  }
+
+  /** Records the end of a slice, and returns the first offset that isn't done. */
+  recordSlice(lastOffset: string): string {
+    const offset = this.progress.firstPending ?? String(BigInt(lastOffset) + 1n);
+    this.#nextFetch = Number(lastOffset) + 1;
+    if (this.unstored !== undefined) this.unstored.end = Number(offset);
+    return offset;
   }
 
   resetBackoff(): void {

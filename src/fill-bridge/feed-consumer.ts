@@ -1,4 +1,5 @@
 import { KafkaJSError, type Admin, type Batch, type EachBatchPayload, type Kafka } from 'kafkajs';
+import type { ReadOffsets } from '../db/recovery/read-offsets';
 import type { Logger } from '../platform/logger';
 import { createLimiter, type Limiter } from '../platform/limiter';
 import type { Metrics } from '../platform/metrics';
@@ -9,6 +10,7 @@ import type { ExecutionPorts, Server, Slice, SliceControl } from './execution-sl
 import { GroupMember } from '../kafka/group-member';
 import { fetchedOffsetOf } from '../kafka/internals/hidden-batches';
 import type { ExecutionFeed } from '../kafka/topics';
+import { OffsetKeeper } from './offset-keeper';
 
 export interface SliceProcessor extends Pick<ExecutionPorts, 'unavailableServer'> {
   /** Adds the offsets that it has processed to the slice's `done`. */
@@ -24,6 +26,8 @@ export interface FeedConsumerOptions extends ExecutionFeed {
   readonly onFatal: (error: unknown) => void;
   /** Called after each rebalance, and when a consumer has ended. Nothing is held any more. */
   readonly onAssigned?: () => void;
+  /** Without them, only the consumer group knows how far the topic was read. */
+  readonly offsets?: ReadOffsets | undefined;
   /** Tests shorten these. */
   readonly timings?: Partial<ConsumerTimings>;
 }
@@ -44,6 +48,8 @@ export interface ConsumerTimings {
   readonly slowOrderMs: number;
   /** Maximum delay between two retries while PostgreSQL or Kafka is away. All fills wait for the rest of it when the server is back. */
   readonly outageBackoffMs: number;
+  /** Time between two checks for skipped or deleted messages. */
+  readonly offsetCheckMs: number;
 }
 
 const DEFAULT_TIMINGS: ConsumerTimings = {
@@ -52,6 +58,7 @@ const DEFAULT_TIMINGS: ConsumerTimings = {
   fetchWaitMs: 1_000,
   slowOrderMs: 2_000,
   outageBackoffMs: 2_000,
+  offsetCheckMs: 10_000,
 };
 
 type SliceContent = Pick<Slice, 'messages' | 'lastOffset'>;
@@ -82,6 +89,7 @@ export class FeedConsumer {
   readonly #logger: Logger;
   readonly #limiter: Limiter;
   readonly #partitions: AssignedPartitions;
+  readonly #keeper: OffsetKeeper | undefined;
 
   constructor(
     kafka: Kafka,
@@ -104,6 +112,14 @@ export class FeedConsumer {
       },
       logger,
     );
+    const { offsets } = options;
+    const keeping = {
+      ...options,
+      partitions: this.#partitions,
+      intervalMs: this.#timings.offsetCheckMs,
+      logger,
+    };
+    this.#keeper = offsets === undefined ? undefined : new OffsetKeeper(kafka, { ...keeping, offsets });
     this.#member = new GroupMember(
       kafka,
       {
@@ -118,9 +134,13 @@ export class FeedConsumer {
         eachBatch: (payload) => this.#eachBatch(payload),
         onAssigned: (partitions) => {
           this.#partitions.assign(partitions);
+          this.#keeper?.reset();
           options.onAssigned?.();
         },
-        onHeartbeat: () => void this.#partitions.detectRecreatedTopic(),
+        onHeartbeat: () => {
+          void this.#partitions.detectRecreatedTopic();
+          this.#keeper?.checkIfDue();
+        },
         onFatal: options.onFatal,
       },
       logger,
@@ -135,7 +155,7 @@ export class FeedConsumer {
   /** Completes and commits the work in progress, then leaves the group. */
   async stop(): Promise<void> {
     await this.#member.stop();
-    await this.#admin.close();
+    await Promise.all([this.#admin.close(), this.#keeper?.close()]);
   }
 
   /** Readiness check. @throws {Error} if this consumer isn't an active member of its group. */
@@ -170,7 +190,10 @@ export class FeedConsumer {
     const { batch } = payload;
     const { topic, partition } = batch;
     const state = this.#partitions.stateOf(partition);
+    // Skipped fills go first, because average prices depend on the sequence.
+    if (!state.hasStarted && this.#keeper !== undefined) await this.#keeper.awaitCheck();
     if (await this.#partitions.seekIfNeeded(batch, state)) return;
+    state.recordFetch(Number(fetchedOffsetOf(batch)));
     const offsets = state.progress.dropRemoved(fetchedOffsetOf(batch), batch.lastOffset(), batch.messages);
     if (offsets.length > 0) {
       this.#logger.error(
@@ -229,11 +252,13 @@ export class FeedConsumer {
   async #commit(payload: EachBatchPayload, lastOffset: string, state: PartitionState): Promise<void> {
     const { topic, partition } = payload.batch;
     payload.resolveOffset(lastOffset);
-    const offset = state.progress.firstPending ?? String(BigInt(lastOffset) + 1n);
+    const offset = state.recordSlice(lastOffset);
+    const stored = this.#keeper?.store(partition, state);
     if (offset !== state.committed) {
       await payload.commitOffsetsIfNecessary({ topics: [{ topic, partitions: [{ partition, offset }] }] });
       state.committed = offset;
     }
+    await stored;
     await payload.heartbeat();
   }
 

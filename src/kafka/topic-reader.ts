@@ -26,7 +26,7 @@ export interface Range {
 }
 
 /** Is called with up to 500 messages of a partition, in their order. */
-type OnMessages = (messages: readonly KafkaMessage[], partition: number) => Promise<void> | void;
+export type OnMessages = (messages: readonly KafkaMessage[], partition: number) => Promise<void> | void;
 
 /** The number of offsets that a topic has ever used. It only falls if the topic is deleted, or copied to another cluster. */
 export async function countMessages(admin: Admin, topic: string): Promise<number> {
@@ -50,6 +50,7 @@ export function parseValue<T>(schema: z.ZodType<T>, value: Buffer | string | nul
 /**
  * Reads a topic from a time to its present end, without a consumer group that anybody else uses. A topic that doesn't exist has no
  * messages.
+ * @param starts offsets from which partitions are read if the time is later
  * @throws {Error} if the broker sends nothing for a minute
  */
 export async function readSince(
@@ -57,12 +58,13 @@ export async function readSince(
   topic: string,
   since: string,
   onMessages: OnMessages,
+  starts: ReadonlyMap<number, number> = new Map(),
 ): Promise<void> {
   const ranges = await withAdmin(kafka, async (admin) => {
-    const starts = await unlessMissing(admin.fetchTopicOffsetsByTimestamp(topic, Date.parse(since)));
-    const offsets = new Map(starts.map(({ partition, offset }) => [partition, Number(offset)]));
+    const atTime = await unlessMissing(admin.fetchTopicOffsetsByTimestamp(topic, Date.parse(since)));
+    const offsets = new Map(atTime.map(({ partition, offset }) => [partition, Number(offset)]));
     return (await fetchRanges(admin, topic)).map((range) =>
-      startAt(range, offsets.get(range.partition) ?? 0),
+      startAt(range, Math.min(offsets.get(range.partition) ?? 0, starts.get(range.partition) ?? Infinity)),
     );
   });
   await readRanges(kafka, topic, ranges, onMessages);
@@ -98,6 +100,12 @@ export async function readLast<T>(kafka: Kafka, topic: string, schema: z.ZodType
     unread = unread.map((range) => ({ ...range, end: found.has(range.partition) ? 0 : range.end - step }));
   }
   return [...found.values()].flat();
+}
+
+export async function fetchClusterId(admin: Admin): Promise<string> {
+  // The protocol allows a cluster without an id.
+  const { clusterId } = (await admin.describeCluster()) as { readonly clusterId: string | null };
+  return clusterId ?? '';
 }
 
 /** The offsets that each partition has. */

@@ -1,6 +1,7 @@
 import { publishedEvent } from '../contracts/published';
 import { findPublicationState, recordMovedTopic } from '../db/books';
 import { listOpenOrders } from '../db/orders/open-orders';
+import { listOpenGaps } from '../db/recovery/read-offsets';
 import type { OrderKey } from '../domain/order';
 import { withAdmin } from '../kafka/connections';
 import { countMessages, readLast } from '../kafka/topic-reader';
@@ -24,16 +25,20 @@ const CHECKED_ORDERS = 20;
 
 /** Finds out if Kafka or Temporal has lost what PostgreSQL knows. */
 export function lossChecks(stores: Stores): Readonly<Record<'kafka' | 'temporal', () => Promise<boolean>>> {
-  const { pool, kafka, topics } = stores;
-  const topic = topics.orderEvents;
   return {
-    kafka: async () => {
-      // The publisher may be at work, so the topic is counted last.
-      const { topicEnd } = await findPublicationState(pool);
-      return topicEnd !== null && (await withAdmin(kafka, (admin) => countMessages(admin, topic))) < topicEnd;
-    },
+    kafka: async () => (await hasOpenGap(stores)) || lacksEvents(stores),
     temporal: watchWorkflows(stores),
   };
+}
+
+async function hasOpenGap({ pool }: Stores): Promise<boolean> {
+  return (await listOpenGaps(pool)).length > 0;
+}
+
+async function lacksEvents({ pool, kafka, topics: { orderEvents: topic } }: Stores): Promise<boolean> {
+  // The publisher may be at work, so the topic is counted last.
+  const { topicEnd } = await findPublicationState(pool);
+  return topicEnd !== null && (await withAdmin(kafka, (admin) => countMessages(admin, topic))) < topicEnd;
 }
 
 /**
@@ -87,12 +92,11 @@ export function startLossSampling(
   lifecycle: Lifecycle,
   { guard, intervalMs, metrics, logger, ...stores }: LossParts,
 ): void {
-  const checks = lossChecks(stores);
   const hasMoved = followMoves(stores);
   const hasLost = {
     postgresql: () => Promise.resolve(guard.state === 'incomplete'),
-    kafka: async () => (await checks.kafka()) && !(await hasMoved()),
-    temporal: checks.temporal,
+    kafka: async () => (await hasOpenGap(stores)) || ((await lacksEvents(stores)) && !(await hasMoved())),
+    temporal: watchWorkflows(stores),
   };
   const take = async (): Promise<void> => {
     for (const [store, check] of Object.entries(hasLost)) {

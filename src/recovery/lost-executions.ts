@@ -14,11 +14,12 @@ import {
   type OrderDelivery,
 } from '../kafka/consumed-executions';
 import { parseFeed, type ClaimSources } from '../kafka/parse-execution';
-import { readSince } from '../kafka/topic-reader';
+import { readSince, type OnMessages } from '../kafka/topic-reader';
 import type { ExecutionFeed } from '../kafka/topics';
 import { forEachLimited } from '../platform/limiter';
 import { pollUntil } from '../platform/repeat';
 import { countAloud, PARALLEL, tryStep, type Recovery } from './recovery-parts';
+import { findUnread, type Unread } from './unread-messages';
 
 /** How long a workflow may take to apply one signal. */
 const APPLY_LIMITS = { timeoutMs: 60_000, intervalMs: 25 } as const;
@@ -41,8 +42,14 @@ interface LostExecution extends ConsumedExecution {
 export async function restoreExecutions(recovery: Recovery, maxHeld = MAX_HELD): Promise<string[]> {
   const lost = new Map<string, LostExecution>();
   const left: string[] = [];
+  const topics: Unread[] = [];
   for (const feed of recovery.executionFeeds) {
-    const read = (): Promise<string[]> => readLost(recovery, feed, lost, maxHeld).then(() => []);
+    const read = async (): Promise<string[]> => {
+      const unread = await findUnread(recovery, feed.topic);
+      await readLost(recovery, { ...feed, starts: unread.starts }, lost, maxHeld);
+      topics.push(unread);
+      return [];
+    };
     left.push(...(await tryStep(recovery, `reading ${feed.topic}`, read)));
   }
   const isFull = lost.size >= maxHeld;
@@ -51,7 +58,11 @@ export async function restoreExecutions(recovery: Recovery, maxHeld = MAX_HELD):
     return left;
   }
   left.push(...(await tryStep(recovery, 'applying executions', () => applyLost(recovery, lost.values()))));
-  if (!isFull || left.length > 0) return left;
+  if (left.length > 0) return left;
+  if (!isFull) {
+    for (const { pass } of topics) await pass();
+    return [];
+  }
   lost.clear();
   return restoreExecutions(recovery, maxHeld);
 }
@@ -71,13 +82,13 @@ export async function restoreParked({ pool, delivery, isDryRun }: Recovery): Pro
 /** Adds the first copy of each missing execution to `lost`. A contradicting copy is added too, but not in the first one's place. */
 function readLost(
   { pool, kafka, since, isDryRun }: Recovery,
-  { topic, ...feed }: ExecutionFeed,
+  { topic, starts, ...feed }: ExecutionFeed & Pick<Unread, 'starts'>,
   lost: Map<string, LostExecution>,
   maxHeld: number,
 ): Promise<void> {
   const claim: ClaimSources = (venue, sources) =>
     isDryRun ? findSourceVenues(pool, sources) : claimSources(pool, venue, sources);
-  return readSince(kafka, topic, since, async (messages, partition) => {
+  const collect: OnMessages = async (messages, partition) => {
     const read = await parseFeed(messages, feed, claim);
     const valid = read.flatMap(({ message: { offset, timestamp }, parsed }) =>
       parsed.kind === 'execution' ? [{ ...parsed, offset, place: UNPUBLISHED + Number(timestamp) }] : [],
@@ -100,7 +111,8 @@ function readLost(
       parsed.kind === 'malformed' ? [quarantineRowOf({ topic, partition, message, parsed })] : [],
     );
     if (!isDryRun) await quarantineMalformed(pool, malformed);
-  });
+  };
+  return readSince(kafka, topic, since, collect, starts);
 }
 
 async function applyLost(recovery: Recovery, lost: Iterable<LostExecution>): Promise<string[]> {

@@ -8,6 +8,7 @@ import { readMovements } from '../kafka/parse-movement';
 import { fetchRanges, hasOffsets, readRanges, startAt, type Range } from '../kafka/topic-reader';
 import { movementFeedOf, type ExecutionFeed } from '../kafka/topics';
 import { countAloud, type Recovery, type Stores } from './recovery-parts';
+import { findUnread } from './unread-messages';
 
 /**
  * The fees and other movements that a restore has lost. A broker may allow neither their topics nor their consumer groups, and that
@@ -46,6 +47,8 @@ export async function isMovementMissing(stores: MovementStores): Promise<boolean
 /** Reads each topic from its beginning: the backup's fill-bridge may have lagged, and a mirror has other offsets. */
 export async function restoreMovements(recovery: Recovery): Promise<string[]> {
   const { pool, kafka, isDryRun } = recovery;
+  const feeds = await withAdmin(kafka, (admin) => findVisibleFeeds(recovery, admin));
+  const unread = await Promise.all(feeds.map(({ topic }) => findUnread(recovery, topic)));
   const topics = await withAdmin(kafka, (admin) => findTopics(recovery, admin));
   const counter = countAloud(recovery, isDryRun ? 'movements that are not booked' : 'movements booked');
   const gaps: string[] = [];
@@ -57,6 +60,7 @@ export async function restoreMovements(recovery: Recovery): Promise<string[]> {
       );
     await replay(recovery, { feed, ranges }, counter.add);
   }
+  if (!isDryRun) for (const { pass } of unread) await pass();
   if (topics.length > 0) counter.end();
   return gaps;
 }
@@ -90,11 +94,15 @@ function replay(
   });
 }
 
-/** Finds the topics that have ever had a movement. */
-async function findTopics({ executionFeeds }: MovementStores, admin: Admin): Promise<Messages[]> {
+async function findVisibleFeeds({ executionFeeds }: MovementStores, admin: Admin): Promise<ExecutionFeed[]> {
   const visible = await admin.listTopics();
+  return executionFeeds.map(movementFeedOf).filter(({ topic }) => visible.includes(topic));
+}
+
+/** Finds the topics that have ever had a movement. */
+async function findTopics(stores: MovementStores, admin: Admin): Promise<Messages[]> {
   const topics: Messages[] = [];
-  for (const feed of executionFeeds.map(movementFeedOf).filter(({ topic }) => visible.includes(topic))) {
+  for (const feed of await findVisibleFeeds(stores, admin)) {
     const ranges = await fetchRanges(admin, feed.topic);
     if (ranges.some(({ end }) => end > 0)) topics.push({ feed, ranges });
   }

@@ -20,6 +20,7 @@ import { listOpenOrders, type OpenOrder } from '../db/orders/open-orders';
 import { findOrder } from '../db/orders/orders';
 import { orderRequestOf } from '../db/orders/resumable-orders';
 import { endRecovery, listOlderEndedOrders } from '../db/recovery/forgotten-events';
+import { closeGaps } from '../db/recovery/read-offsets';
 import type { OrderKey } from '../domain/order';
 import { withAdmin } from '../kafka/connections';
 import { countMessages, readLast } from '../kafka/topic-reader';
@@ -41,6 +42,7 @@ import {
   type Recovery,
   type RecoveryParts,
 } from './recovery-parts';
+import { nameGaps } from './unread-messages';
 
 export interface RecoveryOptions {
   /** Only says what would be done. */
@@ -81,6 +83,7 @@ export async function recover(
     ...(await tryStep(recovery, 'restoring the sequence of executions', restoreSequence)),
     ...(await tryStep(recovery, 'booking movements', restoreMovements)),
     ...(await tryStep(recovery, 'asking the venues', lookAfterOrders)),
+    ...(await nameGaps(recovery)),
     ...(await findMissingTrades(recovery)),
     ...(await tryStep(recovery, 'checking the result', checkResult)),
   ];
@@ -98,6 +101,7 @@ export async function recover(
   // In this order, because what is left must not be lost if the process ends in between.
   await log.end(left);
   await acceptMovements(recovery);
+  await closeGaps(parts.pool);
   await finish(recovery, database);
   return left;
 }

@@ -7,6 +7,7 @@ import { takeMovements } from '../db/executions/movements';
 import { recordMovementOffsets } from '../db/money/movement-offsets';
 import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
+import { readOffsetsOf } from '../db/recovery/read-offsets';
 import { claimSources } from '../db/venues/venue-sources';
 import { KafkaUnavailableError } from '../kafka/producers';
 import { topicNames } from '../kafka/topics';
@@ -68,6 +69,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
       parallelOrders: config.FILL_BRIDGE_PARALLEL_ORDERS,
       maxBackoffMs: config.FILL_BRIDGE_MAX_BACKOFF_MS,
       onFatal: fail,
+      offsets: readOffsetsOf(pool, 'complete'),
       timings,
     };
     const consumers = feeds.map(

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { DuplicateLog } from '../../src/db/orders/duplicates';
 import type { Pool } from '../../src/db/pool';
+import { readOffsetsOf, type ReadOffsets } from '../../src/db/recovery/read-offsets';
 import type { ExecutionBatch } from '../../src/domain/execution';
 import { createDeadLetterProducer } from '../../src/fill-bridge/dead-letter';
 import { ExecutionConsumer } from '../../src/fill-bridge/execution-consumer';
@@ -54,6 +55,7 @@ export interface FillBridgeParts {
   readonly pool: Pool;
   readonly delivery: ExecutionDelivery;
   readonly groupId: string;
+  readonly offsets?: ReadOffsets;
   readonly parallelOrders?: number;
   readonly maxBackoffMs?: number;
   readonly timings?: Partial<ConsumerTimings>;
@@ -61,10 +63,14 @@ export interface FillBridgeParts {
 }
 
 /** Rebalances and stops are noticed sooner than in production, so that tests wait less. */
-const SHORT_TIMINGS: Partial<ConsumerTimings> = { heartbeatIntervalMs: 300, fetchWaitMs: 100 };
+const SHORT_TIMINGS: Partial<ConsumerTimings> = {
+  heartbeatIntervalMs: 300,
+  fetchWaitMs: 100,
+  offsetCheckMs: 300,
+};
 
 /** Starts the consumer of the fill-bridge in this process, with the given delivery instead of Temporal. */
-async function startFillBridge(parts: FillBridgeParts): Promise<RunningFillBridge> {
+export async function startFillBridge(parts: FillBridgeParts): Promise<RunningFillBridge> {
   const {
     topics,
     pool,
@@ -92,6 +98,7 @@ async function startFillBridge(parts: FillBridgeParts): Promise<RunningFillBridg
       parallelOrders,
       maxBackoffMs,
       onFatal: (error) => fatal.push(error),
+      offsets: parts.offsets ?? readOffsetsOf(pool, 'complete'),
       timings: { ...SHORT_TIMINGS, ...timings },
     },
     metrics,

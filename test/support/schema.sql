@@ -1496,6 +1496,28 @@ comment on table quote_minutes is 'Prices of the open gate, and when it was clos
 comment on column quote_minutes.bid is 'The last one of the minute. Null if the gate was closed all the time';
 comment on column quote_minutes.closures is 'Array of {code, from, to}. A closure that is longer than its minute continues in the next row';
 
+create table read_gaps (
+  id bigint not null generated always as identity,
+  topic text not null,
+  partition integer not null,
+  next_offset bigint not null,
+  low_offset bigint not null,
+  found_at timestamp with time zone not null default now(),
+  closed_at timestamp with time zone,
+  constraint read_gaps_pkey PRIMARY KEY (id)
+);
+comment on table read_gaps is 'A partition no longer had the offset that was to be read next. A recovery closes the gap';
+comment on column read_gaps.low_offset is 'The first offset that it had. Below next_offset if the partition has lost its end';
+
+create table read_offsets (
+  cluster_id text not null,
+  topic text not null,
+  partition integer not null,
+  next_offset bigint not null,
+  constraint read_offsets_pkey PRIMARY KEY (cluster_id, topic, partition)
+);
+comment on table read_offsets is 'next_offset only passes messages that were read, or that are in read_gaps';
+
 create table recoveries (
   id bigint not null generated always as identity,
   started_at timestamp with time zone not null default now(),
