@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { streamedEvent } from '../contracts/event-stream';
 import { executionEvent, TYPE_DEPENDENT_FIELDS } from '../contracts/execution-event';
 import { movementEvent } from '../contracts/movement-event';
+import { checkAnswer, checkCommand } from '../contracts/order-check';
 import { setAsideReport } from '../contracts/set-aside-report';
 import {
   submitGroupInput,
@@ -24,6 +25,8 @@ export const SCHEMA_DIRECTORY = join('docs', 'schemas');
 /** Generates the JSON Schemas of the topics and the public workflows from their zod schemas, by file name. */
 export function generateSchemas(): Readonly<Record<string, JsonSchema>> {
   return {
+    'check-answer.schema.json': flatSchema(checkAnswer),
+    'check-command.schema.json': flatSchema(checkCommand),
     'execution-event.schema.json': { ...flatSchema(executionEvent), allOf: typeRules() },
     'movement-event.schema.json': flatSchema(movementEvent),
     'order-event.schema.json': flatSchema(streamedEvent),

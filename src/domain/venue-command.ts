@@ -8,6 +8,13 @@ export type CommandName = (typeof VENUE_COMMANDS)[number];
 /** The range of attempts for status requests that don't come from the order's workflow. Its own stay far below. */
 export const FREE_STATUS_REQUESTS = [1_000_000, 1_000_000_000] as const;
 
+/** The range for those that follow from a check of an open order. An adapter concludes nothing if the venue doesn't know that order. */
+export const REQUESTS_AFTER_CHECKS = [500_000, 1_000_000] as const;
+
+export function followsCheck(attempt: number): boolean {
+  return attempt >= REQUESTS_AFTER_CHECKS[0] && attempt < REQUESTS_AFTER_CHECKS[1];
+}
+
 /** A stop order has a type of its own here, so that an adapter which doesn't know `stopPrice` can't trade it at once. */
 export const VENUE_ORDER_TYPES = [...ORDER_TYPES, 'stop', 'stop_limit'] as const;
 

@@ -31,3 +31,8 @@ export function anIdentifiedCommand(overrides: Partial<IdentifiedCommand> = {}):
     ...overrides,
   };
 }
+
+/** The check of an order. It has the type that the tests' publishers take. */
+export function aCheck(order: VenueCommand, attempt = 1): VenueCommand {
+  return { ...order, command: 'CHECK' as never, attempt };
+}

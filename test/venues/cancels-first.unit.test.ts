@@ -1,7 +1,7 @@
 import { TIMES_IN_FORCE } from '../../src/domain/order';
 import { VENUE_ORDER_TYPES } from '../../src/domain/venue-command';
 import { silentLogger } from '../../src/platform/logger';
-import { Turns } from '../../src/venues/fix/turns';
+import { Turns, type Priority } from '../../src/venues/fix/turns';
 import { CommandSender, NotSentError } from '../../src/venues/kit/command-sender';
 import type { IdentifiedCommand } from '../../src/venues/kit/journal-commands';
 import { aCommand } from '../support/venue-commands';
@@ -57,10 +57,12 @@ test('a cancel waits for its own order, and not for others that a slow venue hol
   await sender.stop();
 });
 
-test('a cancel gets the next turn on a FIX line', async () => {
+test('a cancel gets the next turn on a FIX line, and a check the last', async () => {
   const turns = new Turns(100);
   const sent: string[] = [];
-  const names = ['order 1', 'order 2', 'order 3', 'cancel 1', 'cancel 2'];
-  await Promise.all(names.map((name) => turns.next(name.startsWith('cancel')).then(() => sent.push(name))));
-  expect(sent).toEqual(['order 1', 'cancel 1', 'cancel 2', 'order 2', 'order 3']);
+  const names = ['command 1', 'check', 'command 2', 'command 3', 'cancel 1', 'cancel 2'];
+  await Promise.all(
+    names.map((name) => turns.next(name.split(' ')[0] as Priority).then(() => sent.push(name))),
+  );
+  expect(sent).toEqual(['command 1', 'cancel 1', 'cancel 2', 'command 2', 'command 3', 'check']);
 });

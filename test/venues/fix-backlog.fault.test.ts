@@ -83,7 +83,7 @@ describe('a burst of messages to the venue', () => {
     await line.tekil.query('insert into slow default values');
     const outcomes: string[] = [];
     const send = async (): Promise<void> => {
-      const sending = line.tekil.adapter.line.send(new Map([[35, '0']]), '2100-01-01T00:00:00Z', false);
+      const sending = line.tekil.adapter.line.send(new Map([[35, '0']]), '2100-01-01T00:00:00Z', 'command');
       outcomes.push(
         await sending.then(
           () => 'sent',

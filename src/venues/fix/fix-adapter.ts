@@ -16,6 +16,7 @@ import {
   type StartedAdapter,
   type VenueAdapterOptions,
 } from '../kit';
+import { statusOfCheck } from './check-answer';
 import { FixLine, type LineEvents, type LineOptions } from './fix-line';
 import { isoTime, type FixMessage } from '../../fix/fix-message';
 import { REJECTIONS, translate, type OrderContext, type Translation } from './incoming';
@@ -26,6 +27,7 @@ import { venueOrderIdOf } from './report-fields';
 import { isSuperseded } from './resends';
 import type { FixSettings } from './fix-settings';
 import { dayId, nameOf } from './trades';
+import { priorityOf } from './turns';
 
 /** The options of the kit that follow from the settings. */
 type Declared =
@@ -49,6 +51,7 @@ export interface FixAdapterOptions extends Omit<VenueAdapterOptions, 'send' | De
 const ABOUT_ORDERS: ReadonlySet<string | undefined> = new Set(['8', '9', '3', 'j', 'AE']);
 const SEQUENCE_RESET = '4';
 const NOT_RECEIVED = 'the FIX line broke before the venue received it';
+const REFUSED_CHECK = 'the venue has refused a check of an open order';
 const NO_HISTORY: OrderHistory = { commands: [], executions: [] };
 const RETRY_INTERVAL_MS = 500;
 
@@ -164,7 +167,7 @@ export class FixAdapter {
     const message = messageOf(command, history, this.#instrumentOf(named ?? command), this.#settings, now);
     if (command.command !== 'STATUS_REQUEST') this.#fates.sending(command);
     try {
-      await this.line.send(message, sendBy, command.command === 'CANCEL');
+      await this.line.send(message, sendBy, priorityOf(command));
     } catch (error) {
       if (isNew && error instanceof NotSentError) this.#fates.settled(orderId);
       throw error;
@@ -221,6 +224,10 @@ export class FixAdapter {
       this.#logger.info({ message: raw }, 'the venue has sent a message that is not about an order');
       return;
     }
+    if (message.get(372) === 'H' && this.#fates.awaitsOnlyChecks) {
+      this.#logger.warn({ message: raw }, REFUSED_CHECK);
+      return;
+    }
     // Somebody else has sent the order, and the kit sets the message aside. Venues use the id of an ended order again.
     const ended = await this.#kit.findOrder([], venueOrderId);
     if (ended !== undefined && (await this.#isSuperseded(message, ended))) return;
@@ -262,13 +269,22 @@ export class FixAdapter {
     if (await this.#isSuperseded(message, order)) return;
     const questions = this.#fates.questionsBefore(orderId, receivedAtMs);
     const refusedType = refused?.get(35);
-    const translation = await this.#translate(message, order, {
+    const { translation, context } = await this.#translate(message, order, {
       isAsked: refusedType === undefined ? this.#fates.mayBeAsked(id) : refusedType === 'H',
       askedId: questions[0]?.id,
       followsCancel: questions.some((question) => question.id === id && question.followsCancel),
     });
+    const [question] = questions;
+    if (question?.isCheck === true && translation.isAnswer === true && !message.isRepeated) {
+      const status = context && statusOfCheck(message, translation, context, this.#settings);
+      if (status === undefined) this.#logger.warn({ message: message.readable }, REFUSED_CHECK);
+      else
+        await this.#kit.report([{ id: orderId, type: 'STATUS', askedAtMs: question.askedAtMs, ...status }]);
+      this.#fates.checked(orderId, receivedAtMs);
+      return;
+    }
     // A repeated answer is older than every question on this connection.
-    await this.#apply(message, order, translation, message.isRepeated ? 0 : (questions[0]?.askedAtMs ?? 0));
+    await this.#apply(message, order, translation, message.isRepeated ? 0 : (question?.askedAtMs ?? 0));
   }
 
   async #apply(
@@ -314,7 +330,7 @@ export class FixAdapter {
     message: FixMessage,
     order: NamedOrder,
     asked: Pick<OrderContext, 'isAsked' | 'askedId' | 'followsCancel'>,
-  ): Promise<Translation> {
+  ): Promise<{ readonly translation: Translation; readonly context?: OrderContext }> {
     const { id, orderId, command } = order;
     const history = await this.#kit.historyOf(orderId);
     const { name, unit = '1' } = this.#instrumentOf(order);
@@ -322,10 +338,10 @@ export class FixAdapter {
       const { filled: quantity, value } = orderStateOf(history);
       const known = { quantity, value };
       const context = { id, orderId, history, command, name, unit, known, ...asked };
-      return translate(message, context, this.#settings);
+      return { translation: translate(message, context, this.#settings), context };
     } catch (error) {
       // Another try would fail in the same way, and hold up all later messages.
-      return { reports: [], fault: `the message can't be translated: ${String(error)}` };
+      return { translation: { reports: [], fault: `the message can't be translated: ${String(error)}` } };
     }
   }
 

@@ -10,7 +10,7 @@ import {
   type Address,
   type Login,
 } from '../../fix/session-settings';
-import { Turns } from './turns';
+import { Turns, type Priority } from './turns';
 
 export interface LineOptions {
   readonly settings: FixSettings;
@@ -144,12 +144,12 @@ export class FixLine {
   }
 
   /**
-   * Sends a message. A cancel goes ahead of the others that wait for their turn.
+   * Sends a message. A cancel goes ahead of the others that wait for their turn, and a check goes last.
    * @throws {NotSentError} if it certainly wasn't sent. After any other error nobody knows
    */
-  async send(message: FixFields, sendBy: string, isCancel: boolean): Promise<void> {
+  async send(message: FixFields, sendBy: string, priority: Priority): Promise<void> {
     this.requireUp();
-    await this.#turns.next(isCancel);
+    await this.#turns.next(priority);
     this.requireUp();
     const isSent = await this.#engine.send(message, Date.parse(sendBy));
     if (!isSent) throw new NotSentError('the FIX line is down, or it is too late');

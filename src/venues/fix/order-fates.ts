@@ -1,7 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { settleWithin } from '../../platform/deadline';
 import type { Logger } from '../../platform/logger';
-import { orderStateOf, type IdentifiedCommand, type OrderHistory, type VenueAdapter } from '../kit';
+import {
+  NotSentError,
+  orderStateOf,
+  type IdentifiedCommand,
+  type OrderHistory,
+  type VenueAdapter,
+} from '../kit';
 import type { FixLine } from './fix-line';
 import type { FixSettings } from './fix-settings';
 import { askedIdOf } from './outgoing';
@@ -21,10 +27,13 @@ interface Question {
   readonly askedAtMs: number;
   /** True if it is about a replacement, and follows the answer that the order before it is cancelled. */
   readonly followsCancel: boolean;
+  readonly isCheck?: boolean;
 }
 
 /** How long the venue may take for its answers after a logon, in addition to the time that the questions take. */
 const ANSWER_TIMEOUT_MS = 30_000;
+/** An order is checked again after this time, even if a question about it has no answer. */
+const GIVE_UP_AFTER_MS = 60_000;
 const RETRY_INTERVAL_MS = 500;
 /** Maximum unanswered questions about one order whose times are kept. */
 const MAX_OPEN_QUESTIONS = 10;
@@ -87,6 +96,19 @@ export class OrderFates {
     this.#waiting.delete(orderId);
   }
 
+  /** A message has counted as the answer to a check. If the venue had ignored that, it was meant for the next question. */
+  checked(orderId: string, receivedAtMs: number): void {
+    this.answered(orderId, false);
+    const [next] = this.questionsBefore(orderId, receivedAtMs);
+    if (next !== undefined) void this.askAbout(next.id, next.followsCancel);
+  }
+
+  /** True if all recent questions without an answer are checks, and there is one. */
+  get awaitsOnlyChecks(): boolean {
+    const open = [...this.#questions.values()].flat().filter(isRecent);
+    return open.length > 0 && open.every(({ isCheck }) => isCheck === true);
+  }
+
   /** Nobody will answer any more. The answers that have arrived still need their questions. */
   async disconnected(): Promise<void> {
     this.#isRecovered = false;
@@ -114,7 +136,9 @@ export class OrderFates {
       this.settled(orderId);
       this.answered(orderId);
     } else if (settings.statusRequests) {
-      await this.#askVenue(question, { id: askedIdOf(question, history), askedAtMs, followsCancel });
+      const asked = { id: askedIdOf(question, history), askedAtMs, followsCancel };
+      if (question.isCheck === true) await this.#check(question, { ...asked, isCheck: true });
+      else await this.#askVenue(question, asked);
     } else if (history.executions.length > 0) {
       await kit.report([{ id, type: 'STATUS', orderStatus: orderStateOf(history).status }]);
     } else if (history.commands[0]?.command !== 'NEW_ORDER') {
@@ -173,10 +197,28 @@ export class OrderFates {
   async #askVenue(command: IdentifiedCommand, question: Question): Promise<void> {
     const { line, transmit } = this.#parts;
     const open = this.#questions.get(command.orderId) ?? [];
-    if (open.some(({ id, askedAtMs }) => id === question.id && line.isBehind(askedAtMs))) return;
+    const same = open.filter(({ id, isCheck }) => id === question.id && isCheck !== true);
+    if (same.some(({ askedAtMs }) => line.isBehind(askedAtMs))) return;
     this.#questions.set(command.orderId, [...open, question].slice(0, MAX_OPEN_QUESTIONS));
     this.#unasked.delete(question.id);
     await transmit(command);
+  }
+
+  /** Answers are matched by their sequence, so a check is always the first open question about its order. */
+  async #check(command: IdentifiedCommand, check: Question): Promise<void> {
+    const { orderId } = command;
+    const open = (): readonly Question[] => this.#questions.get(orderId) ?? [];
+    const isAwaited = open().some((each) => isRecent(each) || this.#parts.line.isBehind(each.askedAtMs));
+    if (isAwaited || !this.#isRecovered)
+      throw new NotSentError('an earlier status request has no answer yet');
+    this.#questions.delete(orderId);
+    try {
+      await this.#askVenue(command, check);
+    } catch (error) {
+      const others = open().filter((each) => each !== check);
+      if (error instanceof NotSentError) this.#keepQuestions(orderId, others);
+      throw error;
+    }
   }
 
   #keepQuestions(orderId: string, questions: readonly Question[]): void {
@@ -235,6 +277,10 @@ export class OrderFates {
     if (executions.length > 0 || first?.command !== 'NEW_ORDER') return false;
     return !(await this.#parts.line.mayHaveSent(first.id, Date.parse(first.sentAt) - MAX_CLOCK_LEAD_MS));
   }
+}
+
+function isRecent({ askedAtMs }: Question): boolean {
+  return Date.now() - askedAtMs < GIVE_UP_AFTER_MS;
 }
 
 /** A question of the adapter itself. */

@@ -1,13 +1,23 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { IdentifiedCommand } from '../kit';
 
 /** A timer fires a little late. Turns that have passed by up to this time are still given, so that a high rate is reached. */
 const MAX_DELAY_MS = 5;
 
-/** Spreads messages over time, because venues end the session if there are too many in a second. Urgent ones go first. */
+/** In the sequence in which they go. */
+const PRIORITIES = ['cancel', 'command', 'check'] as const;
+
+export type Priority = (typeof PRIORITIES)[number];
+
+export function priorityOf({ command, isCheck }: IdentifiedCommand): Priority {
+  if (isCheck === true) return 'check';
+  return command === 'CANCEL' ? 'cancel' : 'command';
+}
+
+/** Spreads messages over time, because venues end the session if there are too many in a second. */
 export class Turns {
   readonly #intervalMs: number;
-  readonly #urgent: (() => void)[] = [];
-  readonly #others: (() => void)[] = [];
+  readonly #waiting: Record<Priority, (() => void)[]> = { cancel: [], command: [], check: [] };
   #nextAtMs = 0;
   #isRunning = false;
 
@@ -16,21 +26,25 @@ export class Turns {
   }
 
   /** Resolves when a message may be sent. */
-  next(isUrgent: boolean): Promise<void> {
+  next(priority: Priority): Promise<void> {
     return new Promise((resolve) => {
-      (isUrgent ? this.#urgent : this.#others).push(resolve);
+      this.#waiting[priority].push(resolve);
       if (!this.#isRunning) void this.#run();
     });
+  }
+
+  #firstQueue(): (() => void)[] | undefined {
+    return PRIORITIES.map((priority) => this.#waiting[priority]).find(({ length }) => length > 0);
   }
 
   async #run(): Promise<void> {
     this.#isRunning = true;
     this.#nextAtMs = Math.max(this.#nextAtMs, performance.now());
-    while (this.#urgent.length + this.#others.length > 0) {
+    while (this.#firstQueue() !== undefined) {
       const waitMs = this.#nextAtMs - performance.now();
       if (waitMs > 0) await sleep(waitMs);
       this.#nextAtMs = Math.max(this.#nextAtMs, performance.now() - MAX_DELAY_MS) + this.#intervalMs;
-      (this.#urgent.shift() ?? this.#others.shift())?.();
+      this.#firstQueue()?.shift()?.();
     }
     this.#isRunning = false;
   }

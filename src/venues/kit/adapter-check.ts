@@ -168,7 +168,8 @@ async function readExecutions(kafka: Kafka, topic: string, accountId: string) {
         const parsed = parseExecution(message);
         if (parsed.kind === 'malformed') {
           if (parsed.fields.accountId === accountId) faults.push(parsed.fault);
-        } else if (parsed.execution.accountId === accountId) executions.push(parsed.execution);
+        } else if (parsed.kind === 'execution' && parsed.execution.accountId === accountId)
+          executions.push(parsed.execution);
         return Promise.resolve();
       },
     });

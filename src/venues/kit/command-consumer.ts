@@ -10,6 +10,7 @@ import {
   type InstrumentTerms,
   type VenueInstrument,
 } from '../../contracts/instrument-names';
+import { checkCommand } from '../../contracts/order-check';
 import { venueCommand, type VenueCommand } from '../../contracts/venue-command';
 import { GroupMember } from '../../kafka/group-member';
 import type { Logger } from '../../platform/logger';
@@ -25,6 +26,8 @@ export interface ReceivedCommand {
   /** What the venue calls the symbol; absent if Tekil doesn't know. */
   readonly instrument?: VenueInstrument;
   readonly terms?: InstrumentTerms;
+  /** True for a CHECK, which `command` has as a STATUS_REQUEST. */
+  readonly isCheck?: boolean;
 }
 
 export interface CommandConsumerOptions {
@@ -96,7 +99,10 @@ function readCommand(
   source: string,
   logger: Logger,
 ): ReceivedCommand | undefined {
-  const command = parseAs(venueCommand, message.value);
+  const ordinary = parseAs(venueCommand, message.value);
+  const check = ordinary.value === undefined ? parseAs(checkCommand, message.value).value : undefined;
+  const command: Parsed<VenueCommand> =
+    check === undefined ? ordinary : { value: { ...check, command: 'STATUS_REQUEST' } };
   const { [INSTRUMENT_HEADER]: instruments = '{}', [TERMS_HEADER]: stated = 'null' } = { ...message.headers };
   const names = parseAs(venueInstruments, instruments);
   const terms = parseAs(instrumentTerms.nullable(), stated);
@@ -113,6 +119,7 @@ function readCommand(
     sentAt: new Date(Number(message.timestamp)).toISOString(),
     ...(instrument === undefined ? {} : { instrument }),
     ...(terms.value == null ? {} : { terms: terms.value }),
+    ...(check === undefined ? {} : { isCheck: true }),
   };
 }
 

@@ -24,6 +24,7 @@ interface IntakeParts {
   readonly lock: Queryable;
   readonly sender: CommandSender;
   readonly writer: ReportWriter;
+  readonly check: (checks: readonly IdentifiedCommand[]) => void;
   readonly options: Pick<VenueAdapterOptions, 'ids' | 'onReceived'>;
 }
 
@@ -58,8 +59,8 @@ export class CommandIntake {
 
   /** Resolves when the commands are stored. After an error, Kafka delivers them again and nothing is lost. */
   async store(received: readonly ReceivedCommand[], range: OffsetRange): Promise<void> {
-    const { lock, sender, writer, options } = this.#parts;
-    const commands = await this.#classify(received);
+    const { lock, sender, writer, check, options } = this.#parts;
+    const commands = await this.#classify(received.filter(({ isCheck }) => isCheck !== true));
     const newIds = await storeCommands(lock, commands, range);
     const all = commands.map(({ command }) => command);
     for (const command of all) options.onReceived?.(command, newIds.delete(command.id));
@@ -70,10 +71,12 @@ export class CommandIntake {
     const orderIds = all.map((command) => command.orderId);
     if (!areNew) await writer.claim(orderIds);
     for (const command of areNew ? all : await readWaiting(lock, orderIds)) sender.send(command);
+    check(received.filter(({ isCheck }) => isCheck === true).map((each) => identify(each, options.ids)));
   }
 
   async #classify(received: readonly ReceivedCommand[]): Promise<NewCommand[]> {
     if (this.#opened === undefined) throw new Error('the adapter takes no commands yet');
+    if (received.length === 0) return [];
     const { progress, predecessors } = this.#opened;
     const { lock, options } = this.#parts;
     const arrivals = received.map((each) => ({ ...each, command: identify(each, options.ids) }));
@@ -99,7 +102,9 @@ function identify(
   { command, partition, offset, ...rest }: ReceivedCommand,
   ids: IdFormat = DEFAULT_ID_FORMAT,
 ): IdentifiedCommand {
-  return { ...command, id: commandId(command, ids), orderId: orderId(command, ids), ...rest };
+  // The journal has no command for a check, so its answer must name the order.
+  const id = rest.isCheck === true ? orderId(command, ids) : commandId(command, ids);
+  return { ...command, id, orderId: orderId(command, ids), ...rest };
 }
 
 function firstState(

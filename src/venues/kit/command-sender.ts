@@ -11,6 +11,7 @@ import {
 } from './adapter-options';
 import { readHistory } from './journal';
 import type { CommandState, IdentifiedCommand } from './journal-commands';
+import { OpenChecks } from './open-checks';
 import type { OpenJournal } from './open-journal';
 import { StateWriter } from './state-writer';
 import { MAX_ANSWER_AGE_MS, type Resend } from './unknown-order';
@@ -57,6 +58,11 @@ const MAX_WAIT_MS = 3_600_000;
 const MAX_CALL_MS = 30_000;
 /** Maximum number of cancels that are being sent, of status requests, and of other commands. The rest waits in memory. */
 const MAX_IN_PROGRESS = 1_000;
+/** A check is dropped while this many orders have other commands in progress, or this many checks are. */
+const MAX_LOAD_FOR_CHECK = { commands: 50, checks: 250 } as const;
+
+/** Chooses the reports of a call that are stored. */
+type Sieve = (reports: readonly VenueReport[]) => readonly VenueReport[];
 
 type Outcome = Extract<CommandState, 'sent' | 'doubtful'> | NotSentError;
 
@@ -65,6 +71,7 @@ type Outcome = Extract<CommandState, 'sent' | 'doubtful'> | NotSentError;
  * for no other order. A status request follows the earlier commands of its order, but holds up only other status requests.
  */
 export class CommandSender {
+  readonly checks = new OpenChecks();
   readonly #parts: SenderParts;
   readonly #logger: Logger;
   readonly #states: StateWriter;
@@ -78,6 +85,7 @@ export class CommandSender {
   readonly #sentAtMs = new Map<string, number>();
   /** The latest time that was removed from `#sentAtMs`. */
   #forgottenMs = -Infinity;
+  #checksInProgress = 0;
   readonly #cancelSlots = createLimiter(MAX_IN_PROGRESS);
   readonly #questionSlots = createLimiter(MAX_IN_PROGRESS);
   readonly #otherSlots = createLimiter(MAX_IN_PROGRESS);
@@ -113,6 +121,20 @@ export class CommandSender {
     const sendBy = new Date(Date.now() + MAX_WAIT_MS).toISOString();
     const question = { ...order, command: 'STATUS_REQUEST', sendBy } as const;
     this.#enqueue(question, () => this.#tryInTime(question, () => this.#call(question)));
+  }
+
+  /** Asks the venue about an order once, unless commands wait. */
+  check(check: IdentifiedCommand, sieve: Sieve): void {
+    const { orderId } = check;
+    const isBusy =
+      this.load - this.#checksInProgress >= MAX_LOAD_FOR_CHECK.commands ||
+      this.#checksInProgress >= MAX_LOAD_FOR_CHECK.checks;
+    if (isBusy || this.#orders.has(orderId) || this.#questions.has(orderId)) return;
+    this.#checksInProgress += 1;
+    this.#enqueue(check, async () => {
+      const outcome = await this.#call(check, sieve).finally(() => (this.#checksInProgress -= 1));
+      if (outcome instanceof NotSentError) this.checks.withdraw(check);
+    });
   }
 
   /** Sends an order again that the venue doesn't have, unless that answer is outdated by now. */
@@ -202,7 +224,7 @@ export class CommandSender {
     return `${failure.reason ?? LINE_DOWN}, so the command could not be sent before its sendBy`;
   }
 
-  async #call(command: IdentifiedCommand): Promise<Outcome> {
+  async #call(command: IdentifiedCommand, sieve: Sieve = (all) => all): Promise<Outcome> {
     // The journal may have been slow, or the process suspended.
     if (isLate(command)) return new NotSentError(LATE);
     const { send, report } = this.#parts;
@@ -214,8 +236,9 @@ export class CommandSender {
     const reportOfCall: Report = (reports, position) => {
       const read = [reports].flat().map((each) => dated(readReport(each)));
       if (calledAtMs !== undefined) reported = [...reported, ...read];
-      return report(read, position);
+      return report(calledAtMs === undefined ? read : sieve(read), position);
     };
+    if (command.command === 'STATUS_REQUEST') this.checks.asking(command, calledAtMs);
     this.#noteCall(command, Infinity);
     try {
       await withDeadline(send(command, reportOfCall), limitMs, `sending ${command.command}`);
@@ -226,7 +249,8 @@ export class CommandSender {
         this.#logger.debug(context, 'a command could not be sent yet');
         return error;
       }
-      this.#logger.error(context, 'it is unknown whether a command reached the venue; Tekil will ask');
+      if (command.isCheck === true) this.#logger.warn(context, 'a check of an open order has failed');
+      else this.#logger.error(context, 'it is unknown whether a command reached the venue; Tekil will ask');
       return 'doubtful';
     } finally {
       calledAtMs = undefined;

@@ -16,6 +16,8 @@ export interface IdentifiedCommand extends VenueCommand {
   readonly instrument?: VenueInstrument;
   /** The currencies and the multiplier of the instrument. Only a NEW_ORDER has them, and only if the instrument is defined. */
   readonly terms?: InstrumentTerms;
+  /** True for a STATUS_REQUEST that is a routine check. It isn't repeated, so an adapter that is short of requests may drop it. */
+  readonly isCheck?: boolean;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { DatabaseError, type Pool } from 'pg';
 import type { ExecutionEvent } from '../../contracts/execution-event';
 import type { VenueInstrument } from '../../contracts/instrument-names';
+import type { CheckAnswer } from '../../contracts/order-check';
 import type { SetAsideReport } from '../../contracts/set-aside-report';
 import type { VenueCommand } from '../../contracts/venue-command';
 import type { Movement } from '../../domain/movement';
@@ -236,8 +237,17 @@ export type Queue = keyof typeof QUEUES;
 
 export interface Outgoing {
   readonly number: string;
-  readonly event: ExecutionEvent | Movement | SetAsideReport;
+  readonly event: ExecutionEvent | Movement | SetAsideReport | CheckAnswer;
   readonly isDated: boolean | null;
+}
+
+/** Queues the answers to checks behind the executions. The journal keeps nothing of them. */
+export async function queueCheckAnswers(pool: Pool, answers: readonly CheckAnswer[]): Promise<void> {
+  await pool.query({
+    name: 'queue-check-answers',
+    text: 'insert into outgoing (event) select value from json_array_elements($1::json)',
+    values: [JSON.stringify(answers)],
+  });
 }
 
 /** Returns the oldest messages that Kafka hasn't acknowledged. */

@@ -1,9 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pool } from 'pg';
+import type { CheckAnswer } from '../../contracts/order-check';
 import { createLimiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import { repeat, type Repetition } from '../../platform/repeat';
 import type { Declarations } from './adapter-options';
+import { answerOf } from './check-answers';
 import type { CommandSender } from './command-sender';
 import { ASK_AFTER_MS, pursueDisputes } from './disputes';
 import { storedMovement } from './fees';
@@ -11,6 +13,7 @@ import {
   deleteReports,
   findByVenueOrderId,
   isRefusedContent,
+  queueCheckAnswers,
   readDisputed,
   readOrders,
   readUnclaimed,
@@ -20,6 +23,7 @@ import {
   type OrderRecord,
   type Queue,
 } from './journal';
+import type { OpenChecks } from './open-checks';
 import { ReportBatch } from './report-batch';
 import { readReport, type StoredReport, type VenueMovement, type VenueReport } from './venue-report';
 
@@ -28,6 +32,7 @@ interface WriterParts {
   readonly declared: Declarations;
   readonly publisher: { readonly wake: (queue: Queue) => void };
   readonly sender: Pick<CommandSender, 'ask' | 'resend' | 'lastSentAtMs'>;
+  readonly checks?: Pick<OpenChecks, 'take'>;
 }
 
 /** A report, a position, both, or a movement. */
@@ -37,6 +42,8 @@ interface Entry {
   readonly receivedAt: string;
   readonly position?: string | undefined;
   readonly onStored?: () => void;
+  /** The attempt of the check that the report answers. It is kept for another try. */
+  check?: number | undefined;
 }
 
 /** Larger batches would hold up the first report in them. */
@@ -87,6 +94,12 @@ export class ReportWriter {
       this.#waiting.push({ report: last, receivedAt, position, onStored });
       this.#running ??= this.#run();
     });
+  }
+
+  /** Resolves when the kit's own answer to a check is queued. */
+  writeCheckAnswer(report: VenueReport, attempt: number): Promise<void> {
+    this.#waiting.push({ report, receivedAt: new Date().toISOString(), check: attempt });
+    return this.write([]);
   }
 
   /** Resolves when the movements are stored. While PostgreSQL is down, it waits. */
@@ -151,7 +164,7 @@ export class ReportWriter {
         if (entries.length > 1) await this.#storeOrSetAside([entry]);
         else if (report !== undefined && position !== undefined) {
           await this.#storeOrSetAside([
-            { report, receivedAt },
+            { report, receivedAt, check: entry.check },
             { report: undefined, receivedAt, position },
           ]);
         } else await this.#store([{ report: refusedReport(entry, error), receivedAt }]);
@@ -160,7 +173,8 @@ export class ReportWriter {
   }
 
   async #store(entries: readonly Entry[]): Promise<void> {
-    const { pool, declared, sender } = this.#parts;
+    const { pool, declared, sender, checks, publisher } = this.#parts;
+    const answers: CheckAnswer[] = [];
     const orders = new Map<string, OrderRecord>();
     const load = async (ids: readonly string[]): Promise<void> => {
       for (const order of await readOrders(pool, ids))
@@ -171,7 +185,8 @@ export class ReportWriter {
     const newBatch = (): ReportBatch => new ReportBatch(declared, (id) => sender.lastSentAtMs(id));
     let batch = newBatch();
     batch.reports.push(...entries.flatMap(({ movement }) => movement ?? []));
-    for (const { report, receivedAt } of entries) {
+    for (const entry of entries) {
+      const { report, receivedAt } = entry;
       if (report === undefined) continue;
       let { id } = report;
       if (!orders.has(id) && report.venueOrderId !== undefined) {
@@ -181,9 +196,21 @@ export class ReportWriter {
         id = (await findByVenueOrderId(pool, report.venueOrderId, id !== '')) ?? id;
         if (!orders.has(id)) await load([id]);
       }
-      batch.add(report, orders.get(id), receivedAt);
+      const order = orders.get(id);
+      entry.check ??= order && checks?.take(report, order, Date.parse(receivedAt));
+      if (entry.check === undefined) batch.add(report, order, receivedAt);
+      else if (order !== undefined) answers.push(...this.#readAnswer(report, order, entry.check));
     }
     await this.#commit(batch, entries.findLast(({ position }) => position !== undefined)?.position);
+    if (answers.length === 0) return;
+    await queueCheckAnswers(pool, answers);
+    publisher.wake('executions');
+  }
+
+  #readAnswer(report: VenueReport, order: OrderRecord, attempt: number): CheckAnswer[] {
+    const answer = answerOf(report, order, attempt, this.#parts.declared);
+    if (answer === undefined) this.#logger.warn({ report }, 'the answer to a check does not fit its order');
+    return answer === undefined ? [] : [answer];
   }
 
   async #commit({ reports, changes, resends }: ReportBatch, position?: string): Promise<void> {

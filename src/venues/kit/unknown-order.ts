@@ -1,5 +1,6 @@
 import { isCheckOrderId } from '../../domain/check-orders';
 import type { ReportedStatus } from '../../domain/execution';
+import { followsCheck } from '../../domain/venue-command';
 import type { Declarations } from './adapter-options';
 import type { OrderRecord } from './journal';
 import type { IdentifiedCommand } from './journal-commands';
@@ -40,6 +41,8 @@ export function concludeFromUnknown(
   const status = certainStatus(record, answer.isProven || venue.remembersEndedOrders);
   if (status !== undefined) return { status };
   if (record.state === 'waiting') return {};
+  // The venue has just stated a fill or an end of this order, which a guessed end would hide.
+  if (record.questions.length > 0 && record.questions.every(followsCheck)) return {};
   const order = record.commands.find(({ command }) => command === 'NEW_ORDER');
   const isAtVenue = wasAtVenue(record);
   if (order !== undefined && !isAtVenue && mayResend(order, answer, venue))

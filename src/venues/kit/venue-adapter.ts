@@ -24,6 +24,7 @@ import {
 import { pruneOrders, type IdentifiedCommand } from './journal-commands';
 import type { Queryable } from './journal-lock';
 import { openJournal, schemaOf } from './open-journal';
+import { createOrderChecker } from './order-checker';
 import { createOrderReader, type OrderReader } from './order-reader';
 import { Predecessors } from './predecessors';
 import { Publisher } from './publisher';
@@ -135,8 +136,12 @@ async function startParts(options: VenueAdapterOptions, stops: Stop[]): Promise<
     { journal, declared, report, send: (...call) => options.send(...call) },
     logger,
   );
-  const writer: ReportWriter = new ReportWriter({ pool, declared, publisher, sender }, logger);
-  const intake: CommandIntake = new CommandIntake({ lock, sender, writer, options }, logger);
+  const writer: ReportWriter = new ReportWriter(
+    { pool, declared, publisher, sender, checks: sender.checks },
+    logger,
+  );
+  const check = createOrderChecker({ pool, sender, writer }, logger);
+  const intake: CommandIntake = new CommandIntake({ lock, sender, writer, check, options }, logger);
   stops.push(...[publisher, writer, sender, consumer].map((part) => () => part.stop()));
 
   const place = { kafka, pool, topic, schema, stream: await readStreamName(kafka, topic) };

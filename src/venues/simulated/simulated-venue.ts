@@ -270,8 +270,12 @@ export class SimulatedVenue {
     order.events.push(...executions.map(({ event }) => event));
     order.withheld = [...order.withheld, ...eventsThatAre(false)];
     const events = eventsThatAre(true);
-    // Tekil doesn't get this report, but the journal has it after a restart.
-    if (events.length === 0) return this.#parts.report([{ id, raw: 'received without an acknowledgement' }]);
+    if (events.length === 0) {
+      // Tekil doesn't get this report, but the journal has it after a restart.
+      if (executions.some(({ event }) => event.type === 'NEW'))
+        await this.#parts.report([{ id, raw: 'received without an acknowledgement' }]);
+      return;
+    }
     await this.#parts.report(events.map((event) => ({ ...event, id })));
     try {
       for (let copy = 1; copy < order.behaviour.copies; copy += 1) await this.#parts.repeat(events);

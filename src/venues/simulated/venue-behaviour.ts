@@ -15,6 +15,8 @@ export const venueBehaviour = z.strictObject({
   order: z.enum(['fill', 'rest', 'reject']).default('fill'),
   /** False suppresses the acknowledgement (NEW). The order is still worked. */
   acknowledge: z.boolean().default(true),
+  /** False loses the reports of fills. The venue still trades, and reports them when it is asked. */
+  reportFills: z.boolean().optional(),
   /** Number of pieces into which an order is cut. */
   pieces: z.number().int().min(1).max(20_000).default(1),
   /** Number of pieces that are filled; the rest stays live. Default: all. */
@@ -205,9 +207,10 @@ function step(
   suffix: string,
   details: Details,
 ): PlannedStep {
+  const published = type !== 'FILL' || input.behaviour.reportFills !== false;
   return {
     afterMs,
-    executions: [{ event: execution(input, afterMs, type, suffix, details), published: true }],
+    executions: [{ event: execution(input, afterMs, type, suffix, details), published }],
     isTrade: type === 'FILL',
   };
 }

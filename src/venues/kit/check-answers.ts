@@ -1,0 +1,68 @@
+import { decimalField } from '../../contracts/fields';
+import { checkAnswer, type CheckAnswer } from '../../contracts/order-check';
+import { decimalText } from '../../domain/decimal';
+import { answeredCommand, type ReportedStatus } from '../../domain/execution';
+import type { Declarations } from './adapter-options';
+import type { OrderRecord } from './journal';
+import { openReplacements, orderStateOf } from './order-state';
+import { checkTerms } from './report-checks';
+import type { VenueReport } from './venue-report';
+
+/** Decides what the kit answers to a check of an open order. It does no I/O. */
+
+/** The message for a STATUS that answers a check; undefined if it can't be used. Without a total, it has the journal's. */
+export function answerOf(
+  report: VenueReport,
+  order: OrderRecord,
+  attempt: number,
+  { source, takesStatusRequests }: Declarations,
+): CheckAnswer | undefined {
+  if ((report.fault ?? checkTerms(report, order)) !== undefined) return undefined;
+  const { orderStatus } = report;
+  const stated =
+    orderStatus === 'UNKNOWN' ? undefined : decimalField.safeParse(report.cumulativeQuantity).data;
+  return checkAnswer.safeParse({
+    source,
+    type: 'CHECKED',
+    accountId: order.accountId,
+    clientOrderId: order.clientOrderId,
+    attempt,
+    orderStatus,
+    cumulativeQuantity: stated ?? decimalText(orderStateOf(order).filled),
+    ...(takesStatusRequests ? {} : { fromRecords: true }),
+  }).data;
+}
+
+/** The end of an order, if the journal is certain of it. The venue may have forgotten such an order, so it isn't asked. */
+export function certainEnd(order: OrderRecord): ReportedStatus | undefined {
+  const { status } = orderStateOf(order);
+  // Venues also reject duplicates of an order that they work.
+  if (status === 'LIVE' || status === 'REJECTED' || openReplacements(order).length > 0) return undefined;
+  const last = order.statements.findLast(({ type, change }) => type === 'STATUS' || change !== undefined);
+  return last?.type === 'STATUS' && last.status === 'LIVE' ? undefined : status;
+}
+
+/**
+ * Leaves out the repetitions that the journal wouldn't recognise. One without a type would add a row with each check, and the answer
+ * to an earlier replacement or cancel would pass for that to the latest.
+ * @param order as it was before the check
+ * @param messages its stored `raw` texts
+ */
+export function withoutRepetitions(
+  reports: readonly VenueReport[],
+  order: OrderRecord,
+  messages: readonly string[],
+): VenueReport[] {
+  return reports.flatMap((report) => {
+    const { id, type, executionId } = report;
+    if (type === undefined) {
+      const raw = report.raw ?? JSON.stringify({ ...report, askedAtMs: undefined });
+      return messages.includes(raw) ? [] : [{ ...report, raw }];
+    }
+    if (answeredCommand(type) === undefined || ![order.orderId, ''].includes(id)) return [report];
+    const isKnown = order.executions.some(
+      (each) => each.type === type && each.executionId === (executionId ?? each.executionId),
+    );
+    return isKnown ? [] : [report];
+  });
+}
