@@ -1393,6 +1393,28 @@ tests:
         eval_time: 10m
         exp_samples: []
 
+  - name: OrdersUnchecked fires if checks stay unanswered
+    interval: 1m
+    input_series:
+      - series: 'tekil_unchecked_orders{venue="b"}'
+        values: '3x20'
+    promql_expr_test:
+      - expr: ALERTS{alertname="OrdersUnchecked", alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="OrdersUnchecked", alertstate="firing", venue="b", severity="ticket"}'
+            value: 1
+
+  - name: OrdersUnchecked is quiet if the next round is answered
+    interval: 1m
+    input_series:
+      - series: 'tekil_unchecked_orders{venue="b"}'
+        values: '0x7 3 3 3 0x9'
+    promql_expr_test:
+      - expr: ALERTS{alertname="OrdersUnchecked", alertstate="firing"}
+        eval_time: 10m
+        exp_samples: []
+
   - name: VenueDown fires if the health checks keep failing
     interval: 1m
     input_series:

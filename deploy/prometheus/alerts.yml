@@ -546,6 +546,15 @@ groups:
           action: Read the log of its adapter; new orders fail over or are refused, and positions there cannot be closed.
           runbook: docs/venues.md#a-venue-is-down
 
+      - alert: OrdersUnchecked
+        expr: max by (venue) (tekil_unchecked_orders) > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: 'Checks of open orders at {{ $labels.venue }} get no answer'
+          action: Read the log of its adapter; a lost fill of these orders would not be noticed.
+          runbook: docs/order-checks.md#checks-get-no-answer
+
       - alert: FixLineDown
         expr: tekil_fix_line_up == 0 unless tekil_fix_outside_schedule == 1
         for: 5m

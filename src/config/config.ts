@@ -97,13 +97,14 @@ function checkNexusAccounts(config: Config, context: z.RefinementCtx): void {
 }
 
 function checkVenues(
-  { VENUES = [], VENUE_HEALTH_URLS = [], EXECUTION_SOURCES = [] }: Config,
+  { VENUES = [], VENUE_HEALTH_URLS = [], VENUE_CHECKS = [], EXECUTION_SOURCES = [] }: Config,
   context: z.RefinementCtx,
 ): void {
-  const unknown = VENUE_HEALTH_URLS.find(({ venue }) => venue !== MAIN_VENUE && !VENUES.includes(venue));
-  if (unknown !== undefined) {
+  for (const [setting, pairs] of Object.entries({ VENUE_HEALTH_URLS, VENUE_CHECKS })) {
+    const unknown = pairs.find(({ venue }) => venue !== MAIN_VENUE && !VENUES.includes(venue));
+    if (unknown === undefined) continue;
     const message = `${unknown.venue} is neither main nor in VENUES`;
-    context.addIssue({ code: 'custom', path: ['VENUE_HEALTH_URLS'], message });
+    context.addIssue({ code: 'custom', path: [setting], message });
   }
   const taken = VENUES.find((venue) =>
     EXECUTION_SOURCES.some(({ topic }) => topic === `${venue}.executions` || topic === venue),

@@ -5,6 +5,9 @@ import { port, positiveInt, postgresUrl, textFile } from './fields';
 const NAMES_MESSAGE =
   'must be different names separated by commas, each of up to 32 lower-case letters, digits or hyphens, starting with a letter';
 
+const MAX_CHECKS_PER_MINUTE = 6_000;
+const CHECKS_MESSAGE = `must be pairs such as main=60, separated by commas, with each venue once and 0 to ${MAX_CHECKS_PER_MINUTE} checks a minute`;
+
 /** The venues of the installation. */
 export const venueSettings = {
   /** The venues besides `main`, separated by commas, e.g. b,c; see docs/venues.md. Run `tekil bootstrap` after a change. */
@@ -36,6 +39,26 @@ export const venueSettings = {
       abort: true,
     })
     .optional(),
+  /** The number of open orders that are checked with each venue in a minute, e.g. main=60,b=30; see docs/order-checks.md. */
+  VENUE_CHECKS: z
+    .string()
+    .transform((text) =>
+      text.split(',').map((pair) => {
+        const [, venue = '', rate] = /^([^=\s]+)\s*=\s*(\d+)$/.exec(pair.trim()) ?? [];
+        return { venue, perMinute: Number(rate) };
+      }),
+    )
+    .refine(
+      (rates) =>
+        rates.every(({ perMinute }) => perMinute <= MAX_CHECKS_PER_MINUTE) &&
+        new Set(rates.map(({ venue }) => venue)).size === rates.length,
+      { error: CHECKS_MESSAGE, abort: true },
+    )
+    .optional(),
+  /** Minimum time between two checks of one order; the waits after a difference are multiples of it. */
+  VENUE_CHECK_INTERVAL_MS: positiveInt
+    .refine((ms) => ms >= 1_000 && ms <= 3_600_000, 'must be from 1000 to 3600000')
+    .default(30_000),
 };
 
 /** All venue adapters of Tekil. */

@@ -25,6 +25,7 @@ import { marginWarningBody } from './margin';
 import { orderBody, orderEventBody, orderRequestBody, replaceRequestBody } from './order-api';
 import { positionBody, positionChangeBody } from './position-api';
 import { venueQuantity } from './venues';
+import { orderCheckBody } from './venues';
 
 /** The queries and answers with which operators look at all accounts. */
 
@@ -145,6 +146,7 @@ export const orderLifeBody = z
     attention: z
       .array(z.string())
       .meta({ description: 'Every reason why the order needs attention, oldest first.' }),
+    check: orderCheckBody.exactOptional(),
     unresolved: z
       .boolean()
       .meta({ description: 'True if the venue has failed to resolve the order, so an operator may end it.' }),

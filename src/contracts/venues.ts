@@ -1,7 +1,14 @@
 import { z } from 'zod';
 import { TRADING_STATES } from '../domain/trading-rules';
 import { ROUTING_REASONS, VENUE_NAME } from '../domain/venue';
-import { allowCloseOutField, amountField, choiceField, internalNoteField, reasonField } from './fields';
+import {
+  allowCloseOutField,
+  amountField,
+  choiceField,
+  internalNoteField,
+  reasonField,
+  utcField,
+} from './fields';
 
 const NAME_MESSAGE =
   'must be 1 to 32 lower-case letters, digits or hyphens, starting with a letter, such as "main"';
@@ -23,6 +30,37 @@ export const routedByField = z.enum(ROUTING_REASONS);
 /** The Kafka header of a command that says why its order is at this venue. A recovery reads it; adapters ignore it. */
 export const ROUTED_BY_HEADER = 'tekil-routed-by';
 
+const venueChecksBody = z
+  .strictObject({
+    perMinute: z.int(),
+    oldestCheckAt: utcField.nullable().meta({
+      description:
+        'The oldest confirmation of an open order, or the acceptance of one without any. Null if none is due.',
+    }),
+    fromRecords: z
+      .boolean()
+      .meta({
+        description: "True if the venue can't be asked, so that its adapter answers from its own records.",
+      }),
+  })
+  .meta({
+    id: 'VenueChecks',
+    description: 'The checks of open orders. Absent unless the venue is in `VENUE_CHECKS`.',
+  });
+
+export type VenueChecks = z.output<typeof venueChecksBody>;
+
+export const orderCheckBody = z
+  .strictObject({
+    confirmedAt: utcField.nullable().meta({ description: 'When the venue last agreed with the books.' }),
+  })
+  .meta({
+    id: 'OrderCheck',
+    description: 'Absent unless the order is open, and its venue is in `VENUE_CHECKS`.',
+  });
+
+export type OrderCheck = z.output<typeof orderCheckBody>;
+
 export const venueBody = z
   .strictObject({
     name: venueField,
@@ -39,6 +77,7 @@ export const venueBody = z
     sources: z
       .array(z.string())
       .meta({ description: 'The sources that belong to it. Recorded if there are several venues.' }),
+    checks: venueChecksBody.exactOptional(),
   })
   .meta({ id: 'Venue' });
 

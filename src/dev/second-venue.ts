@@ -15,13 +15,14 @@ export function twoVenueSettings(ports: Ports): NodeJS.ProcessEnv {
   const ready = (port: number): string => `http://127.0.0.1:${port}/readyz`;
   return {
     VENUES: SECOND_VENUE,
+    VENUE_CHECKS: `${MAIN_VENUE}=600,${SECOND_VENUE}=600`,
     VENUE_HEALTH_URLS: `${MAIN_VENUE}=${ready(ports['simulated-venue'])},${SECOND_VENUE}=${ready(ports['simulated-venue-b'])}`,
   };
 }
 
 /** The environment of its process. Nobody reads its quotes: the gate has those of the first venue. */
 export function secondVenueEnvironment(
-  { VENUES, VENUE_HEALTH_URLS, EXECUTION_SOURCES, ...env }: NodeJS.ProcessEnv,
+  { VENUES, VENUE_HEALTH_URLS, VENUE_CHECKS, EXECUTION_SOURCES, ...env }: NodeJS.ProcessEnv,
   ports: Ports,
 ): NodeJS.ProcessEnv {
   return {

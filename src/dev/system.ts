@@ -264,9 +264,13 @@ function choosePorts(dataDir: string) {
   });
 }
 
+/** The simulated venue has no rate limit, and the demo shouldn't wait long. */
+const SIMULATED_CHECKS = { VENUE_CHECKS: 'main=600', VENUE_CHECK_INTERVAL_MS: '5000' };
+
 /** The settings that a venue needs. The user's take precedence. */
 function settingsOf(venue: LocalVenue, ports: Ports): NodeJS.ProcessEnv {
   return {
+    ...(venue === 'simulated' || venue === 'two' ? SIMULATED_CHECKS : {}),
     ...(venue === 'two' ? twoVenueSettings(ports) : {}),
     ...(venue === 'alpaca' ? ALPACA_QUOTES : {}),
     ...(SAMPLE_VENUES.includes(venue) ? { SIMULATED_FEED_PRICES: samplePrices() } : {}),

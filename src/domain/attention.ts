@@ -46,6 +46,12 @@ export const CLOSE_OUT_REASONS = {
   unprotected: 'the venue has not finished the order that closes the position, which has no stop meanwhile',
 } as const;
 
+/** The reasons that the checks of open orders give and clear. Metrics count both as `fills_missing`. */
+export const CHECK_REASONS = {
+  differs: 'the venue states a fill or an end of the order that is not booked',
+  unknown: 'the venue does not know the open order',
+} as const;
+
 const SURPRISE = 'arrived when the order was';
 /** No further quarantined execution is listed beyond this many reasons. A decision about a listed one brings up the next. */
 const MAX_REASONS = 20;
@@ -185,6 +191,7 @@ const UNRESOLVED: ReadonlySet<string> = new Set([
   REASONS.uncancellable,
   REASONS.cancel_unanswered,
   REASONS.fills_missing,
+  ...Object.values(CHECK_REASONS),
 ]);
 
 /** True if an order is open and the venue has failed to resolve it. Only then may an operator end it. */

@@ -1,9 +1,11 @@
 import type { KafkaMessage } from 'kafkajs';
 import type { MalformedMessage } from '../contracts/malformed-message';
+import type { CheckAnswer } from '../contracts/order-check';
 import { splitIntoBatches } from '../domain/batches';
 import type { HashedExecution } from '../domain/content-hash';
 import { executionIdentityText, type Execution, type ExecutionBatch } from '../domain/execution';
 import { orderWorkflowId } from '../domain/order';
+import { MAIN_VENUE } from '../domain/venue';
 import type { Limiter } from '../platform/limiter';
 import type { Metrics } from '../platform/metrics';
 import { deadLetterOf, messageBytes, type DeadLetter } from './dead-letter';
@@ -32,6 +34,7 @@ export interface ExecutionPorts {
   ) => Promise<ReadonlySet<HashedExecution>>;
   /** Signals the order's workflow. Resolves once Temporal has accepted the signal. */
   readonly deliver: (batch: ExecutionBatch) => Promise<'order' | 'late'>;
+  readonly storeCheckAnswers: (answers: readonly CheckAnswer[]) => Promise<void>;
   /** Shows a duplicate to operators. */
   readonly recordDuplicate: (execution: Execution) => void;
   readonly quarantine: (messages: readonly MalformedMessage[]) => Promise<void>;
@@ -100,7 +103,7 @@ export async function processSlice(
   ports: ExecutionPorts,
   control: SliceControl,
 ): Promise<void> {
-  const { executions, malformed } = await parseMessages(slice, ports);
+  const { executions, malformed, answers } = await parseMessages(slice, ports);
   if (slice.venue !== undefined) await control.heartbeat();
   const limits = { maxItems: MAX_SET_ASIDE_MESSAGES, maxBytes: MAX_SET_ASIDE_BYTES };
   for (const batch of splitIntoBatches(malformed, limits, (each) => messageBytes(deadLetterOf(each)))) {
@@ -108,7 +111,20 @@ export async function processSlice(
     await setAside(slice, batch, ports, control.metrics);
     await control.heartbeat();
   }
-  if (executions.length === 0 || !control.mayContinue()) return;
+  if (executions.length > 0 && control.mayContinue())
+    await processExecutions(slice, executions, ports, control);
+  if (answers.size === 0 || !control.mayContinue()) return;
+  await ports.storeCheckAnswers([...answers.values()]);
+  for (const offset of answers.keys()) slice.done.add(offset);
+  control.metrics.orderChecks.inc({ venue: slice.venue ?? MAIN_VENUE, result: 'answered' }, answers.size);
+}
+
+async function processExecutions(
+  slice: Slice,
+  executions: readonly ConsumedExecution[],
+  ports: ExecutionPorts,
+  control: SliceControl,
+): Promise<void> {
   const alreadyHandled = await ports.findAlreadyHandled(executions);
   await control.heartbeat();
   const { duplicates, fresh } = splitDuplicates(executions, alreadyHandled);
@@ -117,20 +133,26 @@ export async function processSlice(
   await deliverAll(slice, await acknowledgeOrders(slice, deliveries, ports, control), ports, control);
 }
 
-async function parseMessages(
-  slice: Slice,
-  { claimSources }: ExecutionPorts,
-): Promise<{ executions: ConsumedExecution[]; malformed: UnreadableMessage[] }> {
+interface ParsedSlice {
+  readonly executions: readonly ConsumedExecution[];
+  readonly malformed: readonly UnreadableMessage[];
+  /** The answers to checks, by offset. */
+  readonly answers: ReadonlyMap<string, CheckAnswer>;
+}
+
+async function parseMessages(slice: Slice, { claimSources }: ExecutionPorts): Promise<ParsedSlice> {
   const { topic, partition } = slice;
   const executions: ConsumedExecution[] = [];
   const malformed: UnreadableMessage[] = [];
+  const answers = new Map<string, CheckAnswer>();
   const pending = slice.messages.filter(({ offset }) => !slice.done.has(offset));
   for (const { message, parsed } of await parseFeed(pending, slice, claimSources)) {
     const { offset } = message;
     if (parsed.kind === 'malformed') malformed.push({ topic, partition, message, parsed });
+    else if (parsed.kind === 'check') answers.set(offset, parsed.answer);
     else executions.push({ offset, execution: parsed.execution, contentHash: parsed.contentHash });
   }
-  return { executions, malformed };
+  return { executions, malformed, answers };
 }
 
 /** Publishes to the dead-letter topic first, so that a quarantine row implies a dead letter. */

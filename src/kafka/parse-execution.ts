@@ -4,11 +4,12 @@ import type { ZodError, ZodType } from 'zod';
 import { executionEvent, executionOf } from '../contracts/execution-event';
 import { fieldFaults } from '../contracts/fields';
 import { movementEvent } from '../contracts/movement-event';
+import { checkAnswer, type CheckAnswer } from '../contracts/order-check';
 import { setAsideReport } from '../contracts/set-aside-report';
 import { hashExecution, type HashedExecution } from '../domain/content-hash';
 import { OPERATOR_END, type Execution } from '../domain/execution';
 import { MOVEMENT_TYPE, type Movement } from '../domain/movement';
-import { orderWorkflowId } from '../domain/order';
+import { orderWorkflowId, type OrderKey } from '../domain/order';
 import { batchFaultOf } from './internals/record-batches';
 
 /** Larger values are malformed. An execution with every field at its maximum length has less than 20 KB. */
@@ -33,7 +34,12 @@ export type ReadableFields = Readonly<Partial<Record<(typeof IDENTIFYING_FIELDS)
 
 const IDENTIFYING_FIELDS = ['source', 'type', 'executionId', 'accountId', 'clientOrderId'] as const;
 
-export type ParsedExecution = ValidExecution | MalformedExecution;
+interface ValidCheckAnswer {
+  readonly kind: 'check';
+  readonly answer: CheckAnswer;
+}
+
+export type ParsedExecution = ValidExecution | ValidCheckAnswer | MalformedExecution;
 
 /**
  * Parses one message with an execution. Never throws: every fault becomes a `MalformedExecution`.
@@ -44,12 +50,23 @@ export function parseExecution(
   sources?: readonly string[],
 ): ParsedExecution {
   const parsed = parseMessage(message, executionEvent);
-  if ('fault' in parsed) return malformed(parsed.fault, parsed.value);
+  if ('fault' in parsed) {
+    const isCheck = readableFields(parsed.value).type === 'CHECKED';
+    return isCheck ? parseCheckAnswer(message, sources) : malformed(parsed.fault, parsed.value);
+  }
   const execution = executionOf(parsed.event);
   const fault = keyFault(message.key, execution) ?? sourceFault(execution.source, sources);
   return fault === undefined
     ? { kind: 'execution', ...hashExecution(execution) }
     : malformed(fault, execution);
+}
+
+function parseCheckAnswer(...[message, sources]: Parameters<typeof parseExecution>): ParsedExecution {
+  const parsed = parseMessage(message, checkAnswer);
+  if ('fault' in parsed) return malformed(parsed.fault, parsed.value);
+  const { event: answer } = parsed;
+  const fault = keyFault(message.key, answer) ?? sourceFault(answer.source, sources);
+  return fault === undefined ? { kind: 'check', answer } : malformed(fault, answer);
 }
 
 /** Returns the venue of each source. A new source gets the venue on whose topic it has reported. */
@@ -78,7 +95,7 @@ export async function parseFeed(
   const named = read.flatMap(({ parsed }) => (parsed.kind === 'execution' ? [parsed.execution.source] : []));
   const faultOf = await checkSources(named, feed, claimSources);
   return read.map(({ message, parsed }) => {
-    if (parsed.kind === 'malformed') return { message, parsed };
+    if (parsed.kind !== 'execution') return { message, parsed };
     const fault = faultOf(parsed.execution.source);
     return { message, parsed: fault === undefined ? parsed : malformed(fault, parsed.execution) };
   });
@@ -199,8 +216,8 @@ function compactLength(value: unknown): number {
  * Checks the message key. It determines the partition, and only one partition keeps the executions of an order in
  * sequence.
  */
-function keyFault(key: Buffer | null, execution: Execution): string | undefined {
-  const expected = orderWorkflowId(execution);
+function keyFault(key: Buffer | null, order: OrderKey): string | undefined {
+  const expected = orderWorkflowId(order);
   if (key?.toString('utf8') === expected) return undefined;
   const found =
     key === null ? 'it is missing' : `it is ${JSON.stringify(key.toString('utf8').slice(0, 300))}`;

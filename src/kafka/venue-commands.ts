@@ -5,6 +5,7 @@ import {
   type InstrumentTerms,
   type VenueInstruments,
 } from '../contracts/instrument-names';
+import type { CheckCommand } from '../contracts/order-check';
 import { ORIGIN_HEADER, type OrderOriginHeader } from '../contracts/order-groups';
 import { messageOf, type VenueCommand } from '../contracts/venue-command';
 import { ROUTED_BY_HEADER } from '../contracts/venues';
@@ -56,7 +57,7 @@ export interface VenueCommandProducer {
    * @throws {KafkaUnavailableError} if it is unknown whether the command was written.
    */
   publish(
-    command: VenueCommand,
+    command: VenueCommand | CheckCommand,
     instruments?: VenueInstruments,
     route?: Route,
     terms?: InstrumentTerms,
@@ -90,9 +91,9 @@ export function createVenueCommandProducer(
       const writer = writers.get(topic) ?? new TopicWriter(kafka, topic, options.timeoutMs);
       writers.set(topic, writer);
       await writer
-        .send(kafkaMessageOf({ command, instruments, route, terms, origin }))
+        .send(kafkaMessageOf(command, { instruments, route, terms, origin }))
         .catch(failures.rethrow);
-      metrics.venueCommands.inc({ command: command.command });
+      if (command.command !== 'CHECK') metrics.venueCommands.inc({ command: command.command });
     },
     isTopicDown: (venue) => writers.get(options.topicOf(venue))?.isDown === true,
     check: failures.check,
@@ -103,7 +104,10 @@ export function createVenueCommandProducer(
   };
 }
 
-function kafkaMessageOf({ command, instruments = {}, route, terms, origin }: OutgoingCommand): Message {
+function kafkaMessageOf(
+  command: VenueCommand | CheckCommand,
+  { instruments = {}, route, terms, origin }: Omit<OutgoingCommand, 'command'>,
+): Message {
   const headers = {
     ...(Object.keys(instruments).length === 0 ? {} : { [INSTRUMENT_HEADER]: JSON.stringify(instruments) }),
     ...(route === undefined ? {} : { [ROUTED_BY_HEADER]: route.routedBy }),

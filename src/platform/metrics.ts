@@ -27,6 +27,17 @@ const METRICS = {
   gateRequestSeconds: histogram('tekil_gate_request_seconds', 'Duration of requests to the quote gate'),
   venueCommands: counter('tekil_venue_commands_total', 'Commands published to the venue', 'command'),
   venueUp: sampled('tekil_venue_up', '1 while the health checks of a venue succeed, otherwise 0', 'venue'),
+  orderChecks: counter(
+    'tekil_order_checks_total',
+    'Checks of open orders, their answers, and the status requests that followed',
+    'venue',
+    'result',
+  ),
+  uncheckedOrders: sampled(
+    'tekil_unchecked_orders',
+    'Open orders without an answered check for three rounds, and at least 15 minutes',
+    'venue',
+  ),
 
   // Executions
   executionsApplied: counter('tekil_executions_applied_total', 'Executions applied', 'source', 'type'),

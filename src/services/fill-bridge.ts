@@ -5,6 +5,7 @@ import { findAlreadyHandled } from '../db/executions/dedup';
 import { quarantineMalformed } from '../db/executions/malformed-messages';
 import { takeMovements } from '../db/executions/movements';
 import { recordMovementOffsets } from '../db/money/movement-offsets';
+import { storeCheckAnswers } from '../db/order-checks/answers';
 import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import { readOffsetsOf } from '../db/recovery/read-offsets';
@@ -118,6 +119,11 @@ export function connectExecutionPorts(
         throw error;
       }),
     deliver: (batch) => delivery.deliver(batch),
+    storeCheckAnswers: (answers) =>
+      storeCheckAnswers(pool, answers).catch((error: unknown) => {
+        // Fills must not wait for them. An order whose checks stay unanswered has its own alert.
+        logger.warn({ err: error }, 'the answers to checks of open orders could not be stored');
+      }),
     recordDuplicate: (execution) => {
       duplicates.add(execution);
     },

@@ -13,6 +13,7 @@ import { AnswerBoard } from '../http/orders/answer-board';
 import { createTaskSlots, installRuntime } from '../temporal/worker';
 import { startBacklogSampling } from './tasks/backlog-sampling';
 import { startMarginWatch } from './tasks/margin';
+import { startOrderChecks } from './tasks/order-checks';
 import { startTask } from './tasks/start-task';
 import { startProtectionCheck } from './tasks/protection';
 import { startEventPublisher } from './tasks/event-publisher';
@@ -64,7 +65,8 @@ export async function runOrderWorker(
     // The last worker to start, and so the first to stop, because it comes with eager starts of workflows. For each of them, the SDK
     // waits for `taskSlots` with a lock that starting or stopping a worker needs on this thread: the process would hang for good.
     const workerChecks = await startOrderWorker(lifecycle, parts, fail);
-    startRepairs(lifecycle, maintenance, taskSlots);
+    const load = startRepairs(lifecycle, maintenance, taskSlots);
+    startOrderChecks(lifecycle, { ...parts, producer: commands.producer, load });
     startBacklogSampling(lifecycle, config, metrics, logger);
     startBacklogWatch(lifecycle, parts);
     startProtectionCheck(lifecycle, { ...parts, watch: commands.watch });

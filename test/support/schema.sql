@@ -903,6 +903,31 @@ comment on table operator_decisions is 'One row per decision. Rows are never cha
 comment on column operator_decisions.outcome is 'Result of applying the execution, or discarded';
 comment on column operator_decisions.account_id is 'Account of the order the execution was applied to; null after a discard';
 
+create table order_checks (
+  order_id bigint not null,
+  venue text not null,
+  is_urgent boolean not null,
+  sent_at timestamp with time zone not null,
+  attempt integer,
+  awaited_at timestamp with time zone not null default now(),
+  answer jsonb,
+  asked_at timestamp with time zone,
+  from_records boolean not null default false,
+  confirmed_at timestamp with time zone,
+  difference jsonb,
+  judge_at timestamp with time zone,
+  constraint order_checks_pkey PRIMARY KEY (order_id)
+);
+CREATE INDEX order_checks_to_judge ON public.order_checks USING btree (venue, judge_at) WHERE (judge_at IS NOT NULL);
+CREATE INDEX order_checks_turns ON public.order_checks USING btree (venue, is_urgent, sent_at);
+comment on table order_checks is 'The latest check of each acknowledged open order. A row with a difference outlasts its order';
+comment on column order_checks.is_urgent is 'True for the entry and the exits of a bracket';
+comment on column order_checks.sent_at is 'The time of the latest check, or of the acceptance before the first';
+comment on column order_checks.awaited_at is 'No answer has come since then, although the market was open';
+comment on column order_checks.asked_at is 'The time of the check that has got the answer';
+comment on column order_checks.from_records is 'True if the answer is the adapter''s own, because its venue can''t be asked';
+comment on column order_checks.difference is 'What the venue has stated and the books lack: see src/domain/order-checks.ts';
+
 create table order_events (
   account_id text not null,
   client_order_id text not null,
@@ -1837,6 +1862,18 @@ create table venue_backlogs (
 );
 comment on table venue_backlogs is 'The venues whose reports wait in Kafka for fill-bridge';
 comment on column venue_backlogs.since is 'A report that was there at this time is still unread';
+
+create table venue_checks (
+  venue text not null,
+  per_minute integer not null,
+  spent_until timestamp with time zone not null default now(),
+  turn integer not null default 0,
+  renewed_at timestamp with time zone not null default now(),
+  constraint venue_checks_pkey PRIMARY KEY (venue)
+);
+comment on table venue_checks is 'The rate of checks at a venue, which all order-workers share';
+comment on column venue_checks.spent_until is 'The rate is used up to this time';
+comment on column venue_checks.renewed_at is 'When an order-worker last had the venue in VENUE_CHECKS';
 
 create table venue_positions (
   account_id text not null,

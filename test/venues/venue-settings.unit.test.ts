@@ -19,6 +19,11 @@ test.each<readonly [NodeJS.ProcessEnv, string]>([
   ...['http://adapter', 'main=adapter', 'main=http://a:b@adapter'].map(
     (VENUE_HEALTH_URLS) => [{ VENUE_HEALTH_URLS }, 'VENUE_HEALTH_URLS: must be pairs'] as const,
   ),
+  [{ VENUE_CHECKS: 'b=60' }, 'VENUE_CHECKS: b is neither main nor in VENUES'],
+  ...['60', 'main', 'main=1.5', 'main=-1', 'main=6001', 'main=1,main=2'].map(
+    (VENUE_CHECKS) => [{ VENUE_CHECKS }, 'VENUE_CHECKS: must be pairs such as main=60'] as const,
+  ),
+  [{ VENUE_CHECK_INTERVAL_MS: '30' }, 'VENUE_CHECK_INTERVAL_MS: must be from 1000'],
 ])('the settings %j are refused', (settings, fault) => {
   expect(() => loadConfig({ ...SERVERS, ...settings })).toThrow(fault);
 });

@@ -6,8 +6,9 @@ import { venueOf } from '../columns';
 import { isZero, roundedPrice } from '../figures';
 import { commissionText, Fees } from '../fill-columns';
 import { useAwaited } from '../known';
-import { Card } from '../parts';
+import { Age, Card } from '../parts';
 import type { Schemas } from '../schemas';
+import { isLive } from '../words';
 import { RunLink } from './order-records';
 
 type Life = Schemas['OrderLife'];
@@ -40,6 +41,7 @@ function DetailList({ life, runs }: DetailsProps): ReactElement {
     'Quote when decided': quote === null ? 'not asked' : `${price(quote['bid'])} / ${price(quote['ask'])}`,
     Venue: venueOf(order) || 'none',
     'Venue order id': order.venueOrderId ?? 'none',
+    ...(isLive(order) ? { 'Last confirmed': confirmationOf(life) } : {}),
     'API key': order.closeOut === true ? 'none, sent by Tekil' : keyText(events[0]),
     Workflow: <Workflow life={life} runs={runs} />,
   };
@@ -53,6 +55,11 @@ function DetailList({ life, runs }: DetailsProps): ReactElement {
       ))}
     </dl>
   );
+}
+
+function confirmationOf({ check }: Life): ReactNode {
+  if (check === undefined) return 'checks are off';
+  return check.confirmedAt === null ? 'not yet' : <Age at={check.confirmedAt} />;
 }
 
 /** The sums come from the API, because an order can have more fills than one page. */

@@ -4,7 +4,7 @@ import { api } from '../api';
 import { useVenues, type Position } from '../books';
 import { closeOutConsent, Options } from '../fields';
 import { isZero } from '../figures';
-import { Badge, Card, Data, SignedQuantity } from '../parts';
+import { Age, Badge, Card, Data, SignedQuantity } from '../parts';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { PositionActions } from '../close-position';
@@ -44,6 +44,11 @@ export function Venues(): ReactElement {
                 cell: ({ health }) => <Badge {...HEALTH[health]} />,
               },
               { name: 'Open orders', shortName: 'Orders', text: ({ openOrders }) => String(openOrders) },
+              {
+                name: 'Oldest check',
+                text: oldestCheckText,
+                cell: (venue) => <OldestCheck venue={venue} />,
+              },
               { name: 'Stop orders', text: ({ stopOrders }) => (stopOrders ? 'yes' : 'no') },
               { name: 'Reason', text: ({ stateReason }) => stateReason ?? '' },
               { name: 'Internal note', text: ({ note }) => note ?? '' },
@@ -59,6 +64,16 @@ export function Venues(): ReactElement {
       </Data>
     </Card>
   );
+}
+
+function oldestCheckText({ checks }: Venue): string {
+  if (checks === undefined) return 'off';
+  return checks.fromRecords ? 'cannot be asked' : (checks.oldestCheckAt ?? 'none due');
+}
+
+function OldestCheck({ venue }: { readonly venue: Venue }): ReactElement {
+  const text = oldestCheckText(venue);
+  return text === venue.checks?.oldestCheckAt ? <Age at={text} /> : <>{text}</>;
 }
 
 const EFFECTS: Readonly<Record<Venue['state'], string>> = {

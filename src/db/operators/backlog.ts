@@ -1,6 +1,6 @@
 import type { PurgedTable } from '../../contracts/maintenance';
 import { SET_ASIDE_REASONS, type SetAsideReason } from '../../contracts/operator-api';
-import { CLOSE_OUT_REASONS, REASONS } from '../../domain/attention';
+import { CHECK_REASONS, CLOSE_OUT_REASONS, REASONS } from '../../domain/attention';
 import { ALL_REASONS } from '../orders/order-updates';
 import { allRows, firstRow, type Queryable } from '../pool';
 
@@ -87,11 +87,15 @@ export async function countUnacknowledged(queryable: Queryable): Promise<number>
 
 /** Counts the orders with each of the `REASONS` for attention, by its name; at most `MAX_COUNTED` for each. */
 export async function countAttention(queryable: Queryable): Promise<Map<string, number>> {
-  const reasons = [...Object.entries(REASONS), ...Object.entries(CLOSE_OUT_REASONS)];
+  const reasons = [
+    ...Object.entries(REASONS),
+    ...Object.entries(CLOSE_OUT_REASONS),
+    ...Object.values(CHECK_REASONS).map((text) => ['fills_missing', text]),
+  ];
   const rows = await allRows<{ reason: string; count: number }>(queryable, {
     // The limit doesn't apply to the orders that are read, or a flood of one reason would hide another.
     text: `
-      select ($3::text[])[array_position($1::text[], reason)] as "reason", least(count(*), $2::integer)::integer as "count"
+      select ($3::text[])[array_position($1::text[], reason)] as "reason", least(count(distinct id), $2::integer)::integer as "count"
       from orders, unnest(${ALL_REASONS}) as reason
       where attention is not null and reason = any ($1::text[])
       group by 1`,

@@ -6,6 +6,7 @@ import { recordAction } from '../audit-log';
 import { UnknownNameError, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
 import { Once } from '../once';
+import { findVenueChecks } from '../order-checks/views';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { judgeResumedVenue } from '../valuation/lifted-halts';
@@ -16,8 +17,9 @@ const TERMS =
 
 type VenueTerms = Pick<Venue, 'state' | 'stateReason' | 'note' | 'stopOrders'>;
 
-export function listVenues(queryable: Queryable): Promise<Venue[]> {
-  return allRows<Venue>(queryable, {
+export async function listVenues(queryable: Queryable): Promise<Venue[]> {
+  const checked = await findVenueChecks(queryable);
+  const venues = await allRows<Venue>(queryable, {
     text: `
       select name as "name", ${TERMS}, venue_health(is_up, checked_at) as "health",
              coalesce(open.orders, 0)::integer as "openOrders",
@@ -26,6 +28,10 @@ export function listVenues(queryable: Queryable): Promise<Venue[]> {
         select coalesce(venue, '${MAIN_VENUE}') as name, count(*) as orders from orders where ${IS_OPEN} group by 1
       ) open using (name)
       order by ${MAIN_FIRST}`,
+  });
+  return venues.map((venue) => {
+    const checks = checked.get(venue.name);
+    return checks === undefined ? venue : { ...venue, checks };
   });
 }
 

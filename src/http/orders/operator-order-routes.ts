@@ -18,6 +18,7 @@ import { orderBody, orderResource } from '../../contracts/order-api';
 import { listActions, subjectOfOrder } from '../../db/audit-log';
 import { listCloseActions } from '../../db/closes/close-actions';
 import { listSetAside } from '../../db/executions/set-aside-events';
+import { findOrderCheck } from '../../db/order-checks/views';
 import { findAttention, markOrderSeen } from '../../db/orders/attention';
 import { listDuplicates } from '../../db/orders/duplicates';
 import { endOrder } from '../../db/executions/end-order';
@@ -118,9 +119,10 @@ export const OPERATOR_ORDER_OPERATIONS = {
         listCloseActions(pool, order),
         findAttention(pool, order),
       ]);
+      const check = await findOrderCheck(pool, order.id);
       const unresolved = isUnresolved({ status: order.status, attention });
       const actions = [...ownActions, ...closeActions];
-      const life = { events, duplicates, setAside, actions, attention, unresolved };
+      const life = { events, duplicates, setAside, actions, attention, unresolved, ...(check && { check }) };
       return { order: orderResource(order), answer: null, quote: null, ...origin, ...life };
     },
   }),

@@ -10,6 +10,7 @@ import { listMassCancels } from '../../db/orders/mass-cancels';
 import { checkRecovery } from '../../db/recovery/recovery-runs';
 import { requireWritable, type Pool } from '../../db/pool';
 import { requireAllVenues } from '../../db/venues/register-venues';
+import { listVenues } from '../../db/venues/venues';
 import { durationText } from '../../domain/dedup-window';
 import { nounFor } from '../../domain/noun-for';
 import { withAdmin } from '../../kafka/connections';
@@ -72,6 +73,7 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<S
       }),
     ].map(async (checks) => (await checks).map(lineOf)),
     nameMassCancels(pool),
+    nameUncheckedVenues(pool),
   ]);
   await lifecycle.stop();
   return lines.flat();
@@ -83,6 +85,19 @@ async function nameMassCancels(pool: Pool): Promise<StatusLine[]> {
   return requests
     .filter(({ endedAt }) => endedAt === undefined)
     .map((request) => ({ state: 'pending', name: 'cancel-all', detail: noteOfMassCancel(request) }));
+}
+
+/** Trading works without checks, so they don't decide the exit code. */
+async function nameUncheckedVenues(pool: Pool): Promise<StatusLine[]> {
+  const venues = await answerInTime(listVenues(pool)).catch(() => []);
+  return venues.flatMap(({ name, checks }) => {
+    if (checks?.fromRecords === false) return [];
+    const detail =
+      checks === undefined
+        ? `open orders at ${name} are not checked; set VENUE_CHECKS in order-worker`
+        : `${name} takes no status requests, so its open orders are only compared with its adapter`;
+    return [{ state: 'pending', name: 'checks', detail }];
+  });
 }
 
 /** Unlike the client of a process, this one neither waits for the server nor retries. */

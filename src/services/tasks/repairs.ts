@@ -17,19 +17,28 @@ const POOL_SIZE = 2;
 /** Tekil counts as behind for this long after a task of this process's worker has timed out. */
 const CALM_AFTER_MS = 15_000;
 
+/** Says whether Tekil keeps up with its work. */
+export interface Load {
+  /** True if a task of this process's worker has timed out lately. */
+  readonly hasTimedOut: () => boolean;
+  /** The same, or else asks Temporal whether tasks wait. */
+  readonly isBehind: () => Promise<boolean>;
+}
+
 /** Starts to look after stopped workflows and overdue orders. It is no workflow itself, because it has to work when those don't. */
 export function startRepairs(
   lifecycle: Lifecycle,
   { config, logger, metrics, temporal }: Maintenance,
   taskSlots: TaskSlots,
-): void {
+): Load {
   const pool = openPool(lifecycle, config, logger, 'tekil repairs', { size: POOL_SIZE });
   const parts = { ...connectRepairs(config, temporal.client, pool), metrics, logger };
   const code = {
     workflowBundle: { codePath: config.WORKFLOW_BUNDLE_PATH ?? workflowBundlePath() },
     dataConverter: temporal.dataConverter,
   };
-  const isBehind = async (): Promise<boolean> => taskSlots.hasTimedOut(CALM_AFTER_MS) || isQueueLong(parts);
+  const hasTimedOut = (): boolean => taskSlots.hasTimedOut(CALM_AFTER_MS);
+  const isBehind = async (): Promise<boolean> => hasTimedOut() || isQueueLong(parts);
   const longStops = watchLongStops(
     parts,
     (runs) => replayRuns(code, runs, config.WORKFLOW_SANDBOX),
@@ -38,6 +47,7 @@ export function startRepairs(
   startTask(lifecycle, parts, 'repairs', () => repairStoppedRuns(parts));
   startTask(lifecycle, parts, 'long_stops', longStops);
   startTask(lifecycle, parts, 'overdue_replacements', () => lookAfterOverdueOrders({ ...parts, isBehind }));
+  return { hasTimedOut, isBehind };
 }
 
 /** Returns a function that records a failed workflow task of this process's worker. */

@@ -196,6 +196,13 @@ export const TASKS = {
     alert: 'ticket',
   },
 
+  order_checks: {
+    process: 'order-worker',
+    work: 'check open orders with their venue',
+    pauseMs: 1_000,
+    maxPauseMs: 4_000,
+    alert: 'ticket',
+  },
   venue_backlogs: {
     process: 'order-worker',
     work: 'look for reports that wait in Kafka',

@@ -1,0 +1,52 @@
+import { MAIN_VENUE } from '../../domain/venue';
+import { IS_OPEN } from '../order-status';
+import type { Queryable } from '../pool';
+
+/** Keeps a row of `order_checks` for each open order. The order's own transactions never touch that table. */
+
+export interface CheckedVenue {
+  readonly venue: string;
+  readonly perMinute: number;
+  readonly intervalMs: number;
+}
+
+/** Each check `c` with its order `o`, as SQL. */
+export const WITH_ORDER = 'order_checks c, lateral (select * from orders where id = c.order_id offset 0) o';
+
+/** True if the market of the order `o` is closed at a time, as SQL. */
+export function isMarketClosed(time: string): string {
+  return `exists (select from closed_hours(o.symbol, ${time}) offset 0)`;
+}
+
+/** Maximum number of orders that one call adds. */
+const MAX_ADDED = 10_000;
+
+/** Records that a venue is checked, adds its orders that are due soon, and removes those that have ended without a difference. */
+export async function listCheckedOrders(
+  queryable: Queryable,
+  { venue, perMinute, intervalMs }: CheckedVenue,
+): Promise<void> {
+  await queryable.query({
+    text: `
+      with turn as (
+        -- This locks the venue's row, which the other parts wait for.
+        insert into venue_checks (venue, per_minute) values ($1::text, $2::integer)
+        on conflict (venue) do update set per_minute = excluded.per_minute, renewed_at = now()
+        returning venue
+      ), ended as (
+        -- An answer that is on its way may still show a fill.
+        delete from order_checks c
+        where c.venue = (select venue from turn) and c.judge_at is null and c.sent_at < now() - $3::integer * interval '1 ms'
+          and not (select ${IS_OPEN} from orders where id = c.order_id)
+      )
+      insert into order_checks (order_id, venue, is_urgent, sent_at)
+      select o.id, $1::text, (o.group_role in ('entry', 'stopLoss', 'takeProfit')) is true, o.accepted_at from orders o
+      where o.${IS_OPEN} and o.status in ('NEW', 'PARTIALLY_FILLED')
+        and coalesce(o.venue, '${MAIN_VENUE}') = (select venue from turn)
+        and o.accepted_at < now() - $3::integer / 2 * interval '1 ms'
+        and not exists (select from order_checks where order_id = o.id offset 0)
+      limit ${MAX_ADDED}
+      on conflict (order_id) do nothing`,
+    values: [venue, perMinute, intervalMs],
+  });
+}
