@@ -105,14 +105,17 @@ function differenceOf(stated: StatedOrder, order: CheckedOrder, nowMs: number): 
   if (known === null || !differs(known.stated, order))
     return differs(stated, order) ? { stated, sinceMs: nowMs } : null;
   const isPursued = known.isConcluded !== true && lacksReports(known.stated, order);
-  const isHigher = decimal(stated.total).gt(known.stated.total);
-  const hasOtherStatus = rankOf(stated.status) > rankOf(known.stated.status);
-  if (isPursued || !(isHigher || hasOtherStatus) || !differs(stated, order)) return known;
-  const merged = {
-    status: hasOtherStatus ? stated.status : known.stated.status,
-    total: isHigher ? stated.total : known.stated.total,
-  };
+  const merged = mergeStated(known.stated, stated);
+  const isNews = merged.status !== known.stated.status || merged.total !== known.stated.total;
+  if (isPursued || !isNews || !differs(stated, order)) return known;
   return { stated: merged, sinceMs: nowMs, reason: known.reason };
+}
+
+function mergeStated(earlier: StatedOrder, later: StatedOrder): StatedOrder {
+  return {
+    status: rankOf(later.status) > rankOf(earlier.status) ? later.status : earlier.status,
+    total: decimal(later.total).gt(earlier.total) ? later.total : earlier.total,
+  };
 }
 
 /** An end says more than "unknown order", and that says more than "live". */

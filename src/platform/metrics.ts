@@ -1,4 +1,5 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { CHECK_METRICS } from './check-metrics';
 import { ProcessRegistry } from './process-registry';
 import { counter, histogram, sampled, tallied, type Declared, type Kind } from './metric-kinds';
 import { RELAY_METRICS } from './relay-metrics';
@@ -27,17 +28,7 @@ const METRICS = {
   gateRequestSeconds: histogram('tekil_gate_request_seconds', 'Duration of requests to the quote gate'),
   venueCommands: counter('tekil_venue_commands_total', 'Commands published to the venue', 'command'),
   venueUp: sampled('tekil_venue_up', '1 while the health checks of a venue succeed, otherwise 0', 'venue'),
-  orderChecks: counter(
-    'tekil_order_checks_total',
-    'Checks of open orders, their answers, and the status requests that followed',
-    'venue',
-    'result',
-  ),
-  uncheckedOrders: sampled(
-    'tekil_unchecked_orders',
-    'Open orders without an answered check for three rounds, and at least 15 minutes',
-    'venue',
-  ),
+  ...CHECK_METRICS,
 
   // Executions
   executionsApplied: counter('tekil_executions_applied_total', 'Executions applied', 'source', 'type'),

@@ -1,8 +1,9 @@
 import fc from 'fast-check';
 import { judgeCheck, type Difference, type StatedOrder } from '../../src/domain/order-checks';
 
-/** A model of one order, second by second: a venue that trades and ends it, reports that are late or lost, and outages of both sides. */
+/** A model of one order: a venue that trades and ends it, reports that are late or lost, and outages of both sides. */
 
+const STEP_S = 5;
 const INTERVAL_S = 30;
 const EVENTS_UNTIL_S = 200;
 /** Outages are over by 300 s. A round, the status request and the wait for its answer follow, and again for the next difference. */
@@ -22,11 +23,18 @@ const stories = (delay: fc.Arbitrary<number>) =>
 
 type Story = ReturnType<typeof stories> extends fc.Arbitrary<infer T> ? T : never;
 
+const isIn = ({ from, length }: Story['pause'], now: number) => now >= from && now < from + length;
+
 function run({ fills, end, silence, pause, replacement, repeatsReports }: Story) {
   let latest: { answer: StatedOrder; askedAtMs: number; isCrossed: boolean } | undefined;
   let difference: Difference | null = null;
   let repeatedAt = -1;
-  const seen = { requests: 0, hasPaged: false, hasAskedAcross: false };
+  const seen = {
+    requests: 0,
+    hasPaged: false,
+    hasAskedAcross: false,
+    reason: undefined as string | undefined,
+  };
   const booksAt = (now: number) => {
     const isBooked = ({ at, delay }: Story['fills'][number]) => at + delay <= now || at <= repeatedAt;
     const filled = String(fills.filter(isBooked).length);
@@ -36,25 +44,29 @@ function run({ fills, end, silence, pause, replacement, repeatsReports }: Story)
     status: isReplacing || (end !== null && end.at <= now) ? 'CANCELLED' : 'LIVE',
     total: String(fills.filter(({ at }) => at <= now).length),
   });
-  for (let now = 0; now <= END_S; now += 1) {
-    const isIn = ({ from, length }: Story['pause']) => now >= from && now < from + length;
-    const [books, isReplacing, nowMs] = [booksAt(now), isIn(replacement), now * 1_000];
-    if (isIn(pause)) continue;
-    if (now % INTERVAL_S === 0 && books.isOpen && !isIn(silence))
-      latest = { answer: answerAt(now, isReplacing), askedAtMs: nowMs, isCrossed: isReplacing };
-    if (latest === undefined) continue;
+  const judge = (now: number): void => {
+    if (latest === undefined) return;
+    const isReplacing = isIn(replacement, now);
     const verdict = judgeCheck(
-      { ...latest, ...books, difference, isReplacing, wasMarketClosed: false },
-      { nowMs, intervalMs: INTERVAL_S * 1_000, mayRequest: true },
+      { ...latest, ...booksAt(now), difference, isReplacing, wasMarketClosed: false },
+      { nowMs: now * 1_000, intervalMs: INTERVAL_S * 1_000, mayRequest: true },
     );
     difference = verdict.difference;
-    seen.hasPaged ||= difference?.reason !== undefined;
-    if (verdict.needsRequest !== true) continue;
+    seen.reason = difference?.reason;
+    seen.hasPaged ||= seen.reason !== undefined;
+    if (verdict.needsRequest !== true) return;
     seen.requests += 1;
     seen.hasAskedAcross ||= isReplacing;
-    if (repeatsReports && !isIn(silence)) repeatedAt = now;
+    if (repeatsReports && !isIn(silence, now)) repeatedAt = now;
+  };
+  for (let now = 0; now <= END_S; now += STEP_S) {
+    if (isIn(pause, now)) continue;
+    const isCrossed = isIn(replacement, now);
+    if (now % INTERVAL_S === 0 && booksAt(now).isOpen && !isIn(silence, now))
+      latest = { answer: answerAt(now, isCrossed), askedAtMs: now * 1_000, isCrossed };
+    judge(now);
   }
-  return { ...seen, ...booksAt(END_S), stated: latest?.answer.total ?? '0', reason: difference?.reason };
+  return { ...seen, ...booksAt(END_S), stated: latest?.answer.total ?? '0' };
 }
 
 test('reports that are less than half an interval late cause no request', () => {

@@ -2,17 +2,27 @@ import { decimalText } from '../../domain/decimal';
 import type { FixMessage } from '../../fix/fix-message';
 import type { VenueReport } from '../kit';
 import type { Dialect } from './dialect';
-import type { OrderContext, Translation } from './incoming';
+import { translate, type OrderContext, type Translation } from './incoming';
 import { otherOrder } from './order-terms';
 import { kindOf, statusOf } from './report-fields';
 import { inUnits } from './trades';
 
 /**
- * Reads the status and the total in the answer to a check; undefined if the venue refuses to answer. Nothing else follows from it:
- * a trade that is derived from the total would be booked twice if its own report is only late.
- * @param translation of the same message as an ordinary answer
+ * Translates a message while the oldest open question about its order is a check. The answer gives only a STATUS, and a refusal gives
+ * nothing: a trade that is derived from the total could be booked twice if its own report is only late.
  */
-export function statusOfCheck(
+export function translateDuringCheck(
+  message: FixMessage,
+  context: OrderContext,
+  dialect: Dialect,
+): Translation {
+  const ordinary = translate(message, context, dialect);
+  if (ordinary.isAnswer !== true) return ordinary;
+  const stated = statedOrder(message, ordinary, context, dialect);
+  return { reports: stated === undefined ? [] : [{ type: 'STATUS', ...stated }], isAnswer: true };
+}
+
+function statedOrder(
   message: FixMessage,
   { reports }: Translation,
   context: OrderContext,

@@ -15,8 +15,9 @@ import {
   type OrderHistory,
   type StartedAdapter,
   type VenueAdapterOptions,
+  type VenueReport,
 } from '../kit';
-import { statusOfCheck } from './check-answer';
+import { translateDuringCheck } from './check-answer';
 import { FixLine, type LineEvents, type LineOptions } from './fix-line';
 import { isoTime, type FixMessage } from '../../fix/fix-message';
 import { REJECTIONS, translate, type OrderContext, type Translation } from './incoming';
@@ -269,22 +270,28 @@ export class FixAdapter {
     if (await this.#isSuperseded(message, order)) return;
     const questions = this.#fates.questionsBefore(orderId, receivedAtMs);
     const refusedType = refused?.get(35);
-    const { translation, context } = await this.#translate(message, order, {
-      isAsked: refusedType === undefined ? this.#fates.mayBeAsked(id) : refusedType === 'H',
-      askedId: questions[0]?.id,
-      followsCancel: questions.some((question) => question.id === id && question.followsCancel),
-    });
-    const [question] = questions;
-    if (question?.isCheck === true && translation.isAnswer === true && !message.isRepeated) {
-      const status = context && statusOfCheck(message, translation, context, this.#settings);
-      if (status === undefined) this.#logger.warn({ message: message.readable }, REFUSED_CHECK);
-      else
-        await this.#kit.report([{ id: orderId, type: 'STATUS', askedAtMs: question.askedAtMs, ...status }]);
-      this.#fates.checked(orderId, receivedAtMs);
-      return;
-    }
+    const { id: askedId, askedAtMs = 0, isCheck } = { ...questions[0] };
     // A repeated answer is older than every question on this connection.
-    await this.#apply(message, order, translation, message.isRepeated ? 0 : (question?.askedAtMs ?? 0));
+    const awaitsCheck = isCheck === true && !message.isRepeated;
+    const translation = await this.#translate(
+      awaitsCheck ? translateDuringCheck : translate,
+      message,
+      order,
+      {
+        isAsked: refusedType === undefined ? this.#fates.mayBeAsked(id) : refusedType === 'H',
+        askedId,
+        followsCancel: questions.some((question) => question.id === id && question.followsCancel),
+      },
+    );
+    if (!awaitsCheck || translation.isAnswer !== true)
+      return this.#apply(message, order, translation, message.isRepeated ? 0 : askedAtMs);
+    await this.#reportCheck(message, translation, { id: orderId, askedAtMs });
+    this.#fates.checked(orderId, receivedAtMs);
+  }
+
+  async #reportCheck(message: FixMessage, { reports }: Translation, check: VenueReport): Promise<void> {
+    if (reports.length === 0) this.#logger.warn({ message: message.readable }, REFUSED_CHECK);
+    else await this.#kit.report(reports.map((report) => ({ ...report, ...check })));
   }
 
   async #apply(
@@ -327,10 +334,11 @@ export class FixAdapter {
   }
 
   async #translate(
+    read: typeof translate,
     message: FixMessage,
     order: NamedOrder,
     asked: Pick<OrderContext, 'isAsked' | 'askedId' | 'followsCancel'>,
-  ): Promise<{ readonly translation: Translation; readonly context?: OrderContext }> {
+  ): Promise<Translation> {
     const { id, orderId, command } = order;
     const history = await this.#kit.historyOf(orderId);
     const { name, unit = '1' } = this.#instrumentOf(order);
@@ -338,10 +346,10 @@ export class FixAdapter {
       const { filled: quantity, value } = orderStateOf(history);
       const known = { quantity, value };
       const context = { id, orderId, history, command, name, unit, known, ...asked };
-      return { translation: translate(message, context, this.#settings), context };
+      return read(message, context, this.#settings);
     } catch (error) {
       // Another try would fail in the same way, and hold up all later messages.
-      return { translation: { reports: [], fault: `the message can't be translated: ${String(error)}` } };
+      return { reports: [], fault: `the message can't be translated: ${String(error)}` };
     }
   }
 

@@ -99,10 +99,7 @@ function readCommand(
   source: string,
   logger: Logger,
 ): ReceivedCommand | undefined {
-  const ordinary = parseAs(venueCommand, message.value);
-  const check = ordinary.value === undefined ? parseAs(checkCommand, message.value).value : undefined;
-  const command: Parsed<VenueCommand> =
-    check === undefined ? ordinary : { value: { ...check, command: 'STATUS_REQUEST' } };
+  const command = parseCommand(message);
   const { [INSTRUMENT_HEADER]: instruments = '{}', [TERMS_HEADER]: stated = 'null' } = { ...message.headers };
   const names = parseAs(venueInstruments, instruments);
   const terms = parseAs(instrumentTerms.nullable(), stated);
@@ -113,14 +110,21 @@ function readCommand(
   }
   const instrument = names.value?.[source];
   return {
-    command: command.value,
+    ...command.value,
     partition,
     offset: message.offset,
     sentAt: new Date(Number(message.timestamp)).toISOString(),
     ...(instrument === undefined ? {} : { instrument }),
     ...(terms.value == null ? {} : { terms: terms.value }),
-    ...(check === undefined ? {} : { isCheck: true }),
   };
+}
+
+function parseCommand({ value: text }: KafkaMessage): Parsed<Pick<ReceivedCommand, 'command' | 'isCheck'>> {
+  const { value: command, ...refusal } = parseAs(venueCommand, text);
+  if (command !== undefined) return { value: { command } };
+  const { value: check } = parseAs(checkCommand, text);
+  if (check === undefined) return refusal;
+  return { value: { command: { ...check, command: 'STATUS_REQUEST' }, isCheck: true } };
 }
 
 interface Parsed<T> {

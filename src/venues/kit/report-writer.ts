@@ -173,7 +173,7 @@ export class ReportWriter {
   }
 
   async #store(entries: readonly Entry[]): Promise<void> {
-    const { pool, declared, sender, checks, publisher } = this.#parts;
+    const { pool, declared, sender, publisher } = this.#parts;
     const answers: CheckAnswer[] = [];
     const orders = new Map<string, OrderRecord>();
     const load = async (ids: readonly string[]): Promise<void> => {
@@ -196,10 +196,9 @@ export class ReportWriter {
         id = (await findByVenueOrderId(pool, report.venueOrderId, id !== '')) ?? id;
         if (!orders.has(id)) await load([id]);
       }
-      const order = orders.get(id);
-      entry.check ??= order && checks?.take(report, order, Date.parse(receivedAt));
-      if (entry.check === undefined) batch.add(report, order, receivedAt);
-      else if (order !== undefined) answers.push(...this.#readAnswer(report, order, entry.check));
+      const answer = this.#readCheckAnswer(entry, orders.get(id));
+      if (answer === undefined) batch.add(report, orders.get(id), receivedAt);
+      else answers.push(...answer);
     }
     await this.#commit(batch, entries.findLast(({ position }) => position !== undefined)?.position);
     if (answers.length === 0) return;
@@ -207,8 +206,13 @@ export class ReportWriter {
     publisher.wake('executions');
   }
 
-  #readAnswer(report: VenueReport, order: OrderRecord, attempt: number): CheckAnswer[] {
-    const answer = answerOf(report, order, attempt, this.#parts.declared);
+  /** Returns undefined unless the entry answers a check, and an empty list if that answer can't be used. */
+  #readCheckAnswer(entry: Entry, order: OrderRecord | undefined): CheckAnswer[] | undefined {
+    const { report, receivedAt } = entry;
+    if (report === undefined || order === undefined) return undefined;
+    entry.check ??= this.#parts.checks?.take(report, order, Date.parse(receivedAt));
+    if (entry.check === undefined) return undefined;
+    const answer = answerOf(report, order, entry.check, this.#parts.declared);
     if (answer === undefined) this.#logger.warn({ report }, 'the answer to a check does not fit its order');
     return answer === undefined ? [] : [answer];
   }

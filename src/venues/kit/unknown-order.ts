@@ -40,14 +40,17 @@ export function concludeFromUnknown(
 ): Conclusion {
   const status = certainStatus(record, answer.isProven || venue.remembersEndedOrders);
   if (status !== undefined) return { status };
-  if (record.state === 'waiting') return {};
-  // The venue has just stated a fill or an end of this order, which a guessed end would hide.
-  if (record.questions.length > 0 && record.questions.every(followsCheck)) return {};
+  if (record.state === 'waiting' || isAskedAfterCheck(record)) return {};
   const order = record.commands.find(({ command }) => command === 'NEW_ORDER');
   const isAtVenue = wasAtVenue(record);
   if (order !== undefined && !isAtVenue && mayResend(order, answer, venue))
     return { resend: { ...answer, order } };
   return isFinal(order, answer, venue) ? { status: isAtVenue ? 'CANCELLED' : 'EXPIRED' } : {};
+}
+
+/** The venue has stated a fill or an end of such an order, which a guessed end would hide. */
+function isAskedAfterCheck({ questions }: OrderRecord): boolean {
+  return questions.length > 0 && questions.every(followsCheck);
 }
 
 /**
