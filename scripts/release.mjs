@@ -46,6 +46,8 @@ async function makeRelease(version) {
   say('the tests of the new records');
   await run('npm', ['test'], { timeoutMs: STEP_TIMEOUT_MS });
   await run('npm', ['run', 'test:system', '--', ...RECORD_TESTS], { timeoutMs: STEP_TIMEOUT_MS });
+  say('the durations of the tests');
+  await run('npm', ['test', '--', '--save-times'], { timeoutMs: STEP_TIMEOUT_MS });
   const file = await run('npm', ['pack', '--silent'], { timeoutMs: STEP_TIMEOUT_MS });
   say(`the package is ${file.trim().split('\n').at(-1)}`);
   const client = await run('node', ['scripts/pack-client.mjs'], { timeoutMs: STEP_TIMEOUT_MS });

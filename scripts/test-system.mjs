@@ -1,15 +1,16 @@
 import { setUpSystemTests } from './lib/set-up.mjs';
+import { systemCapacityOf } from './lib/test-jobs.mjs';
 import { runSuite, withTotals } from './lib/test-run.mjs';
-import { withTestServers } from './lib/test-servers.mjs';
+import { externalServers, withTestServers } from './lib/test-servers.mjs';
 
 // `npm run test:system` runs what `npm test` leaves out, but the drills. Arguments choose files: `-- console`.
 
-/** A whole system needs a core. With three on two cores, their background work leaves little time for the tests. */
-const SLOTS = { computing: 2, waiting: 1 };
+/** A PostgreSQL that runs already may have connections only for the jobs of two cores. */
+const { slots, connections } = 'DATABASE_URL' in externalServers() ? systemCapacityOf(2) : systemCapacityOf();
 
 await withTotals(() =>
-  runSuite(['system'], SLOTS, async (runFiles) => {
+  runSuite(['system'], slots, async (runFiles) => {
     const node = await setUpSystemTests();
-    await withTestServers((addresses) => runFiles({ node, addresses }));
+    await withTestServers((addresses) => runFiles({ node, addresses }), connections);
   }),
 );

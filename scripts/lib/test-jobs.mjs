@@ -7,6 +7,9 @@ const MIN_JOBS = 3;
 /** Each job needs memory, and all of them use the same servers. */
 const MAX_JOBS = 8;
 const CONNECTIONS_PER_JOB = 70;
+const MIN_SYSTEMS = 2;
+const MAX_SYSTEMS = 6;
+const CONNECTIONS_PER_SYSTEM = 100;
 
 /** Returns how much `npm test` does at once on a machine. */
 export function capacityOf(cores = availableParallelism()) {
@@ -16,11 +19,35 @@ export function capacityOf(cores = availableParallelism()) {
   return { jobs, sharedProcesses: 2 * jobs, connections: CONNECTIONS_PER_JOB * jobs };
 }
 
+/** Returns the same for `test:system`. A whole system needs a core: with three on two, little time is left for the tests. */
+export function systemCapacityOf(cores = availableParallelism()) {
+  const computing = Math.min(Math.max(cores, MIN_SYSTEMS), MAX_SYSTEMS);
+  const waiting = Math.floor(computing / 2);
+  return { slots: { computing, waiting }, connections: CONNECTIONS_PER_SYSTEM * computing };
+}
+
 /** A job is one process of Jest. @typedef {{ names: string[], load: 'alone' | 'computing' | 'waiting' }} Job */
 
 export const jobOf = (name) => ({ names: [name], load: loadOf(name) });
 
 const secondsOf = (names) => names.reduce((sum, name) => sum + expectedSeconds(name), 0);
+
+/**
+ * Returns one of several parts of the files, which take about the same time and are the same on every machine.
+ * @param {string} shard such as `1/2`
+ */
+export function shardOf(names, shard) {
+  const [, number, count] = /^([1-9]\d*)\/([1-9]\d*)$/.exec(shard)?.map(Number) ?? [];
+  if (count === undefined || number > count || count > names.length)
+    throw new Error(`--shard must be like 1/2, with at most ${names.length} parts, but is "${shard}"`);
+  const parts = Array.from({ length: count }, () => []);
+  // Each load has its own slots, so each is spread evenly.
+  const sorted = names.toSorted(
+    (a, b) => loadOf(a).localeCompare(loadOf(b), 'en') || expectedSeconds(b) - expectedSeconds(a),
+  );
+  for (const name of sorted) parts.toSorted((a, b) => secondsOf(a) - secondsOf(b))[0].push(name);
+  return parts[number - 1];
+}
 
 /**
  * Divides test files into jobs: first those that run alone, then the longest. A `seed` changes which files share a process, and

@@ -7,7 +7,7 @@ import jestConfig from '../../jest.config.cjs';
 import { ROOT } from './checkout.mjs';
 import { execute, wasInterrupted } from './run.mjs';
 import { suiteOf } from './suites.cjs';
-import { jobsOf, runJobs } from './test-jobs.mjs';
+import { jobsOf, runJobs, shardOf } from './test-jobs.mjs';
 import { keepTime, printTimes, readJson, saveDurations } from './test-times.mjs';
 
 /** A run has no overall limit. It fails if no check or test file ends for this long. */
@@ -85,10 +85,11 @@ export async function runSuite(suites, slots, withSetUp, args = process.argv.sli
   const options = {
     times: { type: 'boolean' },
     'save-times': { type: 'boolean' },
+    shard: { type: 'string', default: '1/1' },
     shuffle: { type: 'string' },
   };
   const { values, positionals: words } = parseArgs({ args, options, allowPositionals: true });
-  const names = testFiles(suites, words);
+  const names = shardOf(testFiles(suites, words), values.shard);
   if (values.times) return printTimes(names);
   if (values['save-times']) return saveDurations(testFiles(['units', 'servers', 'system']));
   let ended = 0;

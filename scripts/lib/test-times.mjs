@@ -1,13 +1,14 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT } from './checkout.mjs';
+import { canShareProcess, suiteOf } from './suites.cjs';
 
 /** The last result of each file in this checkout. */
 const MEASURED = join(ROOT, '.tekil', 'test-times.json');
 /** Committed, so that a fresh clone knows the long files, too. */
 const EXPECTED = join(ROOT, 'test', 'durations.json');
-/** Files up to this length are not listed there. */
-const SHORT_SECONDS = 2;
+/** Guesses for a file that isn't listed there. A long file that starts last leaves the other cores idle. */
+const UNKNOWN_SECONDS = { short: 1, other: 120 };
 
 export const readJson = (file) => (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {});
 
@@ -20,7 +21,10 @@ export function writeJson(file, object) {
 
 const expected = readJson(EXPECTED);
 
-export const expectedSeconds = (name) => expected[name] ?? SHORT_SECONDS / 2;
+export function expectedSeconds(name) {
+  if (name in expected) return expected[name];
+  return suiteOf(name) !== 'system' && canShareProcess(name) ? UNKNOWN_SECONDS.short : UNKNOWN_SECONDS.other;
+}
 
 /** @param {{ name: string, failed: boolean, seconds: number, processorSeconds: number }} result */
 export function keepTime({ name, ...result }) {
@@ -48,8 +52,8 @@ export function saveDurations(names) {
   const passed = Object.entries(readJson(MEASURED)).filter(([, { failed }]) => !failed);
   const all = {
     ...expected,
-    ...Object.fromEntries(passed.map(([name, { seconds }]) => [name, Math.round(seconds)])),
+    ...Object.fromEntries(passed.map(([name, { seconds }]) => [name, Math.max(1, Math.round(seconds))])),
   };
-  const isListed = ([name, seconds]) => names.includes(name) && seconds > SHORT_SECONDS;
+  const isListed = ([name]) => names.includes(name);
   writeJson(EXPECTED, Object.fromEntries(Object.entries(all).filter(isListed)));
 }

@@ -1,17 +1,17 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { evaluate } from './script-modules';
 
 describe('the jobs of a suite', () => {
   type Job = Readonly<{ names: string[] }>;
   let names: string[];
   let orders: Job[][];
+  let durations: Record<string, number>;
   beforeAll(() => {
-    ({ names, orders } = evaluate(
-      ['test-jobs.mjs', 'test-run.mjs'],
+    ({ names, orders, durations } = evaluate(
+      ['test-jobs.mjs', 'test-run.mjs', 'test-times.mjs'],
       `const names = testFiles(['units', 'servers', 'system']);
-       return { names, orders: [undefined, '1', '2'].map((seed) => jobsOf(names, seed)) };`,
-    ) as { names: string[]; orders: Job[][] });
+       const durations = Object.fromEntries(names.map((name) => [name, expectedSeconds(name)]));
+       return { names, durations, orders: [undefined, '1', '2'].map((seed) => jobsOf(names, seed)) };`,
+    ) as { names: string[]; orders: Job[][]; durations: typeof durations });
   });
 
   test('have each file once, in an order that depends on the seed', () => {
@@ -29,14 +29,39 @@ describe('the jobs of a suite', () => {
     ]);
   });
 
+  test('of whole systems grow with the cores, too', () => {
+    expect(evaluate(['test-jobs.mjs'], 'return [1, 2, 4, 64].map(systemCapacityOf);')).toEqual([
+      { slots: { computing: 2, waiting: 1 }, connections: 200 },
+      { slots: { computing: 2, waiting: 1 }, connections: 200 },
+      { slots: { computing: 4, waiting: 2 }, connections: 400 },
+      { slots: { computing: 6, waiting: 3 }, connections: 600 },
+    ]);
+  });
+
+  test('are divided into shards of about the same duration', () => {
+    const shards = evaluate(
+      ['test-jobs.mjs'],
+      `return ['1/3', '2/3', '3/3'].map((shard) => shardOf(${JSON.stringify(names)}, shard));`,
+    ) as string[][];
+    expect(shards.flat().toSorted()).toEqual(names);
+    const seconds = shards.map((shard) => shard.reduce((sum, name) => sum + durations[name]!, 0));
+    expect(Math.max(...seconds) / Math.min(...seconds)).toBeLessThan(1.05);
+  });
+
+  test.each(['0/2', '3/2', '1', '1/3'])('of two files have no shard %s', (shard) => {
+    const code = `try { return shardOf(['a.e2e', 'b.e2e'], '${shard}'); } catch (error) { return error.message; }`;
+    expect(evaluate(['test-jobs.mjs'], code)).toContain('--shard must be like 1/2');
+  });
+
+  test('do not end with a file whose duration is unknown', () => {
+    const code = `return jobsOf(['system/request-limits.db', 'system/new.e2e'])[0].names;`;
+    expect(evaluate(['test-jobs.mjs'], code)).toEqual(['system/new.e2e']);
+  });
+
   test('begin with the one that runs alone, and go on with the longest', () => {
-    const durations = JSON.parse(readFileSync(join(__dirname, '..', 'durations.json'), 'utf8')) as Record<
-      string,
-      number
-    >;
     const [first, ...others] = orders[0]!;
     expect(first!.names).toEqual(['system/torture.fault']);
-    const seconds = others.map((job) => job.names.reduce((sum, name) => sum + (durations[name] ?? 1), 0));
+    const seconds = others.map((job) => job.names.reduce((sum, name) => sum + durations[name]!, 0));
     expect(seconds).toEqual(seconds.toSorted((a, b) => b - a));
     expect(seconds[0]).toBeGreaterThan(seconds.at(-1)!);
   });
