@@ -78,9 +78,11 @@ async function desk(): Promise<OpenConsole> {
   return opened;
 }
 
+const NEXT_FRAME = 'new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)))';
+
 /** The texts of the header and the page. Figures are only told apart by being zero or not, because prices and times move. */
 const TEXTS = `(async () => {
-  await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+  await ${NEXT_FRAME};
   const parts = [...document.querySelectorAll('.states, main')];
   // These name what is wrong, or change with each quote.
   const skipped = [...document.querySelectorAll('.task, [aria-label=Components], figcaption, time')];
@@ -99,21 +101,25 @@ async function textsOf(page: Page): Promise<string[]> {
 }
 
 /** Loads the console anew, and reads each page when it awaits no answer. Between two requests, a page may still be loading then. */
-async function readPages(unanswered = /^$/): Promise<Map<string, string[]>> {
+async function readPages(unanswered = /^$/, wanted = paths()): Promise<Map<string, string[]>> {
   const { page } = await desk();
   const isAwaited = (request: Request): boolean =>
     !request.url().includes('/v1/operator/events') && !unanswered.test(new URL(request.url()).pathname);
+  const isQuiet = (): boolean => ![...pending].some(isAwaited);
   pending.clear();
   await page.goto('/nowhere');
   await page.getByRole('navigation').waitFor();
   const found = new Map<string, string[]>();
-  for (const path of paths()) {
+  for (const path of wanted) {
     await page.evaluate(`history.pushState(null, '', ${JSON.stringify(path)})`);
-    let quietRounds = 0;
-    while (quietRounds < 2) {
+    // A page may ask for more in the frame after an answer, so two frames in a row must be quiet.
+    await waitFor(`the answers for ${path}`, async () => {
+      if (!isQuiet()) return false;
+      await page.evaluate(NEXT_FRAME);
+      if (!isQuiet()) return false;
       found.set(path, await textsOf(page));
-      quietRounds = [...pending].some(isAwaited) ? 0 : quietRounds + 1;
-    }
+      return isQuiet();
+    });
   }
   return found;
 }
@@ -128,12 +134,15 @@ function untruthsIn(found: ReadonlyMap<string, string[]>): string[] {
   );
 }
 
+/** Only the pages that were incomplete are read again. */
 async function readCompletePages(): Promise<Map<string, string[]>> {
+  const complete = new Map<string, string[]>();
+  const missing = (): string[] => paths().filter((path) => !complete.has(path));
   return waitFor('all pages to be complete', async () => {
-    const found = await readPages();
-    return [...found.values()].flat().some((text) => /^Loading|: unknown$|does not answer/.test(text))
-      ? undefined
-      : found;
+    for (const [path, texts] of await readPages(undefined, missing())) {
+      if (!texts.some((text) => /^Loading|: unknown$|does not answer/.test(text))) complete.set(path, texts);
+    }
+    return missing().length === 0 && complete;
   });
 }
 

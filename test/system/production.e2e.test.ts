@@ -40,9 +40,9 @@ async function awaitFill(id: string): Promise<void> {
 }
 
 /** Repeats the command while a check fails, because a busy machine can miss its time limit. */
-function statusOfWorkingSystem(command = 'tekil status'): Promise<Outcome> {
+function statusOfWorkingSystem(): Promise<Outcome> {
   return waitFor('all checks to pass', async () => {
-    const outcome = await machine.attempt(command);
+    const outcome = await machine.attempt('tekil status');
     expect(outcome.output).not.toContain('FAILED');
     return outcome;
   });
@@ -51,6 +51,20 @@ function statusOfWorkingSystem(command = 'tekil status'): Promise<Outcome> {
 const namesIn = (output: string): unknown[] => [
   ...new Set(output.split('\n').map((line) => line.split(/ {2,}/)[1])),
 ];
+
+/** Needs fewer tries: each check must pass once, but only those of the servers, which name what is unsafe, at the same time. */
+function statusOfServers(command = 'tekil status'): Promise<Outcome> {
+  const passed = new Set<unknown>();
+  return waitFor('each check to pass', async () => {
+    const outcome = await machine.attempt(command);
+    const failed = (outcome.output.match(/^FAILED.*/gm) ?? []).flatMap(namesIn);
+    for (const name of namesIn(outcome.output)) if (!failed.includes(name)) passed.add(name);
+    for (const name of SERVERS) passed.delete(name);
+    expect(failed.filter((name) => !passed.has(name))).toEqual([]);
+    return outcome;
+  });
+}
+
 const unsafeIn = (output: string): string[] => output.match(/^UNSAFE.*/gm) ?? [];
 
 /** Sends SIGTERM to all background jobs, and returns their exit codes. */
@@ -117,13 +131,13 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
     await machine.run(
       'psql $OWNER_URL -c "revoke delete, update on console_sessions, audit_log from tekil_service; create table added ()"',
     );
-    const { output } = await statusOfWorkingSystem('tekil status --backup-age-hours 240');
+    const { output } = await statusOfServers('tekil status --backup-age-hours 240');
     expect(output).toMatch(/^UNSAFE +PostgreSQL +tekil lacks the grant of delete on console_sessions;/m);
     expect(output).toMatch(/^UNSAFE +PostgreSQL +tekil lacks the grant of insert on added;/m);
     expect(output).toContain('tekil lacks the grant of update (is_published) on audit_log;');
     expect(output).toMatch(/^UNSAFE +Temporal .* 7 d, but a recovery needs 10 d/m);
     expect(output).toMatch(/^UNSAFE +Kafka .* 7 d, but a recovery needs 10 d.*order-events/m);
-    const asOwner = await statusOfWorkingSystem('DATABASE_URL=$OWNER_URL tekil status');
+    const asOwner = await statusOfServers('DATABASE_URL=$OWNER_URL tekil status');
     expect(asOwner.output).toContain('tekil_service lacks the grant of delete on console_sessions;');
   });
 
@@ -132,7 +146,7 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
       `psql $OWNER_URL -c "insert into pgmigrations (name, run_on) values ('9999_newer', now())"`,
     );
     await machine.run(stepsOf('upgrade').join(''));
-    expect(unsafeIn((await statusOfWorkingSystem()).output)).toHaveLength(1);
+    expect(unsafeIn((await statusOfServers()).output)).toHaveLength(1);
   });
 
   test('fills orders while a migration waits for a table that a dump holds', async () => {
@@ -153,6 +167,23 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
     });
     const output = await machine.run('echo "\\q" >&${COPROC[1]}; wait $dump $!; cat migrate.log');
     expect(output).toContain('migrated: 9999_notes');
+  });
+
+  test('can run every process, and exits with 1 if one cannot start', async () => {
+    const { output } = await machine.attempt('tekil run api');
+    const files = readdirSync(join(packageRoot(), 'src', 'services')).filter((file) => file.endsWith('.ts'));
+    for (const file of files) expect(output).toContain(basename(file, '.ts'));
+    expect(await machine.attempt('DATABASE_URL=none tekil run fill-bridge')).toEqual({
+      code: 1,
+      output: 'tekil: Invalid configuration:\n  DATABASE_URL: must start with postgres://',
+    });
+    const second = await machine.attempt('tekil run quote-health');
+    expect(second.output).toContain('EADDRINUSE');
+    expect(second.code).toBe(1);
+  });
+
+  test('stops each process on SIGTERM with exit code 0', async () => {
+    expect(await stopJobs()).toBe('000000');
   });
 
   test('asks for the bootstrap if the servers are empty', async () => {
@@ -183,39 +214,24 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
     expect(output).not.toContain('secret');
   });
 
-  test('can run every process, and exits with 1 if one cannot start', async () => {
-    const { output } = await machine.attempt('tekil run api');
-    const files = readdirSync(join(packageRoot(), 'src', 'services')).filter((file) => file.endsWith('.ts'));
-    for (const file of files) expect(output).toContain(basename(file, '.ts'));
-    expect(await machine.attempt('DATABASE_URL=none tekil run fill-bridge')).toEqual({
-      code: 1,
-      output: 'tekil: Invalid configuration:\n  DATABASE_URL: must start with postgres://',
-    });
-    const second = await machine.attempt('tekil run quote-health');
-    expect(second.output).toContain('EADDRINUSE');
-    expect(second.code).toBe(1);
-  });
-
-  test('stops each process on SIGTERM with exit code 0', async () => {
-    expect(await stopJobs()).toBe('000000');
-  });
-
   test.each([
     ['these manifests', {}],
     ['those of 0.3.0, with service links', { enableServiceLinks: true }],
   ])('starts each pod with its environment from %s', async (_manifests, change) => {
     const network = `127.${randomInt(1, 64)}.${randomInt(256)}`;
+    const probes: string[] = [];
     for (const [index, pod] of pods.entries()) {
       const address = `${network}.${index + 1}`;
       const command = `${commandOf({ ...pod, ...change }, address)} > ${pod.name}.log 2>&1`;
-      await machine.run(
-        pod.kind === 'Job'
-          ? command
-          : `
-        ${command} &
-        until curl --silent --fail --noproxy '*' http://${address}:9464/readyz; do kill -0 $!; sleep 0.2; done`,
-      );
+      if (pod.kind === 'Job') await machine.run(command);
+      else {
+        const pid = await machine.run(`${command} & echo $!`);
+        probes.push(
+          `until curl --silent --fail --noproxy '*' http://${address}:9464/readyz; do kill -0 ${pid}; sleep 0.5; done`,
+        );
+      }
     }
+    for (const probe of probes) await machine.run(probe);
     expect(await stopJobs()).toBe('00000');
   });
 });
