@@ -11,6 +11,7 @@ import type { Pool } from '../../src/db/pool';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import { closeDay } from '../../src/db/reconciliation/day-reports';
 import { importInstruments } from '../../src/db/trading/instruments';
+import { unixMsOf } from '../../src/domain/time-zone';
 import { nextDay, startOfTradingDay } from '../../src/domain/trading-day';
 import { anInstrument, PROFIT } from '../money/funded-account';
 import { TESTER } from '../support/author';
@@ -26,8 +27,9 @@ export const [MON, TUE, WED, THU, FRI] = [
   '2026-03-06',
 ];
 
-/** A time in New York before the clocks change on 8 March. */
-export const at = (day: string, time = '12:00') => new Date(`${day}T${time}:00-05:00`).toISOString();
+/** A time in New York. */
+export const at = (day: string, time = '12:00') =>
+  new Date(unixMsOf(Date.parse(`${day}T${time}:00Z`), 'America/New_York')!).toISOString();
 
 const PAIR = { ...PROFIT, maxQuantity: '100000000', tickSize: '0.00001', marginRate: '0.0333' };
 const CFD = { ...PROFIT, marginRate: '0.05' };

@@ -36,11 +36,12 @@ describe('reading and cancelling orders over HTTP', () => {
     });
 
     test('is returned with exact decimals and times', async () => {
+      const year = new Date().getUTCFullYear() + 2;
       const clientOrderId = await submitted({
         quantity: '0.000000000000000001',
         limitPrice: '-12345678901234567890.123456789012345678',
         timeInForce: 'gtd',
-        expireAt: '2030-01-01T01:00:00.120+01:00',
+        expireAt: `${year}-01-01T01:00:00.120+01:00`,
       });
       await api.pool.query(
         `update orders set cumulative_quantity = 3, cumulative_cost = 10, cancel_requested_at = '2026-03-14T09:26:53.5Z',
@@ -51,7 +52,7 @@ describe('reading and cancelling orders over HTTP', () => {
       expect(json).toMatchObject({
         quantity: '0.000000000000000001',
         limitPrice: '-12345678901234567890.123456789012345678',
-        expireAt: '2030-01-01T00:00:00.12Z',
+        expireAt: `${year}-01-01T00:00:00.12Z`,
         cumulativeQuantity: '3',
         averagePrice: '3.333333333333333333',
         cancelRequestedAt: '2026-03-14T09:26:53.500000Z',

@@ -87,7 +87,7 @@ describe('submitting an order over HTTP', () => {
       quantity: '1',
       limitPrice: '1.0846',
       timeInForce: 'gtd',
-      expireAt: '2030-01-01T00:00:00Z',
+      expireAt: `${new Date().getUTCFullYear() + 2}-01-01T00:00:00Z`,
     };
     const answer = await client.submit(other);
     expect(answer.status).toBe(422);

@@ -15,12 +15,13 @@ import {
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { requireSafeDatabase } from '../../src/services/shared/process-resources';
-import { dayAt } from '../support/dedup-layouts';
+import { dayAt, passMidnight } from '../support/dedup-layouts';
 import { runTekil } from '../support/run-tekil';
 import { createEmptyDatabase, createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 
 const databases: TestDatabase[] = [];
+beforeEach(passMidnight);
 afterEach(async () => {
   for (const database of databases.splice(0)) await database.drop();
 });

@@ -11,7 +11,7 @@ import type { PurgeSession } from '../../src/db/retention/purge-session';
 import { batchDeletes } from '../../src/db/retention/purge-tables';
 import type { TransactionHooks } from '../../src/db/transaction';
 import type { Execution } from '../../src/domain/execution';
-import { createDatabaseWithPastDays, dayAt, noonOfDay } from '../support/dedup-layouts';
+import { createDatabaseWithPastDays, dayAt, noonOfDay, passMidnight } from '../support/dedup-layouts';
 import { countProcessedEvents, DAY_MS, insertProcessedEvents, WINDOW_MS } from '../support/dedup-rows';
 import { anAcceptedOrder, anExecutionOf, keyOf, verdictsOf } from '../support/orders';
 import { aPurgeSession, purge } from '../support/purging';
@@ -25,6 +25,7 @@ const EXPIRED = -31;
 const YOUNG = -29;
 
 const databases: TestDatabase[] = [];
+beforeEach(passMidnight);
 afterEach(async () => {
   for (const database of databases.splice(0)) await database.drop();
 });

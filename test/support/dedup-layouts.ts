@@ -2,6 +2,14 @@ import { createDay } from '../../src/db/retention/dedup-partitions';
 import { inTransaction } from '../../src/db/transaction';
 import { DAY_MS } from './dedup-rows';
 import { createTestDatabase, type TestDatabase } from './test-database';
+import { waitFor } from './wait-for';
+
+const LONGEST_TEST_MS = 60_000;
+
+/** Waits for the next day in UTC if it is about to begin, so that `dayAt` stays the same during a test. */
+export async function passMidnight(): Promise<void> {
+  await waitFor('midnight', () => Date.now() % DAY_MS < DAY_MS - LONGEST_TEST_MS);
+}
 
 /** Returns a day as `YYYY-MM-DD` in UTC; 0 is today, -1 yesterday. */
 export function dayAt(distance: number): string {
