@@ -132,7 +132,7 @@ export async function inTransactionAfter<R, T>(
     const result = await work(connection, found);
     await runDeferred(connection);
     await options.beforeCommit?.();
-    await connection.query('commit');
+    await commit(connection);
     await options.afterCommit?.();
     return result;
   } catch (error) {
@@ -143,6 +143,13 @@ export async function inTransactionAfter<R, T>(
     deferred.delete(connection);
     connection.release(broken);
   }
+}
+
+/** After a failed statement, PostgreSQL answers `commit` with a rollback, and without an error. */
+export async function commit(connection: PoolClient): Promise<void> {
+  const { command } = await connection.query('commit');
+  if (command === 'ROLLBACK')
+    throw new Error('the transaction was rolled back, because one of its statements had failed');
 }
 
 function beginWith({ readsByKey = false, lockTimeoutMs }: TransactionOptions): string {

@@ -1,5 +1,6 @@
 import { escapeIdentifier, Pool, type PoolClient } from 'pg';
 import type { Logger } from './logger';
+import { PipelinedClient } from './pipelined-client';
 
 export interface PoolOptions {
   readonly connectionString: string;
@@ -68,6 +69,7 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
     keepAlive: true,
     // A statement is sent without waiting for the answers to earlier ones, so several can share a round trip.
     pipeline: true,
+    Client: PipelinedClient,
     // eslint-disable-next-line typescript/no-misused-promises -- the pool waits for it, although its type says otherwise
     onConnect: async (connection) => {
       await connection.query(sessionSettings(options));
@@ -124,11 +126,14 @@ function checkConnections(pool: Pool, intervalMs: number, logger: Logger): void 
   });
 }
 
+/** A lock's share of a statement's time. If both limits were equal, the error would never name the lock. */
+const LOCK_SHARE = 0.95;
+
 /** The settings of a connection. PgBouncer refuses connections that send them as startup parameters, so they are a statement. */
 function sessionSettings({ statementTimeoutMs, schema, readsByKey }: PoolOptions): string {
   return `
     set statement_timeout = ${statementTimeoutMs};
-    set lock_timeout = ${statementTimeoutMs};
+    set lock_timeout = ${Math.ceil(statementTimeoutMs * LOCK_SHARE)};
     set idle_in_transaction_session_timeout = ${statementTimeoutMs * 2};
     ${schema === undefined ? '' : `set search_path = ${escapeIdentifier(schema)};`}
     ${readsByKey === true ? `${planByKey('session')};` : ''}

@@ -1,7 +1,7 @@
 import { findConnectionLimit } from '../../src/db/connection-limit';
 import { databaseFault } from '../../src/db/errors';
 import { createPool, firstRow, type Pool } from '../../src/db/pool';
-import { inTransaction } from '../../src/db/transaction';
+import { inTransaction, together } from '../../src/db/transaction';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { REFRESH_PLANS } from '../../src/platform/postgres-pool';
@@ -72,6 +72,65 @@ describe('a transaction', () => {
     }).catch((error: unknown) => error);
     expect(databaseFault(failure)).toBe('unreachable');
     expect((await database.pool.query('select 1')).rowCount).toBe(1);
+  });
+
+  test('fails if its work has swallowed the error of a statement', async () => {
+    const afterCommit = jest.fn();
+    const outcome = inTransaction(
+      database.pool,
+      (connection) => connection.query('select 1 / 0').catch(() => undefined),
+      { afterCommit },
+    );
+    await expect(outcome).rejects.toThrow('rolled back');
+    expect(afterCommit).not.toHaveBeenCalled();
+  });
+
+  const openPool = (statementTimeoutMs: number) =>
+    createPool(
+      {
+        connectionString: database.url,
+        size: 1,
+        statementTimeoutMs,
+        connectTimeoutMs: 20_000,
+        applicationName: 'test',
+      },
+      silentLogger(),
+    );
+
+  test.each([
+    [15_000, 'answered'],
+    [21_000, 'unreachable'],
+  ])('whose pipelined statements take %i ms each, with a limit of 20 s, is %s', async (eachMs, expected) => {
+    const pool = openPool(20_000);
+    jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate'] });
+    try {
+      const outcome = await inTransaction(database.pool, async (holder) => {
+        await holder.query('select pg_advisory_xact_lock(1)');
+        return inTransaction(pool, async (connection) => {
+          const statements = ['select', 'select pg_advisory_xact_lock(1)'].map((text) =>
+            connection.query(text),
+          );
+          jest.advanceTimersByTime(15_000);
+          await statements[0];
+          jest.advanceTimersByTime(eachMs);
+          await together([...statements, holder.query('commit; begin')]);
+          return 'answered';
+        }).catch(databaseFault);
+      });
+      expect(outcome).toBe(expected);
+    } finally {
+      jest.useRealTimers();
+      await pool.end();
+    }
+  });
+
+  test('gives up a lock before its statement, so that the error names the lock', async () => {
+    const pool = openPool(5_000);
+    const limits = await firstRow(pool, {
+      text: `select current_setting('lock_timeout') as "lock", current_setting('statement_timeout') as "statement"`,
+    });
+    await pool.end();
+    expect(limits).toEqual({ lock: '4750ms', statement: '5s' });
   });
 
   test('is read committed, whatever the default of the database is', async () => {

@@ -1,5 +1,6 @@
 import { TURNS } from '../locks';
 import { firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
+import { commit } from '../transaction';
 
 /** If the machine of a purge disappears, the server ends its session after this time and releases the lock. */
 const IDLE_SESSION_TIMEOUT_MS = 30_000;
@@ -73,7 +74,7 @@ function createSession(connection: PoolClient, options: PurgeSessionOptions): Pu
         await connection.query(begin);
         const result = await work(connection);
         options.beforeCommit?.();
-        await connection.query('commit');
+        await commit(connection);
         return result;
       } catch (error) {
         // If the rollback fails, the connection is broken and the next statement reports it.
