@@ -4,6 +4,8 @@ import type { ApplyExecutionsOutcome, ExecutionVerdict } from '../src/db/executi
 import type { BookingQueue } from '../src/db/executions/booking-queue';
 import { isSurprising } from '../src/domain/attention';
 import { OPERATOR_END } from '../src/domain/execution';
+import { nounFor } from '../src/domain/noun-for';
+import { quarantinedNames } from '../src/domain/order-story/steps';
 import type { Metrics } from '../src/platform/metrics';
 import type { ActivityDependencies } from './dependencies';
 import { activityFailure } from './failures';
@@ -20,13 +22,15 @@ export async function applyExecutions(
   command: ApplyExecutionsCommand,
   signal?: AbortSignal,
 ): Promise<ApplyExecutionsResult> {
+  const batchSize = command.executions.length;
   const outcome = await bookings.apply(command, signal).catch((error: unknown) => {
-    const operation = `applying ${command.executions.length} executions`;
+    const operation = `applying ${batchSize} ${nounFor(batchSize, 'execution')}`;
     throw activityFailure(error, operation, isLockTimeout(error) ? BLOCKED_RETRY_MS : undefined);
   });
   for (const verdict of outcome.verdicts) countVerdict(deps, verdict);
   countOrder(deps.metrics, outcome);
-  return { ...outcome.result, batchSize: command.executions.length };
+  const quarantined = quarantinedNames(outcome.verdicts);
+  return { ...outcome.result, batchSize, ...(quarantined === undefined ? {} : { quarantined }) };
 }
 
 function countVerdict(

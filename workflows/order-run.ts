@@ -24,6 +24,8 @@ export interface OrderRun extends CarriedState {
   accepted: CarriedOrder['accepted'] | undefined;
   readonly queue: Execution[];
   dispatch: Dispatch;
+  /** Only shown in the details. */
+  quarantined: string | undefined;
   signals: number;
   /** True while venue commands are being sent. */
   isSending: boolean;
@@ -52,6 +54,7 @@ export function createRun(input: OrderWorkflowInput): OrderRun {
     cancel: undefined,
     terms: {},
     replacement: {},
+    quarantined: undefined,
     signals: 0,
     isSending: false,
     isClosing: false,
@@ -138,6 +141,8 @@ export function showDetails(run: OrderRun): void {
     accepted,
     status: shownStatus(run),
     cumulativeQuantity,
+    needsAttention: run.needsAttention,
+    quarantined: run.quarantined,
     dispatch: afterProgress(run.dispatch, run),
     consoleUrl: input.consoleUrl,
   });

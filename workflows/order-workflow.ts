@@ -147,6 +147,7 @@ async function applyExecutions(
   );
   run.cumulativeQuantity = result.cumulativeQuantity ?? run.cumulativeQuantity;
   run.terms = result.terms ?? run.terms;
+  run.quarantined = result.quarantined ?? run.quarantined;
   showStatus(run, result.status ?? run.status, result.needsAttention ?? false);
   run.ledger = withExecutions(run.ledger, executions, run.status, run.rules, Date.now());
   run.ledger = withRefusedCancel(run.ledger, result.refusedCancel ?? 0, Date.now());

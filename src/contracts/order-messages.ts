@@ -95,6 +95,8 @@ export interface ApplyExecutionsResult extends Partial<OrderStatusResult> {
   readonly terms?: OrderTerms;
   /** Sources in the batch that belong to another venue. Their executions are quarantined, and answer no command. */
   readonly foreignSources?: readonly string[];
+  /** A text for the Temporal UI, see `quarantinedNames`. */
+  readonly quarantined?: string;
   /** See `refusedCancelOf`. */
   readonly refusedCancel?: number;
 }

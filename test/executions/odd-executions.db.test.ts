@@ -123,7 +123,8 @@ describe('unexpected executions', () => {
     const command = await anAcceptedOrder(database.pool);
     const symbol = anExecutionOf(command, 'FILL', { symbol: 'GBPUSD' });
     const side = anExecutionOf(command, 'FILL', { side: 'sell' });
-    await apply(command, symbol, side, anExecutionOf(command, 'FILL', { quantity: '2' }));
+    const result = await apply(command, symbol, side, anExecutionOf(command, 'FILL', { quantity: '2' }));
+    expect(result.quarantined).toBe('fill 1 at 1.1, fill 1 at 1.1 (does not match the order)');
     expect(await quarantined(command)).toMatchObject([
       {
         reason: 'wrong_order',
@@ -150,7 +151,8 @@ describe('unexpected executions', () => {
       executionId: `${flip.request.clientOrderId}-t`,
       quantity: '5',
     });
-    await apply(flip, closing, { ...closing, quantity: '3' });
+    const result = await apply(flip, closing, { ...closing, quantity: '3' });
+    expect(result.quarantined).toBe('fill 3 at 1.1 (same id as an earlier report, but other content)');
     expect(await quarantined(flip)).toMatchObject([
       {
         reason: 'conflict',

@@ -1,5 +1,6 @@
 import { loadStandaloneConfig, type Config } from '../../src/config/config';
 import { newLedger, withAttempt, type CommandStep } from '../../src/domain/command-ledger';
+import type { CloseLink } from '../../src/domain/closes/close';
 import { orderDetails, type ShownOrder } from '../../src/domain/order-story/details';
 import { afterAcceptance, afterPublication, storedDispatch } from '../../src/domain/order-story/dispatch';
 import { orderTitle, otherRuns, resumeReason } from '../../src/domain/order-story/start';
@@ -105,6 +106,8 @@ describe('the details', () => {
     accepted: { outcome: 'accepted', route: { venue: 'b', routedBy: 'rule' } },
     status: 'PENDING_NEW',
     cumulativeQuantity: '0',
+    needsAttention: false,
+    quarantined: undefined,
     dispatch: 'unsent',
     consoleUrl: 'https://tekil.example',
   };
@@ -153,4 +156,10 @@ test('an order that Tekil has placed names its purpose, and the longest title fi
   const title = orderTitle({ ...request, ...terms, side: 'sell', group });
   expect(title).toMatch(/^bracket entry `sell /);
   expect(title.length).toBeLessThanOrEqual(MAX_SUMMARY_LENGTH);
+});
+
+test("the order of a client's close says so", () => {
+  const closing = aResumableOrder(command, { close: {} as CloseLink, publication: planned });
+  expect(resumeReason(closing, [], 'missing')).toContain('A request to close the position');
+  expect(orderTitle(closing)).toMatch(/^closing order `buy /);
 });

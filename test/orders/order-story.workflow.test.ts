@@ -99,3 +99,22 @@ test('a run says that it continues a long one, or replaces one that had stopped'
   expect(await detailsOf(handle)).toContain('Possibly sent to venue `main`');
   await handle.terminate();
 });
+
+test('the details name a quarantined fill, and say that the order needs attention', async () => {
+  const result = {
+    orderExists: true,
+    status: 'NEW',
+    needsAttention: true,
+    quarantined: 'fill 7 at 99',
+  } as const;
+  const { handle, report } = await harness.startOrder({
+    request: RESTING,
+    override: () => ({ applyExecutions: () => Promise.resolve(result) }),
+  });
+  await report('FILL', { quantity: '7', price: '99' });
+  await waitFor('the booking', async () => (await detailsOf(handle)).includes('**NEW**'));
+  expect(await detailsOf(handle)).toContain(
+    '**Quarantined instead of booked:** fill 7 at 99.\n\n**The order needs attention**',
+  );
+  await handle.terminate();
+});

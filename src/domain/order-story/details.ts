@@ -17,6 +17,9 @@ export interface ShownOrder {
   readonly accepted: Decision | undefined;
   readonly status: OrderStatus | 'UNDECIDED';
   readonly cumulativeQuantity: string;
+  readonly needsAttention: boolean;
+  /** The result of `quarantinedNames` for the run's latest batch that had any. */
+  readonly quarantined: string | undefined;
   readonly dispatch: Dispatch;
   readonly consoleUrl: string | undefined;
 }
@@ -29,7 +32,17 @@ const WITHOUT_ACCEPTANCE = {
 
 /** The paragraphs of an order's current details in the Temporal UI, as Markdown. */
 export function orderDetails(order: ShownOrder): string[] {
-  return [stateText(order), dispatchText(order), consoleText(order)];
+  return [stateText(order), ...warnings(order), dispatchText(order), consoleText(order)];
+}
+
+/** The summary of a step is written before it, so it says "book" even if nothing is booked. */
+function warnings({ quarantined, needsAttention }: ShownOrder): string[] {
+  return [
+    ...(quarantined === undefined ? [] : [`**Quarantined instead of booked:** ${quarantined}.`]),
+    ...(needsAttention
+      ? ['**The order needs attention**, as far as this run knows. The console says why.']
+      : []),
+  ];
 }
 
 function stateText({ request, accepted, status, cumulativeQuantity }: ShownOrder): string {

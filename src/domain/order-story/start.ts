@@ -32,7 +32,8 @@ export function orderTitle(request: Linked<OrderRequest>): string {
   return purpose === undefined ? terms : `${purpose} ${terms}`;
 }
 
-function purposeOf({ group, closeOut }: Linked<object>): string | undefined {
+function purposeOf({ group, close, closeOut }: Linked<object>): string | undefined {
+  if (close !== undefined) return 'closing order';
   return closeOut === true ? 'close-out' : group && ROLE_NAMES[group.role];
 }
 
@@ -42,6 +43,8 @@ export function resumeReason(
   reports: readonly Execution[],
   cause: ResumeCause,
 ): string {
+  if (order.publication !== undefined && order.close !== undefined)
+    return 'A request to close the position placed this order, before this first run.';
   if (order.publication !== undefined)
     return `Tekil placed this ${purposeOf(order) ?? 'order'} itself, before this first run.`;
   if (!isTerminal(order.status)) return START_REASONS[cause];

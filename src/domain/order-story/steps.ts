@@ -53,6 +53,22 @@ export function reportNames(reports: readonly Execution[]): string {
   return others > 0 ? `${names} and ${others} more` : names;
 }
 
+const QUARANTINE_REASONS = {
+  conflict: 'same id as an earlier report, but other content',
+  wrong_order: 'does not match the order',
+} as const;
+
+/** Names the quarantined reports of a batch with their reasons. Returns undefined if there are none. */
+export function quarantinedNames(
+  verdicts: readonly { readonly execution: Execution; readonly verdict: string }[],
+): string | undefined {
+  const texts = Object.entries(QUARANTINE_REASONS).flatMap(([kind, reason]) => {
+    const reports = verdicts.filter(({ verdict }) => verdict === kind).map(({ execution }) => execution);
+    return reports.length === 0 ? [] : `${reportNames(reports)} (${reason})`;
+  });
+  return texts.length === 0 ? undefined : texts.join('; ');
+}
+
 function reportName({ type, quantity, price, orderStatus }: Execution): string {
   const name = REPORT_NAMES[type];
   if (type === 'FILL' || type === 'CORRECT') return `${name} ${quantity} at ${price}`;
