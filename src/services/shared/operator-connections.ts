@@ -65,7 +65,7 @@ export function connectOperatorParts(
 const JOURNAL_CONNECTIONS = 2;
 
 /** Venue adapters may have a database of their own. */
-function openJournals(lifecycle: Lifecycle, config: Config, pool: Pool, logger: Logger): Pool {
+export function openJournals(lifecycle: Lifecycle, config: Config, pool: Pool, logger: Logger): Pool {
   if (config.VENUE_DATABASE_URL === undefined) return pool;
   const other = { ...config, DATABASE_URL: config.VENUE_DATABASE_URL };
   return openPool(lifecycle, other, logger, 'tekil journals', { size: JOURNAL_CONNECTIONS });

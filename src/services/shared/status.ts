@@ -26,8 +26,11 @@ import {
 import { movementTopics, topicConfigs, topicNames } from '../../kafka/topics';
 import { Lifecycle } from '../../platform/lifecycle';
 import { silentLogger } from '../../platform/logger';
+import { findSequenceFaults, listSequences } from '../../platform/sequences';
 import { dataConverterOf, serverOptions } from '../../temporal/connection';
+import { listJournals } from '../../venues/kit/stored-messages';
 import { createKafkaClient, topicOptions } from './kafka-settings';
+import { openJournals } from './operator-connections';
 import { openPool } from './process-resources';
 import { answerInTime, checkSystem, failureText, NOT_VERIFIED_YET, runChecks } from './system-checks';
 import { temporalServer } from './temporal-server';
@@ -49,6 +52,7 @@ interface Inspection {
 
 const CONNECTIONS = 4;
 const CLOSE_TIMEOUT_MS = 200;
+const GRANT_REMEDY = 'run service-role.sql as the owner of the tables';
 
 /**
  * Checks the three servers with their settings, and everything that the console's System page shows. All checks run at the same
@@ -61,7 +65,7 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<S
   const pool = openPool(lifecycle, config, logger, 'tekil status', { size: CONNECTIONS });
   const temporal = openTemporal(lifecycle, config);
   const lines = await Promise.all([
-    inspect('PostgreSQL', 'DATABASE_URL', inspectPostgres(pool)),
+    checkPostgres(pool, openJournals(lifecycle, config, pool, logger)),
     inspect('Temporal', config.TEMPORAL_ADDRESS, inspectTemporal(temporal, backupAgeMs)),
     inspect('Kafka', config.KAFKA_BROKERS.join(','), inspectKafka(config, backupAgeMs)),
     ...[
@@ -77,6 +81,37 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<S
   ]);
   await lifecycle.stop();
   return lines.flat();
+}
+
+/** Checks Tekil's database, and the sequences in it and in the adapters' journals. */
+export async function checkPostgres(pool: Pool, journals: Pool): Promise<StatusLine[]> {
+  const [server, ...sequences] = await Promise.all([
+    inspect('PostgreSQL', 'DATABASE_URL', inspectPostgres(pool)),
+    checkSequences(pool, 'DATABASE_URL', ['public']),
+    journals === pool ? [] : checkSequences(journals, 'VENUE_DATABASE_URL', []),
+  ]);
+  if (server.some(({ state }) => state === 'FAILED')) return server;
+  // Both users may see the same journal.
+  return [...server, ...new Map(sequences.flat().map((line) => [line.detail, line])).values()];
+}
+
+/** @param schemas are checked besides all journals */
+function checkSequences(pool: Pool, setting: string, schemas: readonly string[]): Promise<StatusLine[]> {
+  const name = 'PostgreSQL';
+  const unchecked = (reason: string): StatusLine[] => [
+    { state: 'pending', name, detail: `${setting}: sequences were not checked: ${reason}` },
+  ];
+  const check = async (): Promise<StatusLine[]> => {
+    const journals = (await listJournals(pool)).map(({ schema }) => schema);
+    const sequences = await listSequences(pool, [...schemas, ...journals]);
+    const faults = await findSequenceFaults(pool, sequences);
+    const isComplete = sequences.every(({ isReadable }) => isReadable);
+    return [
+      ...faults.map((detail) => ({ state: 'FAILED', name, detail }) as const),
+      ...(isComplete ? [] : unchecked(`the user can't read all; ${GRANT_REMEDY}`)),
+    ];
+  };
+  return answerInTime(check()).catch((error: unknown) => unchecked(failureText(error)));
 }
 
 /** A running cancel-all is no fault: an operator has decided it. If PostgreSQL doesn't answer, its own line says so. */
@@ -132,9 +167,8 @@ async function inspect(
 
 async function inspectPostgres(pool: Pool): Promise<Inspection> {
   const missing = await findMissingGrants(pool);
-  const remedy = 'run service-role.sql as the owner of the tables';
   if (missing.some(({ tables }) => tables.includes('pgmigrations'))) {
-    throw new Error(`the user can't read the tables; ${remedy}, and grant tekil_service to the user`);
+    throw new Error(`the user can't read the tables; ${GRANT_REMEDY}, and grant tekil_service to the user`);
   }
   const { length: pending } = await findPendingMigrations(pool);
   if (pending > 0)
@@ -145,7 +179,7 @@ async function inspectPostgres(pool: Pool): Promise<Inspection> {
     detail: 'writable, with all migrations',
     risks: missing.map(
       ({ role, privilege, tables }) =>
-        `${role} lacks the grant of ${privilege} on ${tables.join(', ')}; ${remedy}`,
+        `${role} lacks the grant of ${privilege} on ${tables.join(', ')}; ${GRANT_REMEDY}`,
     ),
   };
 }

@@ -5,6 +5,7 @@ import type { Logger } from '../../platform/logger';
 import { applyMigrations } from '../../platform/migrator';
 import { packageRoot } from '../../platform/package-root';
 import { CONNECTION_CHECK_INTERVAL_MS, createPool } from '../../platform/postgres-pool';
+import { findSequenceFaults, listSequences } from '../../platform/sequences';
 import { JournalLock, type LockOptions } from './journal-lock';
 
 export interface OpenJournal {
@@ -41,6 +42,7 @@ export async function openJournal(options: LockOptions, logger: Logger): Promise
     },
     logger,
   );
+  await logSequenceFaults(pool, schema, logger);
   return {
     pool,
     lock,
@@ -49,6 +51,16 @@ export async function openJournal(options: LockOptions, logger: Logger): Promise
       await lock.release();
     },
   };
+}
+
+/** The adapter starts anyway: it can still cancel orders, and its reports are tried again. */
+async function logSequenceFaults(pool: Pool, schema: string, logger: Logger): Promise<void> {
+  try {
+    for (const fault of await findSequenceFaults(pool, await listSequences(pool, [schema])))
+      logger.error(fault);
+  } catch (error) {
+    logger.warn({ err: error }, 'the sequences of the journal could not be checked');
+  }
 }
 
 /** The schema of a consumer group's journal. Its name needs no quotes. */
