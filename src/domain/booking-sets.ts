@@ -45,3 +45,24 @@ export function nextSetLength(waiting: readonly Booking[]): number {
   }
   return candidates.length;
 }
+
+/**
+ * Returns the position that the event of each move shows. A batch books amendments and late fills first, but its events keep the
+ * sequence of arrival. So an event shows the latest state of those up to it, and the last one shows the batch's result.
+ * @param moves in the sequence of their booking
+ */
+export function positionsOfEvents<P>(
+  arrived: readonly Execution[],
+  moves: readonly { readonly execution: Execution; readonly after: P }[],
+): Map<Execution, P> {
+  const placed = new Map(moves.map(({ execution, after }, place) => [execution, { place, after }]));
+  const shown = new Map<Execution, P>();
+  let latest: { readonly place: number; readonly after: P } | undefined;
+  for (const execution of arrived) {
+    const own = placed.get(execution);
+    if (own === undefined) continue;
+    if (latest === undefined || own.place > latest.place) latest = own;
+    shown.set(execution, latest.after);
+  }
+  return shown;
+}

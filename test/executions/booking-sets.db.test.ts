@@ -39,7 +39,7 @@ type Book = (commands: readonly ApplyExecutionsCommand[]) => Promise<ApplyExecut
 /** Each table with the sequence of its rows. Events are numbered by their time. */
 const TABLES = {
   orders: 'client_order_id',
-  order_events: 'recorded_at, sequence',
+  order_events: 'inserted_at, sequence',
   fills: 'position_sequence',
   positions: 'symbol',
   position_changes: 'sequence',
@@ -54,6 +54,7 @@ const INCIDENTAL = [
   'accepted_at',
   'updated_at',
   'recorded_at',
+  'inserted_at',
   'booked_at',
 ];
 

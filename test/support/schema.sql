@@ -936,6 +936,7 @@ create table order_events (
   detail jsonb not null default '{}'::jsonb,
   recorded_at timestamp with time zone not null default now(),
   number bigint,
+  inserted_at timestamp with time zone default clock_timestamp(),
   constraint order_events_pkey PRIMARY KEY (account_id, client_order_id, sequence),
   constraint order_events_order FOREIGN KEY (account_id, client_order_id) REFERENCES orders(account_id, client_order_id),
   constraint order_events_number_check CHECK ((number > 0)),
@@ -946,8 +947,10 @@ CREATE INDEX order_events_account_number ON public.order_events USING btree (acc
 CREATE UNIQUE INDEX order_events_number ON public.order_events USING btree (number) WHERE (number IS NOT NULL);
 CREATE INDEX order_events_request ON public.order_events USING btree (((detail ->> 'requestId'::text))) WHERE ((detail ->> 'requestId'::text) IS NOT NULL);
 CREATE INDEX order_events_unnumbered ON public.order_events USING btree (account_id, client_order_id, sequence) WHERE (number IS NULL);
+CREATE INDEX order_events_waiting ON public.order_events USING btree (COALESCE(inserted_at, recorded_at)) WHERE (number IS NULL);
 comment on table order_events is 'Timeline of each order, one row per event';
 comment on column order_events.number is 'Place in the stream of all events. It is given after the commit, so a reader that has seen a number has missed no lower one';
+comment on column order_events.inserted_at is 'Decides the number. Unlike recorded_at, it is taken under the locks of the order and its position';
 
 create table order_groups (
   id bigint not null generated always as identity,

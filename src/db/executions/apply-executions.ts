@@ -97,9 +97,7 @@ async function bookLocked(
 
   const changed = effects.filter(({ timeline }) => timeline.length > 0);
   await together([
-    ...changed.map(({ order, after, timeline }, place) =>
-      updateOrder(connection, order, after, timeline, place),
-    ),
+    ...changed.map(({ order, after, timeline }) => updateOrder(connection, order, after, timeline)),
     // This posts the money. Balances are the last locks of a transaction.
     endsTransaction ? runDeferred(connection) : undefined,
   ]);

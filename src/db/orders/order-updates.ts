@@ -147,22 +147,17 @@ const UPDATE_ORDER = withNamedParameters({
       where account_id = @accountId::text and client_order_id = @clientOrderId::text
       returning account_id, client_order_id, last_event_sequence - cardinality(@eventTypes::text[]) as before
     )
-    insert into order_events (account_id, client_order_id, sequence, type, detail, recorded_at)
-    select updated.account_id, updated.client_order_id, updated.before + event.number, event.type, event.detail,
-           now() + @place::integer * interval '1 microsecond'
+    insert into order_events (account_id, client_order_id, sequence, type, detail)
+    select updated.account_id, updated.client_order_id, updated.before + event.number, event.type, event.detail
     from updated, unnest(@eventTypes::text[], @eventDetails::jsonb[]) with ordinality as event (type, detail, number)`,
 });
 
-/**
- * Updates an order that this transaction has locked, and appends events to its timeline.
- * @param place of the order in a set. Events are numbered by their time, so it keeps a stream's positions in sequence
- */
+/** Updates an order that this transaction has locked, and appends events to its timeline. They are numbered in the sequence of the calls. */
 export async function updateOrder(
   connection: PoolClient,
   order: LockedOrder,
   progress: OrderProgress,
   events: readonly OrderEvent[],
-  place = 0,
 ): Promise<void> {
   await connection.query(
     UPDATE_ORDER({
@@ -185,7 +180,6 @@ export async function updateOrder(
       cancelRejections: progress.cancelRejections,
       unansweredCancels: progress.unansweredCancels,
       isCancelPending: progress.isCancelPending,
-      place,
       eventTypes: events.map((event) => event.type),
       eventDetails: events.map((event) => JSON.stringify(event.detail)),
     }),

@@ -5,7 +5,12 @@ import {
   type EffectiveTrade,
 } from '../../domain/amendment';
 import { assert } from '../../domain/assert';
-import { DependentBookingsError, isAmendment, movesPosition } from '../../domain/booking-sets';
+import {
+  DependentBookingsError,
+  isAmendment,
+  movesPosition,
+  positionsOfEvents,
+} from '../../domain/booking-sets';
 import { decimal, fixedPointOf } from '../../domain/decimal';
 import { executionIdentityText, type Execution } from '../../domain/execution';
 import type { Side } from '../../domain/order';
@@ -115,7 +120,10 @@ export async function bookFills(
   const multiplier = position.settled?.terms.multiplier;
   return {
     changes: changesOfOrder(booked, amended),
-    positions: new Map(moves.map(({ execution, after }) => [execution, positionText(after, multiplier)])),
+    positions: positionsOfEvents(
+      booked,
+      moves.map(({ execution, after }) => ({ execution, after: positionText(after, multiplier) })),
+    ),
     outsideWindow,
     possibleCopies: new Set(trading.flatMap((batch) => possibleCopiesOf(batch, placed))),
   };
