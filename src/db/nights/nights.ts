@@ -229,7 +229,7 @@ export async function storeNight(
   await connection.query({
     text: `
       with night as (
-        insert into nights (day, ends_at, currency_decimals) values ($1::date, $2::timestamptz, $4::jsonb) on conflict do nothing)
+        insert into nights (day, ends_at, currency_decimals) values ($1::date, $2::timestamptz, $4::jsonb) on conflict (day) do nothing)
       insert into night_symbols (day, symbol, terms, converts, price, source, priced_at)
       select $1::date, * from json_to_recordset($3::json)
         as (symbol text, terms jsonb, converts boolean, price numeric, source text, "pricedAt" timestamptz)

@@ -234,7 +234,7 @@ export async function storeConversion(
     text: `
       insert into plan_conversions (plan, currency, fee_percent, decimals, set_at)
       values ($1::text, $2::text, $3::numeric, $4::integer, coalesce($5::timestamptz, clock_timestamp()))
-      on conflict do nothing returning ${rfc3339('set_at')} as "at"`,
+      on conflict (plan, set_at) do nothing returning ${rfc3339('set_at')} as "at"`,
     values: [plan, margin, convert, decimals, at],
   });
   return row?.at;

@@ -16,7 +16,7 @@ export async function rememberEvents(queryable: Queryable, events: readonly Publ
       insert into forgotten_events (number, account_id, client_order_id, identity)
       select number, "accountId", "clientOrderId", event_identity(type, detail)
       from jsonb_to_recordset($1::jsonb) as e (number bigint, "accountId" text, "clientOrderId" text, type text, detail jsonb)
-      on conflict do nothing`,
+      on conflict (number) do nothing`,
     values: [JSON.stringify(events)],
   });
 }

@@ -49,7 +49,7 @@ async function restoreRows(connection: PoolClient, entry: PublishedAction): Prom
   const join = action === 'change trading rule' ? publishedJoin.safeParse(input).data : undefined;
   if (join !== undefined) {
     await connection.query({
-      text: 'insert into plan_members (account_id, plan, joined_at) values ($1::text, $2::text, $3::timestamptz) on conflict do nothing',
+      text: 'insert into plan_members (account_id, plan, joined_at) values ($1::text, $2::text, $3::timestamptz) on conflict (account_id, joined_at) do nothing',
       values: [join.accountId, join.plan ?? '', join.joinedAt],
     });
     return [join.joinedAt];

@@ -75,7 +75,7 @@ export async function noteOverdueOrders(pool: Pool, limits: OverdueLimits): Prom
         where ${BOOKS_ARE_COMPLETE}
           and not exists (select from overdue_orders k where (k.account_id, k.client_order_id) = (o.account_id, o.client_order_id))
         order by ${KEY} limit ${MAX_CHANGES}
-        on conflict do nothing
+        on conflict (${KEY}) do nothing
       )
       select (select count(*) from overdue_orders where look_at <= now())::integer as "due",
              to_json(array(select to_json(f) from (select ${KEY_COLUMNS} from gone where is_stuck limit ${MAX_CHANGES}) f)) as "freed"`,

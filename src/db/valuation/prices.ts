@@ -169,12 +169,12 @@ export async function storeSample(
         from unchanged u where m.symbol = u.symbol
       ), inserted as (
         insert into margin_prices (symbol, ${SAMPLE_COLUMNS})
-        select symbol, ${SAMPLE_COLUMNS} from given where version is null order by symbol on conflict do nothing
+        select symbol, ${SAMPLE_COLUMNS} from given where version is null order by symbol on conflict (symbol) do nothing
       )
       insert into day_prices (day, symbol, price, source, priced_at)
       select day, symbol, price, source, ${timeOf('"takenMs"')}
       from json_to_recordset($3::json) as (day date, symbol text, price numeric, source text, "takenMs" float8)
-      where symbol in (select symbol from unchanged) on conflict do nothing`,
+      where symbol in (select symbol from unchanged) on conflict (day, symbol) do nothing`,
     values: [JSON.stringify(rows), goodForMs, JSON.stringify(pricesOfEndedDays(symbols, tradingDayEnd))],
   });
 }

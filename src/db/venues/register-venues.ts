@@ -16,7 +16,9 @@ export async function registerVenues(pool: Pool, further: readonly string[] = []
   for (const venue of registered.filter((name) => !further.includes(name))) {
     await inTransaction(pool, (connection) => removeVenue(connection, venue));
   }
-  await pool.query('insert into venues (name) select unnest($1::text[]) on conflict do nothing', [further]);
+  await pool.query('insert into venues (name) select unnest($1::text[]) on conflict (name) do nothing', [
+    further,
+  ]);
 }
 
 async function removeVenue(connection: PoolClient, venue: string): Promise<void> {

@@ -20,7 +20,7 @@ export async function assignEarlierSources(queryable: Queryable): Promise<void> 
               where o.${IS_OPEN} and e.type = 'NEW'
       ) earlier
       where source is not null
-      on conflict do nothing`,
+      on conflict (source) do nothing`,
     values: [MAIN_VENUE],
   });
 }
@@ -57,7 +57,7 @@ async function assignSource(connection: PoolClient, venue: string, source: strin
       with assigned as (
         insert into venue_sources (source, venue)
         select $1::text, case when exists (select from fills where source = $1::text) then $3::text else $2::text end
-        on conflict do nothing returning source, venue
+        on conflict (source) do nothing returning source, venue
       )
       select distinct a.account_id as "accountId", a.symbol as "symbol"
       from assigned join adjustments a using (source) join positions using (account_id, symbol)

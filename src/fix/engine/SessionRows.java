@@ -40,7 +40,8 @@ class SessionRows {
     this.database = database;
     key = Stream.of(id.getBeginString(), id.getSenderCompID(), id.getSenderSubID(), id.getSenderLocationID(), id.getTargetCompID(),
         id.getTargetSubID(), id.getTargetLocationID(), id.getSessionQualifier()).map(part -> part.isEmpty() ? "-" : part).toList();
-    change("insert into sessions (KEY, creation_time, incoming_seqnum, outgoing_seqnum) select KEY, ?, 1, 1 from own on conflict do nothing",
+    change("insert into sessions (KEY, creation_time, incoming_seqnum, outgoing_seqnum) select KEY, ?, 1, 1 from own "
+        + "on conflict (KEY) do nothing",
         new Timestamp(System.currentTimeMillis()));
     query("select creation_time, incoming_seqnum, outgoing_seqnum from sessions where OWN", row -> {
       createdAtMs = row.getTimestamp(1).getTime();

@@ -135,7 +135,7 @@ export async function storeReports(
         insert into reports (order_id, digest, event, raw, fault, unclaimed, statement, movement)
         select "orderId", digest, event, raw, notice ->> 'fault', unclaimed, statement, movement
         from incoming where movement is null or "orderId" is not null order by position
-        on conflict do nothing
+        on conflict (digest) do nothing
         returning number, digest, event
       ), changed as (
         update orders o
