@@ -8,6 +8,9 @@ const WITH_TWO_IDENTITIES = [
   'migrations/functions/choose_currency_pairs.sql',
   // The client's id of a replacement, and the attempt by which the venue knows it.
   'src/db/orders/replacements.ts',
+  // Orders and commands: Tekil's name, and the id at the venue, which is a hash of it.
+  'src/venues/kit/journal-commands.ts',
+  'src/venues/kit/journal-commands.ts',
 ];
 
 test('each "on conflict" names the identity of its rows', () => {
@@ -20,5 +23,5 @@ test('each "on conflict" names the identity of its rows', () => {
     const code = readFileSync(file, 'utf8').replaceAll(/^ *(\/?\*|\/\/|--).*/gm, '');
     return [...code.matchAll(/on\s+conflict\s+do\b/gi)].map(() => file);
   });
-  expect(withoutTarget).toEqual(WITH_TWO_IDENTITIES);
+  expect(withoutTarget.toSorted()).toEqual(WITH_TWO_IDENTITIES);
 });

@@ -75,12 +75,12 @@ export async function storeCommands(
         insert into orders (id, account_id, client_order_id, symbol, side, is_foreign)
         select distinct on ("orderId") "orderId", "accountId", "clientOrderId", symbol, side, "isForeign"
         from incoming order by "orderId", position
-        on conflict (account_id, client_order_id) do nothing
+        on conflict do nothing
         returning id
       ), stored as (
         insert into commands (id, order_id, command, attempt, content, state)
         select id, "orderId", command, attempt, content, state from incoming order by position
-        on conflict (order_id, command, attempt) do nothing
+        on conflict do nothing
         returning id
       ), progressed as (
         update progress
