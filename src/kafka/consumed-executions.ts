@@ -6,6 +6,7 @@ import { jsonBytes, splitIntoBatches } from '../domain/batches';
 import type { HashedExecution } from '../domain/content-hash';
 import { SIGNAL_LIMITS } from '../domain/execution';
 import { orderWorkflowId, parseOrderWorkflowId, type OrderKey } from '../domain/order';
+import { batchFaultOf } from './internals/record-batches';
 import { MAX_EVENT_BYTES, type MalformedExecution } from './parse-execution';
 
 /** What fill-bridge and a recovery make of parsed messages: signals for orders, or rows of the quarantine. */
@@ -49,11 +50,14 @@ export interface UnreadableMessage {
 /** Converts a message to a row of `quarantined_events`. */
 export function quarantineRowOf({ topic, partition, message, parsed }: UnreadableMessage): MalformedMessage {
   const { key, value, offset } = message;
+  // Unreadable batches have no content. A decision about one must not hide the next.
+  const content =
+    batchFaultOf(message) === undefined ? value : Buffer.from(`${topic} ${partition}:${offset}`);
   return {
     reason: 'malformed',
     detail: parsed.fault,
     payload: payloadText(value?.subarray(0, MAX_EVENT_BYTES) ?? Buffer.alloc(0)),
-    contentHash: messageHash(key, value),
+    contentHash: messageHash(key, content),
     // The key names the order even if the message has no value.
     fields: { ...parseOrderWorkflowId(key?.toString('utf8') ?? ''), ...parsed.fields },
     origin: { topic, partition, offset },

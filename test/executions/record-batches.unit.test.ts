@@ -1,9 +1,12 @@
 import * as zlib from 'node:zlib';
+import type { KafkaMessage } from 'kafkajs';
 import Decoder from 'kafkajs/src/protocol/decoder';
+import crc32C from 'kafkajs/src/protocol/recordBatch/crc32C';
 import encodeRecord from 'kafkajs/src/protocol/recordBatch/record/v0';
 import decodeBatch from 'kafkajs/src/protocol/recordBatch/v0/decoder';
 import { compress as compressLz4 } from 'lz4js';
 import { compress as compressSnappy } from 'snappyjs';
+import { quarantineRowOf } from '../../src/kafka/consumed-executions';
 import { batchFaultOf, limitBatches } from '../../src/kafka/internals/record-batches';
 
 const HEADER_BYTES = 61;
@@ -28,7 +31,9 @@ function aBatch(
   header.writeInt16BE(codec, 21);
   header.writeInt32BE(lastOffsetDelta, 23);
   header.writeInt32BE(count, 57);
-  return Buffer.concat([header, records]);
+  const batch = Buffer.concat([header, records]);
+  batch.writeUInt32BE(crc32C(batch.subarray(21)), 17);
+  return batch;
 }
 
 const twoRecords = (value: Buffer): Buffer =>
@@ -76,6 +81,26 @@ describe.each(CODECS)('a batch compressed with %s', (_name, codec, compress) => 
     const damaged = Buffer.from('this is not compressed data');
     expect(await faultOf(aBatch(damaged, { codec }))).toContain("can't be read");
   });
+});
+
+test('a batch with any changed bit from its checksum on is one visible empty message within its own offsets', async () => {
+  const sound = aBatch(twoRecords(Buffer.from('{"quantity":"10"}')));
+  for (let bit = 17 * 8; bit < sound.length * 8; bit += 1) {
+    const damaged = Buffer.from(sound);
+    damaged.writeUInt8(sound.readUInt8(bit >> 3) ^ (1 << (bit % 8)), bit >> 3);
+    const records = await read(damaged);
+    expect(records).toMatchObject([
+      { offset: expect.stringMatching(/^100[01]$/) as string, value: null, isControlRecord: false },
+    ]);
+    expect(batchFaultOf(records[0]!)).toContain('its checksum (CRC-32C) is wrong');
+  }
+});
+
+test('two unreadable batches are quarantined separately, and each of them once', async () => {
+  const [message] = (await read(aBatch(Buffer.from('no gzip'), { codec: 1 }))) as unknown as [KafkaMessage];
+  const parsed = { kind: 'malformed', fault: '', fields: {} } as const;
+  const rows = [0, 1, 0].map((partition) => quarantineRowOf({ topic: 't', partition, message, parsed }));
+  expect(new Set(rows.map(({ contentHash }) => contentHash)).size).toBe(2);
 });
 
 test('a batch with more messages than kafkajs can handle is replaced by an empty message', async () => {

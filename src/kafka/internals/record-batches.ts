@@ -2,13 +2,14 @@ import * as zlib from 'node:zlib';
 import { KafkaJSError } from 'kafkajs';
 import type { FetchedRecord } from 'kafkajs/src/broker';
 import Decoder from 'kafkajs/src/protocol/decoder';
+import crc32C from 'kafkajs/src/protocol/recordBatch/crc32C';
 import encodeRecord from 'kafkajs/src/protocol/recordBatch/record/v0';
 import { decompressBound, decompressFrame } from 'lz4js';
 import { uncompress } from 'snappyjs';
 
 /**
  * Limits what a compressed batch may take in memory. A few kilobytes on a topic can expand to gigabytes, and kafkajs would
- * end the process. It also supports gzip only.
+ * end the process. It also supports gzip only, and verifies no checksum. Nor does a broker when it sends a batch from its disk.
  */
 
 /** Far more than producers put into one batch: librdkafka at most 1 MB by default, the Java client 16 KB. */
@@ -21,7 +22,14 @@ const MAX_RESPONSE_BYTES = 67_108_864;
 const RECORD_BYTES = 512;
 
 /** Where the fields of a batch are: https://kafka.apache.org/documentation/#recordbatch */
-const FIELDS = { length: 8, attributes: 21, lastOffsetDelta: 23, recordCount: 57, records: 61 } as const;
+const FIELDS = {
+  length: 8,
+  checksum: 17,
+  attributes: 21,
+  lastOffsetDelta: 23,
+  recordCount: 57,
+  records: 61,
+} as const;
 const FIRST_COUNTED_BYTE = 12;
 const CODEC_BITS = 0x07;
 
@@ -59,25 +67,38 @@ export function limitBatches(decode: DecodeBatch): DecodeBatch {
     const spent = spentBytes.get(response) ?? 0;
     if (spent > MAX_RESPONSE_BYTES) throw new PartialResponseError();
     decoder.forward(length);
+    if (crc32C(batch.subarray(FIELDS.attributes)) !== batch.readUInt32BE(FIELDS.checksum))
+      return decodeStandIn(decode, cautiousHeader(batch), 'its checksum (CRC-32C) is wrong');
     try {
       const plain = decompressed(batch);
       spentBytes.set(response, spent + plain.length + RECORD_BYTES * plain.readInt32BE(FIELDS.recordCount));
       return await decode(new Decoder(plain));
     } catch (error) {
       if (error instanceof UnsupportedCodecError) throw error;
-      const { records } = await decode(new Decoder(standInFor(batch)));
-      const firstOffset = batch.readBigInt64BE(0);
-      const lastOffset = firstOffset + BigInt(batch.readInt32BE(FIELDS.lastOffsetDelta));
-      const reason = error instanceof Error ? error.message : String(error);
-      for (const record of records) {
-        faults.set(
-          record,
-          `the batch with the offsets ${firstOffset} to ${lastOffset} can't be read: ${reason}`,
-        );
-      }
-      return { records };
+      return decodeStandIn(decode, batch, error instanceof Error ? error.message : String(error));
     }
   };
+}
+
+async function decodeStandIn(decode: DecodeBatch, batch: Buffer, reason: string): ReturnType<DecodeBatch> {
+  const { records } = await decode(new Decoder(standInFor(batch)));
+  const firstOffset = batch.readBigInt64BE(0);
+  const lastOffset = firstOffset + BigInt(batch.readInt32BE(FIELDS.lastOffsetDelta));
+  const fault = `the batch with the offsets ${firstOffset} to ${lastOffset} can't be read: ${reason}`;
+  for (const record of records) faults.set(record, fault);
+  return { records };
+}
+
+/** The damage may be in the header. It must neither hide the batch as a marker, nor claim the offsets of later batches. */
+function cautiousHeader(batch: Buffer): Buffer {
+  const header = Buffer.from(batch.subarray(0, FIELDS.records));
+  const delta = Math.min(
+    header.readUInt32BE(FIELDS.lastOffsetDelta),
+    header.readUInt32BE(FIELDS.recordCount) - 1,
+  );
+  header.writeInt32BE(delta >= 0 && delta < MAX_BATCH_RECORDS ? delta : 0, FIELDS.lastOffsetDelta);
+  header.writeInt16BE(0, FIELDS.attributes);
+  return header;
 }
 
 /** The name tells kafkajs to use what it has decoded and to fetch the rest again. */

@@ -26,6 +26,11 @@ declare module 'kafkajs/src/protocol/decoder' {
   export = Decoder;
 }
 
+declare module 'kafkajs/src/protocol/recordBatch/crc32C' {
+  const crc32C: (bytes: Buffer) => number;
+  export = crc32C;
+}
+
 declare module 'kafkajs/src/protocol/recordBatch/record/v0' {
   /** Encodes one record of a batch. */
   const encodeRecord: (record: {
