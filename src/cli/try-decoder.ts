@@ -2,12 +2,12 @@ import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import type { Kafka, KafkaMessage } from 'kafkajs';
 import { loadKafkaConfig } from '../config/config';
-import { venueSourceField } from '../contracts/fields';
+import { timestampField, venueSourceField } from '../contracts/fields';
 import { DecoderThread } from '../fill-relay/decoder-thread';
 import { positionOf } from '../fill-relay/relay-publisher';
-import type { Outgoing } from '../fill-relay/translation';
+import { BEFORE_START, type Outgoing } from '../fill-relay/translation';
 import { withAdmin } from '../kafka/connections';
-import { fetchRanges, readRanges, startAt } from '../kafka/topic-reader';
+import { fetchOffsetsAt, fetchRanges, readRanges, startAt } from '../kafka/topic-reader';
 import { createLogger } from '../platform/logger';
 import { createKafkaClient } from '../services/shared/kafka-settings';
 import { jsonOption, printList, tableOption, type OutputOptions } from './output';
@@ -18,12 +18,14 @@ interface TryOptions extends OutputOptions {
   readonly topic: string;
   readonly decoder: string;
   readonly source: string;
+  readonly start?: string;
   readonly limit: number;
 }
 
 interface Found {
   readonly position: string;
   readonly message: KafkaMessage;
+  readonly isBeforeStart: boolean;
 }
 
 type Result =
@@ -49,6 +51,11 @@ export function registerTryDecoder(group: Command): void {
         .env('FILL_SOURCE')
         .default('TRIAL')
         .argParser(parseField(venueSourceField)),
+    )
+    .addOption(
+      new Option('--start <time>', 'show earlier messages as skipped')
+        .env('FILL_START')
+        .argParser(parseField(timestampField)),
     )
     .addOption(limitOption())
     .addOption(tableOption())
@@ -78,15 +85,24 @@ async function tryDecoder(options: TryOptions): Promise<void> {
   }
 }
 
-async function readNewest(kafka: Kafka, { topic, limit }: TryOptions): Promise<Found[]> {
+async function readNewest(kafka: Kafka, { topic, start, limit }: TryOptions): Promise<Found[]> {
   const whole = await withAdmin(kafka, async (admin) => {
     if ((await admin.listTopics()).includes(topic)) return fetchRanges(admin, topic);
     throw new Error(`--topic ${topic} is missing or not allowed`);
   });
+  const starts =
+    start === undefined
+      ? undefined
+      : await withAdmin(kafka, (admin) => fetchOffsetsAt(admin, topic, Date.parse(start)));
   const tails = whole.map((range) => startAt(range, range.end - TAIL_OFFSETS));
   let newest: Found[] = [];
   await readRanges(kafka, topic, tails, (messages, partition) => {
-    const found = messages.map((message) => ({ position: positionOf(partition, message), message }));
+    const found = messages.map((message) => ({
+      position: positionOf(partition, message),
+      message,
+      // A message without a time has -1.
+      isBeforeStart: Number(message.timestamp) >= 0 && Number(message.offset) < (starts?.get(partition) ?? 0),
+    }));
     newest = [...newest, ...found]
       .toSorted((a, b) => Number(a.message.timestamp) - Number(b.message.timestamp))
       .slice(-limit);
@@ -95,7 +111,11 @@ async function readNewest(kafka: Kafka, { topic, limit }: TryOptions): Promise<F
 }
 
 async function* rowsOf(decoder: DecoderThread, found: readonly Found[]): AsyncGenerator<Row> {
-  for (const { position, message } of found) {
+  for (const { position, message, isBeforeStart } of found) {
+    if (isBeforeStart) {
+      yield { position, result: 'skipped', reason: BEFORE_START };
+      continue;
+    }
     for (const each of await resultsOf(decoder, message)) {
       if (each.result === 'set_aside' || each.result === 'stuck') process.exitCode = 1;
       yield { position, ...each };

@@ -7,7 +7,7 @@ import { committedOffsets } from '../kafka/consumer-lag';
 import { AssignedPartitions, type PartitionState } from './assigned-partitions';
 import { keepAdmin, type KeptClient } from '../kafka/connections';
 import type { ExecutionPorts, Server, Slice, SliceControl } from './execution-slice';
-import { GroupMember } from '../kafka/group-member';
+import { GroupMember, type GroupMemberOptions } from '../kafka/group-member';
 import { fetchedOffsetOf } from '../kafka/internals/hidden-batches';
 import type { ExecutionFeed } from '../kafka/topics';
 import { OffsetKeeper } from './offset-keeper';
@@ -17,7 +17,7 @@ export interface SliceProcessor extends Pick<ExecutionPorts, 'unavailableServer'
   readonly process: (slice: Slice, control: SliceControl) => Promise<void>;
 }
 
-export interface FeedConsumerOptions extends ExecutionFeed {
+export interface FeedConsumerOptions extends ExecutionFeed, Pick<GroupMemberOptions, 'firstOffsets'> {
   /** Maximum number of orders that are signalled at the same time, over all partitions. */
   readonly parallelOrders: number;
   /** Maximum delay between two retries. */
@@ -141,6 +141,7 @@ export class FeedConsumer {
           void this.#partitions.detectRecreatedTopic();
           this.#keeper?.checkIfDue();
         },
+        firstOffsets: options.firstOffsets,
         onFatal: options.onFatal,
       },
       logger,

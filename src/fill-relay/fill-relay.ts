@@ -1,16 +1,18 @@
-import type { Admin, Kafka, KafkaMessage } from 'kafkajs';
+import type { Admin, Kafka, KafkaMessage, PartitionOffset } from 'kafkajs';
 import type { Slice, SliceControl } from '../fill-bridge/execution-slice';
 import { FeedConsumer, type FeedConsumerOptions } from '../fill-bridge/feed-consumer';
 import type { KeptClient } from '../kafka/connections';
 import { committedOffsets } from '../kafka/consumer-lag';
+import { protocolErrorType } from '../kafka/errors';
 import { beforeOffsetReset } from '../kafka/internals/offset-resets';
 import { KafkaUnavailableError, type AcknowledgedProducer } from '../kafka/producers';
 import { settleWithin } from '../platform/deadline';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import type { DecoderThread, Turn } from './decoder-thread';
+import { findFirstOffsets } from './first-offsets';
 import { createPublisher, positionOf, type Publish, type RelayRoute } from './relay-publisher';
-import { skipped, unreadable, type Translation } from './translation';
+import { BEFORE_START, skipped, unreadable, type Translation } from './translation';
 
 export interface RelaySettings extends RelayRoute {
   readonly groupId: string;
@@ -28,7 +30,12 @@ interface RelayParts extends Pick<FeedConsumerOptions, 'onFatal'> {
   readonly logger: Logger;
 }
 
-type Relay = RelaySettings & RelayParts & { readonly publish: Publish };
+type Relay = RelaySettings &
+  RelayParts & {
+    readonly publish: Publish;
+    /** The partitions for which this process has reported skipped messages. */
+    readonly skipping: Set<number>;
+  };
 
 const MAX_BACKOFF_MS = 10_000;
 const HEARTBEAT_PAUSE_MS = 500;
@@ -36,7 +43,12 @@ const HEARTBEAT_PAUSE_MS = 500;
 /** Creates the consumer of a firm's topic. A message is done when Kafka has acknowledged its translation. */
 export function createFillRelay(kafka: Kafka, settings: RelaySettings, parts: RelayParts): FeedConsumer {
   const { producer, metrics, logger, onFatal } = parts;
-  const relay = { ...settings, ...parts, publish: createPublisher(producer, settings, metrics) };
+  const relay = {
+    ...settings,
+    ...parts,
+    publish: createPublisher(producer, settings, metrics),
+    skipping: new Set<number>(),
+  };
   beforeOffsetReset(settings.groupId, (partition) => reportDeleted(relay, partition));
   return new FeedConsumer(
     kafka,
@@ -50,6 +62,7 @@ export function createFillRelay(kafka: Kafka, settings: RelaySettings, parts: Re
       // The order of an undecoded message is unknown, so one held message pauses its partition.
       parallelOrders: 1,
       maxBackoffMs: MAX_BACKOFF_MS,
+      firstOffsets: () => begin(relay),
       onAssigned: () => {
         metrics.fillRelayStuckOffset.reset();
       },
@@ -65,12 +78,48 @@ export function createFillRelay(kafka: Kafka, settings: RelaySettings, parts: Re
   );
 }
 
+async function begin(relay: Relay): Promise<PartitionOffset[]> {
+  const firsts = await relay.admin
+    .use((client) => findFirstOffsets(client, relay))
+    .catch((err: unknown) => {
+      // A partition without a leader must not stop the others.
+      if (protocolErrorType(err) !== 'LEADER_NOT_AVAILABLE') throw err;
+      relay.logger.warn({ err }, 'partitions without an offset are read from their beginning');
+      return [];
+    });
+  for (const { partition, offset, passed, mayHaveLost } of firsts) {
+    relay.metrics.fillRelaySkips.inc({ reason: BEFORE_START }, passed);
+    if (!mayHaveLost) continue;
+    const fault = `Kafka has deleted the offsets before ${offset}, and the group has no record of reading them; if no relay has, import a statement to find their trades`;
+    await notify(relay, positionOf(partition, { offset: '0' }), fault);
+  }
+  return firsts.map(({ partition, offset }) => ({ partition, offset: String(offset) }));
+}
+
+/** Has a notice quarantined, so that an operator sees it. */
+async function notify({ topic, publish, logger }: Relay, position: string, fault: string): Promise<void> {
+  await publish([{ position, message: { value: null }, translation: unreadable(fault) }]);
+  logger.warn({ topic, position }, fault);
+}
+
+/** One notice for each partition and process, because a planned start can skip thousands. */
+async function reportSkipped(relay: Relay, partition: number, first: KafkaMessage): Promise<void> {
+  if (relay.skipping.has(partition)) return;
+  const fault = `it came after the relay's first run, but is skipped like all before FILL_START (${new Date(relay.startMs).toISOString()}); if that time is wrong, correct it and set a new FILL_GROUP_ID`;
+  await notify(relay, positionOf(partition, first), fault);
+  relay.skipping.add(partition);
+}
+
 async function relaySlice(relay: Relay, slice: Slice, control: SliceControl): Promise<void> {
   const { topic, partition, done } = slice;
   const pending = slice.messages.filter(({ offset }) => !done.has(offset));
   const startOffset = await findStart(relay, slice);
+  if (pending[0] !== undefined && BigInt(pending[0].offset) < startOffset)
+    await reportSkipped(relay, partition, pending[0]);
+  // A later skip is news again once the partition has begun.
+  if (pending.some(({ offset }) => BigInt(offset) >= startOffset)) relay.skipping.delete(partition);
   const decide = (message: KafkaMessage): Translation | undefined => {
-    if (BigInt(message.offset) < startOffset) return skipped('before_start');
+    if (BigInt(message.offset) < startOffset) return skipped(BEFORE_START);
     const isSetAside = relay.setAside.has(positionOf(partition, message));
     return isSetAside ? unreadable('an operator has named it in FILL_SET_ASIDE') : undefined;
   };
@@ -110,10 +159,8 @@ function hold(
 }
 
 /** Sets a notice aside if Kafka has deleted messages of a partition that the group hasn't committed. */
-async function reportDeleted(
-  { admin, topic, groupId, publish, metrics }: Relay,
-  partition: number,
-): Promise<void> {
+async function reportDeleted(relay: Relay, partition: number): Promise<void> {
+  const { admin, topic, groupId, metrics } = relay;
   const offset = (await admin.use((client) => committedOffsets(client, topic, groupId))).get(partition);
   if (offset === undefined) return;
   const ranges = await admin.use((client) => client.fetchTopicOffsets(topic));
@@ -121,10 +168,11 @@ async function reportDeleted(
   if (range === undefined) throw new Error(`partition ${partition} is not known yet`);
   const lastDeleted = BigInt(range.low) - 1n;
   if (lastDeleted < BigInt(offset)) return;
-  const translation = unreadable(
+  await notify(
+    relay,
+    positionOf(partition, { offset }),
     `Kafka has deleted offsets ${offset} to ${lastDeleted} unread; import a statement to find their trades`,
   );
-  await publish([{ position: positionOf(partition, { offset }), message: { value: null }, translation }]);
   metrics.fillRelayStuckOffset.remove({ topic, partition });
 }
 

@@ -24,6 +24,9 @@ export interface Translation {
   readonly skip?: string;
 }
 
+/** The reason for skipping a message before FILL_START. */
+export const BEFORE_START = 'before_start';
+
 const MAX_SKIP_CHARACTERS = 64;
 const reports = z.array(z.unknown()).default([]);
 const decodedFills = z.union([

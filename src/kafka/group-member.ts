@@ -1,5 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Consumer, ConsumerConfig, ConsumerRunConfig, EachBatchHandler, Kafka } from 'kafkajs';
+import type {
+  Consumer,
+  ConsumerConfig,
+  ConsumerRunConfig,
+  EachBatchHandler,
+  Kafka,
+  PartitionOffset,
+} from 'kafkajs';
 import type { Logger } from '../platform/logger';
 import { keepConsumer, type KeptClient } from './connections';
 import { reachCoordinator } from './internals/group-coordinator';
@@ -11,6 +18,8 @@ export interface GroupMemberOptions {
   readonly run?: Pick<ConsumerRunConfig, 'autoCommit' | 'partitionsConsumedConcurrently'>;
   /** Must resolve the offsets that it has processed. A batch of markers or aborted messages has offsets, but no messages. */
   readonly eachBatch: EachBatchHandler;
+  /** Returns offsets that are committed before a consumer joins, unless the group has members. */
+  readonly firstOffsets?: (() => Promise<PartitionOffset[]>) | undefined;
   /** Called with the member's partitions after each rebalance, and with none when a consumer has ended. */
   readonly onAssigned?: (partitions: readonly number[]) => void;
   /** Called whenever the group confirms the membership. */
@@ -96,7 +105,7 @@ export class GroupMember {
 
   async #readUntilFailure(onStarted: () => void): Promise<{ error: unknown; hasSubscribed: boolean }> {
     const { topic, consumer: config, run, eachBatch } = this.#options;
-    const { partitionAssigners, removeMember } = reachCoordinator(config.partitionAssigners);
+    const { partitionAssigners, removeMember, commitIfEmpty } = reachCoordinator(config.partitionAssigners);
     const connection = keepConsumer(this.#kafka, { ...config, partitionAssigners, retry: WITHOUT_RESTART });
     this.#connection = connection;
     const isCurrent = (): boolean => this.#connection === connection;
@@ -109,6 +118,8 @@ export class GroupMember {
       if (this.#memberId !== undefined)
         await removeMember({ groupId: config.groupId, memberId: this.#memberId });
       this.#memberId = undefined;
+      const partitions = (await this.#options.firstOffsets?.()) ?? [];
+      if (partitions.length > 0) await commitIfEmpty(config.groupId, { topic, partitions });
       await consumer.run({
         ...run,
         // By default, kafkajs would also commit the rest of a batch that was left early.

@@ -61,8 +61,7 @@ export async function readSince(
   starts: ReadonlyMap<number, number> = new Map(),
 ): Promise<void> {
   const ranges = await withAdmin(kafka, async (admin) => {
-    const atTime = await unlessMissing(admin.fetchTopicOffsetsByTimestamp(topic, Date.parse(since)));
-    const offsets = new Map(atTime.map(({ partition, offset }) => [partition, Number(offset)]));
+    const offsets = await fetchOffsetsAt(admin, topic, Date.parse(since));
     return (await fetchRanges(admin, topic)).map((range) =>
       startAt(range, Math.min(offsets.get(range.partition) ?? 0, starts.get(range.partition) ?? Infinity)),
     );
@@ -106,6 +105,17 @@ export async function fetchClusterId(admin: Admin): Promise<string> {
   // The protocol allows a cluster without an id.
   const { clusterId } = (await admin.describeCluster()) as { readonly clusterId: string | null };
   return clusterId ?? '';
+}
+
+/** The offset of each partition's first message of this time or later, or else its end. */
+export async function fetchOffsetsAt(
+  admin: Admin,
+  topic: string,
+  timeMs: number,
+): Promise<Map<number, number>> {
+  // Kafka gives negative times other meanings.
+  const found = await unlessMissing(admin.fetchTopicOffsetsByTimestamp(topic, Math.max(0, timeMs)));
+  return new Map(found.map(({ partition, offset }) => [partition, Number(offset)]));
 }
 
 /** The offsets that each partition has. */

@@ -22,6 +22,8 @@ export async function runFillRelay(): Promise<void> {
   const logger = createLogger('fill-relay', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, onFatal) => {
+    if (settings.startMs > Date.now())
+      logger.warn({ start: config.FILL_START }, 'FILL_START is in the future; fills are skipped until then');
     const decoder = new DecoderThread(settings.decoder, logger);
     await decoder.start();
     const kafka = createKafkaClient(config, logger, 'tekil-fill-relay');

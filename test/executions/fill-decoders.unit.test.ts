@@ -211,6 +211,15 @@ describe("the manual's decoder", () => {
   });
 });
 
+const RELAY_VARIABLES = {
+  KAFKA_BROKERS: 'unused:0',
+  KAFKA_TOPIC_PREFIX: '',
+  FILL_TOPIC: 'trades',
+  FILL_DECODER: FAULTY,
+  FILL_SOURCE: 'DESK',
+  FILL_START: '2026-03-14T00:00:00Z',
+};
+
 test.each([
   [{ FILL_START: undefined }, 'FILL_START: must be an RFC 3339 timestamp'],
   [{ FILL_TOPIC: 'executions' }, "Tekil's own topic"],
@@ -218,14 +227,14 @@ test.each([
   [{ FILL_SET_ASIDE: '1207' }, 'FILL_SET_ASIDE: must be pairs'],
   [{ EXECUTION_SOURCES: 'A:a' }, 'has no topic for the source DESK'],
 ])('the relay refuses to start with %p', (change, fault) => {
-  const config = loadKafkaConfig({
-    KAFKA_BROKERS: 'unused:0',
-    KAFKA_TOPIC_PREFIX: '',
-    FILL_TOPIC: 'trades',
-    FILL_DECODER: FAULTY,
-    FILL_SOURCE: 'DESK',
-    FILL_START: '2026-03-14T00:00:00Z',
-    ...change,
-  });
+  const config = loadKafkaConfig({ ...RELAY_VARIABLES, ...change });
   expect(() => readRelaySettings(config)).toThrow(fault);
+});
+
+test("a relay with a venue's prefix reports on that venue's topic, in a group of its own", () => {
+  const config = loadKafkaConfig({ ...RELAY_VARIABLES, VENUES: 'b', KAFKA_TOPIC_PREFIX: 'b.' });
+  expect(readRelaySettings(config)).toMatchObject({
+    executionTopic: 'b.executions',
+    groupId: 'tekil-fill-relay.trades.b.executions',
+  });
 });

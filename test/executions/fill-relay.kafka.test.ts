@@ -127,6 +127,37 @@ test('messages that Kafka deletes unread are reported, whether the relay is stuc
   ]);
 });
 
+test('a start in the future skips the history in silence, and reports what came after the first run', async () => {
+  const FILL_START = new Date(Date.now() + 3 * 3_600_000).toISOString();
+  await write(0, aTrade(0));
+  const relay = await firm.startRelay({ FILL_START });
+  for (const number of [1, 2]) await write(0, aTrade(number)).then(() => firm.awaitEnd());
+  await relay.stop();
+  await write(1, aTrade(3));
+  await firm.startRelay({ FILL_START });
+  await firm.awaitEnd();
+  expect((await relayed()).map(({ fault }) => fault)).toEqual(
+    ['0:1', '1:0'].map((position): unknown =>
+      expect.stringMatching(`^message ${position} .*${FILL_START}.*new FILL_GROUP_ID`),
+    ),
+  );
+});
+
+test("the deletion of a partition's first message is reported, also if the group has lost its offsets", async () => {
+  await (await firm.startRelay()).stop();
+  await write(0, aTrade(0), aTrade(1));
+  await topics.admin.deleteTopicRecords({ topic: firm.topic, partitions: [{ partition: 0, offset: '1' }] });
+  await firm.startRelay();
+  await firm.awaitEnd();
+  await firm.startRelay({ FILL_GROUP_ID: firm.topic });
+  await firm.awaitEnd(firm.topic);
+  expect((await relayed()).map(({ fault, executionId }) => fault ?? executionId)).toEqual([
+    expect.stringContaining('deleted offsets 0 to 0 unread'),
+    tradeId(1),
+    expect.stringContaining('deleted the offsets before 1'),
+  ]);
+});
+
 test('try-decoder prints what the manual shows, and nothing publishes or creates a topic', async () => {
   const isOnPage = ({ place }: { readonly place: string }) => place.startsWith('docs/fill-relay.md');
   const { text, output } = documentedCommands().find(isOnPage)!;
@@ -136,6 +167,8 @@ test('try-decoder prints what the manual shows, and nothing publishes or creates
   const shown = await tryDecoder();
   for (const part of output.join('\n').split('…')) expect(shown.out).toContain(part);
   expect(shown.exitCode).toBe(0);
+  expect((await tryDecoder('--start', '2020-01-01T00:00:00Z')).out).toBe(shown.out);
+  expect((await tryDecoder('--start', '2099-01-01T00:00:00Z')).out).toContain('0:0  skipped  before_start');
 
   await write(1, aTrade(1, { px: null }), aTrade(2, { fault: 'throws' }));
   const faulty = await tryDecoder(

@@ -1,6 +1,7 @@
 /**
  * A consumer whose coordinator was lost can't leave its group. The new coordinator would let nobody read until it has waited a whole
- * session for it. kafkajs has the request with which its successor can remove it, but doesn't offer it.
+ * session for it. kafkajs has the request with which its successor can remove it, but doesn't offer it. Nor does it
+ * offer a commit from outside the group.
  */
 import {
   KafkaJSProtocolError,
@@ -8,6 +9,7 @@ import {
   type Broker,
   type Cluster,
   type PartitionAssigner,
+  type TopicOffsets,
 } from 'kafkajs';
 
 type Member = Readonly<Record<'groupId' | 'memberId', string>>;
@@ -21,6 +23,8 @@ interface CoordinatorAccess {
   readonly partitionAssigners: PartitionAssigner[];
   /** Uses the connections of that consumer. @throws if the coordinator isn't ready */
   readonly removeMember: (member: Member) => Promise<void>;
+  /** Commits before the consumer joins. Has no effect if the group has members, whose offsets then count. */
+  readonly commitIfEmpty: (groupId: string, offsets: TopicOffsets) => Promise<void>;
 }
 
 export function reachCoordinator(
@@ -32,12 +36,19 @@ export function reachCoordinator(
       ({ cluster } = parts);
       return create(parts);
     }),
+    commitIfEmpty: async (groupId, offsets) => {
+      const coordinator = await cluster.findGroupCoordinator({ groupId });
+      const request = { groupId, groupGenerationId: -1, memberId: '', topics: [offsets] };
+      await coordinator.offsetCommit(request).catch(ignoreRefusal);
+    },
     removeMember: async (member) => {
       const coordinator = (await cluster.findGroupCoordinator(member)) as Coordinator;
-      await coordinator.leaveGroup(member).catch((error: unknown) => {
-        // Mostly the refusal says that it has left by itself.
-        if (!(error instanceof KafkaJSProtocolError) || error.retriable) throw error;
-      });
+      // Mostly the refusal says that it has left by itself.
+      await coordinator.leaveGroup(member).catch(ignoreRefusal);
     },
   };
+}
+
+function ignoreRefusal(error: unknown): void {
+  if (!(error instanceof KafkaJSProtocolError) || error.retriable) throw error;
 }
