@@ -159,6 +159,11 @@ describe('a report of the venue becomes', () => {
     ['a rejection', '35=8|150=8|39=8|58=no', [{ type: 'REJECTED', reason: 'no' }]],
     ['something pending', '35=8|150=A|39=A', []],
     ['a status', '35=8|150=I|39=1|14=0|151=10', [{ type: 'STATUS', orderStatus: 'LIVE' }]],
+    [
+      'a status of an ended order whose fills are missing',
+      '35=8|150=I|39=4|14=3',
+      [{ type: 'STATUS', orderStatus: 'CANCELLED', cumulativeQuantity: '3' }],
+    ],
     ['a status of FIX 4.2', '35=8|20=3|150=0|39=2|14=0', [{ type: 'STATUS', orderStatus: 'FILLED' }]],
     ['a status of an unknown order', '35=8|150=I|39=8|103=5', [{ type: 'STATUS', orderStatus: 'UNKNOWN' }]],
     ['a refused cancel', '35=9|434=1|58=too late', [{ type: 'CANCEL_REJECTED', reason: 'too late' }]],

@@ -214,9 +214,10 @@ function translateStatus(
   message: FixMessage,
   context: OrderContext,
 ): Translation {
-  if (kind === 'STATUS') return { reports: [{ type: kind, orderStatus }] };
-  if (orderStatus === 'CANCELLED' || orderStatus === 'EXPIRED')
-    return { reports: [{ type: orderStatus, ...totalOf(message, context) }] };
+  const hasEnded = orderStatus === 'CANCELLED' || orderStatus === 'EXPIRED';
+  if (kind === 'STATUS')
+    return { reports: [{ type: kind, orderStatus, ...(hasEnded && higherTotal(message, context)) }] };
+  if (hasEnded) return { reports: [{ type: orderStatus, ...totalOf(message, context) }] };
   if (kind !== 'NOTICE') return { reports: [] };
   const isStated = orderStatus !== 'LIVE' || WORKING.has(message.get(39));
   return { reports: isStated ? [{ orderStatus }] : [], doubt: tradeInNotice(message) };

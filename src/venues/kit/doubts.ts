@@ -1,5 +1,5 @@
 import { decimalField } from '../../contracts/fields';
-import { decimal, decimalText } from '../../domain/decimal';
+import { decimal, decimalText, type Decimal } from '../../domain/decimal';
 import { REPORTED_STATUSES, type ReportedStatus } from '../../domain/execution';
 import type { Declarations } from './adapter-options';
 import { checkRepetitions, contradictsTotals, explainsTotals } from './held-fills';
@@ -48,7 +48,7 @@ export function disputeOf(order: OrderRecord, declared: Declarations): string | 
 
 /** The total that the fills must reach, if nothing else is disputed. */
 export function awaitedTotal(order: OrderRecord, declared: Declarations): string | undefined {
-  const stated = highest(order.statements.map(({ total, doubt }) => decimal(total ?? doubt?.total ?? '0')));
+  const stated = statedTotal(order);
   const { terms } = orderStateOf(order);
   const fillsOrder = terms !== undefined && stated.gte(terms.quantity);
   const endsDoubts = openDoubts(order, declared).every(
@@ -57,6 +57,30 @@ export function awaitedTotal(order: OrderRecord, declared: Declarations): string
   const isUnknown = order.statements.some(({ status }) => status === 'UNKNOWN');
   if (!endsDoubts || isUnknown || checkRepetitions(order) !== undefined) return undefined;
   return stated.gt(sumOfFills(order)) ? decimalText(stated) : undefined;
+}
+
+/** The highest total that the venue has stated, counted like `Statement.total`. FILLED without one states the order's quantity. */
+function statedTotal(order: OrderRecord): Decimal {
+  const whole = orderStateOf(order).terms?.quantity ?? '0';
+  return highest(
+    order.statements.map(({ total, doubt, status }) =>
+      decimal(total ?? doubt?.total ?? (status === 'FILLED' ? whole : '0')),
+    ),
+  );
+}
+
+/**
+ * The total of an ended order, if neither its fills nor a published end reach it.
+ * @param answer without a total of its own, it stands for the highest one that the venue has stated before
+ */
+export function unpublishedTotal(answer: VenueReport, order: OrderRecord): string | undefined {
+  const { filled } = orderStateOf(order);
+  const published = order.executions.flatMap(({ cumulativeQuantity }) => cumulativeQuantity ?? []);
+  const own =
+    answer.orderStatus === 'UNKNOWN' ? undefined : decimalField.safeParse(answer.cumulativeQuantity).data;
+  if (own === undefined && (published.length > 0 || !lacksFills(order))) return undefined;
+  const total = own === undefined ? statedTotal(order).minus(sumOfFills(order)).plus(filled) : decimal(own);
+  return [filled, ...published].every((known) => total.gt(known)) ? decimalText(total) : undefined;
 }
 
 /** True if the venue has stated a total that the fills don't reach, or has called the order filled without them. */

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ExecutionEvent } from '../../contracts/execution-event';
 import { answeredCommand, REPORTED_STATUSES, type ReportedStatus } from '../../domain/execution';
 import type { Declarations } from './adapter-options';
-import { disputeOf, doubtsOf, lacksFills, type Effect } from './doubts';
+import { disputeOf, doubtsOf, lacksFills, unpublishedTotal, type Effect } from './doubts';
 import { applyFees } from './fees';
 import {
   decidingTotal,
@@ -145,11 +145,12 @@ export class ReportBatch {
     const answer = { ...report, orderStatus, reason, raw: undefined };
     const answers = order.questions.splice(0).map((attempt) => storedReport(answer, order, attempt, origin));
     order.isOpen = orderStatus === 'LIVE' && orderStateOf(order).status === 'LIVE';
-    // If the adapter has asked for itself, only an end that the venue hasn't reported is news.
-    const type = answers.length === 0 ? unreportedEnd(orderStatus, order) : undefined;
-    return type === undefined
-      ? [stored, ...answers]
-      : [stored, ...applyExecution({ ...answer, type }, order, origin)];
+    const end = endOfAnswer(report, orderStatus, order, answers.length > 0);
+    return [
+      stored,
+      ...(end === undefined ? [] : applyExecution({ ...answer, ...end }, order, origin)),
+      ...answers,
+    ];
   }
 
   #conclude(
@@ -164,6 +165,26 @@ export class ReportBatch {
     if (resend !== undefined) this.resends.push(resend);
     return status;
   }
+}
+
+/**
+ * The end that is published for an answer. A STATUS has no total, and Tekil takes it for the last word on the fills, so a total that they
+ * lack must come before it. Otherwise only an unreported end is news, if the adapter has asked for itself.
+ */
+function endOfAnswer(
+  report: VenueReport,
+  status: ReportedStatus,
+  order: OrderRecord,
+  isAskedByTekil: boolean,
+): Partial<VenueReport> | undefined {
+  if (status === 'CANCELLED' || status === 'EXPIRED') {
+    const total = unpublishedTotal(report, order);
+    // Under the id of an earlier end, it would be dropped as a duplicate.
+    if (total !== undefined)
+      return { type: status, executionId: `${order.orderId}:${status}:${total}`, cumulativeQuantity: total };
+  }
+  const type = isAskedByTekil ? undefined : unreportedEnd(status, order);
+  return type === undefined ? undefined : { type };
 }
 
 function effectOf(stored: readonly StoredReport[], isNews: boolean): Effect {
