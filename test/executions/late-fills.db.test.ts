@@ -5,6 +5,7 @@ import { quarantineMalformed } from '../../src/db/executions/malformed-messages'
 import { findOrder } from '../../src/db/orders/orders';
 import { REASONS } from '../../src/domain/attention';
 import { provisionalIdOf } from '../../src/domain/content-matching';
+import type { Execution, ExecutionType } from '../../src/domain/execution';
 import { quarantineRowOf } from '../../src/kafka/consumed-executions';
 import { parseExecution, type MalformedExecution } from '../../src/kafka/parse-execution';
 import { pursueDisputes } from '../../src/venues/kit/disputes';
@@ -20,6 +21,7 @@ beforeAll(async () => {
 afterAll(() => database.drop());
 
 const SIX_FILLED: Statement = { type: 'STATUS', status: 'LIVE', total: '6' };
+const EARLIER = new Date(Date.now() - 60_000).toISOString();
 const WAITING = [REASONS.set_aside, 1];
 const CLEARED = [null, 0];
 
@@ -46,6 +48,9 @@ async function setup() {
       const executedAt = new Date(Date.now() - ageMs).toISOString();
       return applyTo(pool, order, anExecutionOf(order, 'FILL', { quantity, price: '2', executedAt }));
     },
+    /** Books an execution of a source that isn't the adapter's. */
+    relay: (type: ExecutionType, change: Partial<Execution>) =>
+      applyTo(pool, order, anExecutionOf(order, type, { source: 'RELAY', executedAt: EARLIER, ...change })),
     bustedFill: (quantity: string, executionId: string) => {
       const executedAt = new Date(Date.now() - 60_000).toISOString();
       const fill = anExecutionOf(order, 'FILL', { quantity, executedAt, executionId });
@@ -115,4 +120,32 @@ test('a notice that also has another doubt stays', async () => {
   await notify(SIX_FILLED, { ...NO_STATEMENT, doubt: { text: 'the order was restated' } });
   await fill('6');
   expect(await outcome()).toEqual(WAITING);
+});
+
+test('relayed fills end the notice, as they count after busts and corrections', async () => {
+  const { notify, relay, outcome } = await setup();
+  await relay('FILL', { executionId: 'R1', quantity: '6' });
+  await relay('BUST', { refExecutionId: 'R1' });
+  await relay('FILL', { executionId: 'R2', quantity: '4' });
+  await notify(SIX_FILLED);
+  expect(await outcome()).toEqual(WAITING);
+  await relay('CORRECT', { refExecutionId: 'R2', quantity: '6', price: '2' });
+  expect(await outcome()).toEqual(CLEARED);
+});
+
+test('a copy from a second source does not stand in for the missing fill', async () => {
+  const { notify, relay, outcome } = await setup();
+  await notify(SIX_FILLED);
+  for (const source of ['RELAY', 'COPY']) await relay('FILL', { source, executionId: 'R3', quantity: '3' });
+  expect(await outcome()).toEqual(WAITING);
+});
+
+test('relayed fills end the notice about an order that is called filled without a total', async () => {
+  const { notify, relay, outcome } = await setup();
+  const doubt = { text: 'the order is open', status: 'FILLED' } as const;
+  await notify({ type: 'STATUS', status: 'FILLED', total: undefined }, { ...NO_STATEMENT, doubt });
+  await relay('FILL', { quantity: '6' });
+  expect(await outcome()).toEqual(WAITING);
+  await relay('FILL', { quantity: '4' });
+  expect(await outcome()).toEqual(CLEARED);
 });
