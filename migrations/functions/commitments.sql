@@ -1,6 +1,7 @@
 -- What may still be filled for an account. Limits, the cash check, reservations, routing and cancel-all only add up these rows:
 -- - open orders, with the larger quantity of an unanswered replacement;
--- - of a take profit, only what its stop loss doesn't cover, because the fills of one reduce the other;
+-- - of a take profit, only what its stop loss doesn't cover, because the fills of one reduce the other. Announced fills
+--   neither cover nor are covered;
 -- - what a bracket has entered and its exits don't cover yet;
 -- - fills that an ended order has announced;
 -- - fills that wait for a decision, which belong to no order yet.
@@ -23,11 +24,11 @@ language sql stable as $body$
   from (
     select id as order_id, client_order_id, true as is_open, symbol, side, venue,
            case when group_role = 'takeProfit' then greatest(live_quantity(o) - (
-             select coalesce(sum(live_quantity(s)), 0) from orders s
+             select coalesce(sum(greatest(live_quantity(s) - coalesce(s.missing_quantity, 0), 0)), 0) from orders s
              where s.account_id = account and s.group_id = o.group_id and s.group_role = 'stopLoss')
              - case side when 'sell' then 0 else coalesce(((
                  select jsonb_object_agg(p.group_id, p.quantity) from pending_exits(account) p where p.is_stop) ->> o.group_id)::numeric, 0)
-               end, 0)
+               end, o.missing_quantity, 0)
            else live_quantity(o) end as quantity,
            limit_price, stop_price, quote_evidence as quote, requested_quantity, commission as terms, cumulative_quantity as filled,
            null::numeric as counted

@@ -1,5 +1,6 @@
 -- What exits can close of a position at a venue. Null while a booking that a restore has lost, and that may change it, waits for a
 -- decision. What a close has reserved is left out, so brackets make room for it, and get back what it doesn't sell.
+-- So are the sales whose fills are only announced.
 --
 -- A spot position follows fees in its base currency only with the next statement, so what its balance lacks because of fees is taken
 -- off. An account with the cash check can only sell what that balance and its other sells leave.
@@ -18,7 +19,8 @@ begin
     return null;
   end if;
   closes := reserved_for_closes(account, traded, held_side, at_venue);
-  select coalesce(there, 0) - closes.reserved as there into held
+  select coalesce(there, 0) - closes.reserved
+         - (select coalesce(sum(quantity), 0) from announced_sales(account, traded, held_side, at_venue)) as there into held
   from held_against(account, traded, case held_side when 'buy' then 'sell' else 'buy' end, at_venue);
   select trunc(coalesce(b.balance, 0) / t.multiplier, 18) as balance, round(-coalesce(b.fees, 0) / t.multiplier, 18) as fees into base
   from instrument_terms t left join balances b on b.account_id = account and b.currency = t.base_currency

@@ -15,16 +15,17 @@ begin
   from order_groups g, lateral (select case g.side when 'buy' then -1 else 1 end as sign) s, lateral (
     select min(o.client_order_id) as first_order,
            sum(o.cumulative_quantity) filter (where o.group_role = 'entry') as entered,
-           coalesce(sum(o.cumulative_quantity + case when is_open then 0 else coalesce(o.missing_quantity, 0) end)
+           coalesce(sum(o.cumulative_quantity + coalesce(o.missing_quantity, 0))
              filter (where o.group_role <> 'entry'), 0) as exited,
-           coalesce(sum(live_quantity(o)) filter (where o.group_role = 'stopLoss'), 0) as stops,
-           coalesce(sum(live_quantity(o)) filter (where o.group_role = 'takeProfit'), 0) as profits,
+           coalesce(sum(working) filter (where o.group_role = 'stopLoss'), 0) as stops,
+           coalesce(sum(working) filter (where o.group_role = 'takeProfit'), 0) as profits,
            max(sign * coalesce(o.limit_price, o.stop_price)) filter (where o.group_role <> 'entry') as price,
            g.request ? 'stopLoss' and max(o.id) filter (where o.group_role = 'stopLoss')
              is not distinct from max(o.id) filter (where o.group_role = 'stopLoss' and goes_on) as has_stop,
            g.request ? 'takeProfit' and max(o.id) filter (where o.group_role = 'takeProfit')
              is not distinct from max(o.id) filter (where o.group_role = 'takeProfit' and goes_on) as has_profit
     from orders o, lateral (select o.status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED') as is_open) state,
+    lateral (select greatest(live_quantity(o) - coalesce(o.missing_quantity, 0), 0) as working) untraded,
     -- The order works, or gets a successor: it was filled, the group has cancelled it, or it didn't reach the venue.
     lateral (select case when is_open or o.status = 'FILLED' then true when is_cancelled_exit(o) then false else
                o.venue_reports -> 'answers' ? 'FILLED' or g.progress #> '{state,cancelled}' ? o.client_order_id

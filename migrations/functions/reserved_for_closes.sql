@@ -18,11 +18,12 @@ begin
     where coalesce(o.venue, 'main') = at_venue;
     ordered := ordered + sales.live;
     reserved := reserved + greatest(0, sales.fillable, case when c.reason is null and c.stored_in is not null and now() < c.lapses_at then
-      -- A bracket takes off the announced fills of its exits by itself.
+      -- A bracket takes off the announced fills of its exits by itself, and held_for_exits those of other orders.
       unsold_quantity(c, at_venue) - (
         select coalesce(sum(missing_quantity), 0) from orders
         where account_id = account and missing_quantity is not null and symbol = traded and side = c.side
-          and coalesce(venue, 'main') = at_venue and group_role in ('stopLoss', 'takeProfit')) end);
+          and coalesce(venue, 'main') = at_venue and group_role in ('stopLoss', 'takeProfit'))
+      - (select coalesce(sum(quantity), 0) from announced_sales(account, traded, held_side, at_venue)) end);
   end loop;
 end
 $body$;

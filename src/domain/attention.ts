@@ -1,6 +1,7 @@
 import { isCancelRefusal, OPERATOR_END, type Execution } from './execution';
+import { lacksFills } from './missing-fills';
 import { isTerminal, type OrderStatus } from './order';
-import { isAfterEnd, lacksFills, type OrderFacts, type OrderState } from './order-state';
+import { isAfterEnd, type OrderFacts, type OrderState } from './order-state';
 
 /**
  * Why an operator should look at an order, oldest reason first, but `may_be_live` before all. Each lasts until its cause
@@ -144,8 +145,9 @@ function overfill({ overfilled }: OrderState): Attention {
   return overfilled ? [REASONS.overfilled] : [];
 }
 
-function missingFills(order: OrderFacts, { cumulativeQuantity }: Execution): Attention {
-  return cumulativeQuantity !== undefined && lacksFills(order) ? [REASONS.fills_missing] : [];
+function missingFills(order: OrderFacts, { cumulativeQuantity, orderStatus }: Execution): Attention {
+  const statesTotal = cumulativeQuantity !== undefined || orderStatus === 'FILLED';
+  return statesTotal && lacksFills(order) ? [REASONS.fills_missing] : [];
 }
 
 function questions(before: WatchedOrder, after: WatchedOrder, execution: Execution): Attention {

@@ -1,3 +1,4 @@
+import type { Amendment, ReportedFill } from './amendment';
 import { decimal, ZERO, type Decimal } from './decimal';
 import type { Execution, ReportedStatus } from './execution';
 import { isTerminal, type OrderStatus } from './order';
@@ -21,6 +22,8 @@ export interface VenueReports {
   readonly venueOrderId?: VenueOrderId;
   /** How much the venue says that it has filled in total. Decimal text. */
   readonly filledQuantity?: string;
+  /** The venue's time of that total. Releases up to 0.8.0 drop it. */
+  readonly filledAt?: string;
 }
 
 type EndReport = 'CANCELLED' | 'EXPIRED' | 'REJECTED';
@@ -56,7 +59,7 @@ export function reportOf(execution: Execution, terms?: ConfirmedTerms): VenueRep
     ...(isEnd(type) ? { ends: { [type]: report } } : {}),
     ...(orderStatus === undefined ? {} : { answers: { [orderStatus]: report } }),
     ...(terms === undefined ? {} : { replacement: terms }),
-    ...(filledQuantity === undefined ? {} : { filledQuantity }),
+    ...(filledQuantity === undefined ? {} : { filledQuantity, filledAt: at }),
     ...venueOrderIdOf(execution),
   };
 }
@@ -100,7 +103,6 @@ export function mergeReports(a: VenueReports, b: VenueReports): VenueReports {
     sortable(at),
     id,
   ]);
-  const filledQuantity = larger(a.filledQuantity, b.filledQuantity);
   return {
     ...(isKnown ? { isKnown } : {}),
     ...(isOverdue ? { isOverdue } : {}),
@@ -108,13 +110,22 @@ export function mergeReports(a: VenueReports, b: VenueReports): VenueReports {
     ...(answers === undefined ? {} : { answers }),
     ...(replacement === undefined ? {} : { replacement }),
     ...(venueOrderId === undefined ? {} : { venueOrderId }),
-    ...(filledQuantity === undefined ? {} : { filledQuantity }),
+    ...largerTotal(a, b),
   };
 }
 
-function larger(a: string | undefined, b: string | undefined): string | undefined {
-  if (a === undefined || b === undefined) return a ?? b;
-  return decimal(a).gt(b) ? a : b;
+/** Of two equal totals, the later one counts. */
+function largerTotal(a: VenueReports, b: VenueReports): VenueReports {
+  if (a.filledQuantity === undefined) return totalOf(b);
+  if (b.filledQuantity === undefined) return totalOf(a);
+  const direction = decimal(a.filledQuantity).cmp(b.filledQuantity);
+  const isFirst = direction === 0 ? sortable(a.filledAt ?? '') > sortable(b.filledAt ?? '') : direction > 0;
+  return totalOf(isFirst ? a : b);
+}
+
+function totalOf({ filledQuantity, filledAt }: VenueReports): VenueReports {
+  if (filledQuantity === undefined) return {};
+  return filledAt === undefined ? { filledQuantity } : { filledQuantity, filledAt };
 }
 
 function mergeLatest<K extends string>(
@@ -156,7 +167,7 @@ export interface OrderFacts {
   readonly requestedQuantity: Decimal | null;
   /** The sum of what the fills count for. */
   readonly cumulativeQuantity: Decimal;
-  /** Absent if no fill is amended. It only matters, and is only looked up, once the venue has answered FILLED. */
+  /** Absent if no fill is amended. It only matters, and is only looked up, if the venue `statesTrades`. */
   readonly amended?: AmendedFills | undefined;
 }
 
@@ -166,6 +177,13 @@ export interface AmendedFills {
   readonly tradedQuantity: Decimal;
   /** The venue's time of the latest bust or correction, canonical RFC 3339. */
   readonly at: string;
+  /** The amended ones, but for provisional fills, whose bust only makes way for their report. */
+  readonly fills: readonly FillHistory[];
+}
+
+export interface FillHistory {
+  readonly fill: ReportedFill;
+  readonly amendments: readonly Amendment[];
 }
 
 export interface OrderState {
@@ -185,11 +203,6 @@ export function stateOf(order: OrderFacts): OrderState {
     venueOrderId: order.reports.venueOrderId?.id ?? null,
     endReason: reason ?? null,
   };
-}
-
-/** True if the venue has filled more than it has reported yet. */
-export function lacksFills({ reports, cumulativeQuantity }: OrderFacts): boolean {
-  return cumulativeQuantity.lt(reports.filledQuantity ?? '0');
 }
 
 /** The quantity that the venue may still fill. The database function `live_quantity` calculates the same. */
@@ -244,7 +257,7 @@ export function isAfterEnd(
 }
 
 /** The later of a cancel and an expiry, unless the venue has answered after it that it works the order. */
-function reportedEnd(reports: VenueReports): (Decision & Report) | undefined {
+export function reportedEnd(reports: VenueReports): (Decision & Report) | undefined {
   const cancelled = ended('CANCELLED', reports);
   const expired = ended('EXPIRED', reports);
   const end = isLater(expired, cancelled) ? expired : cancelled;
@@ -281,7 +294,7 @@ function ended(
   return { status, at: latest.at, ...(reason === undefined ? {} : { reason }) };
 }
 
-function isLater(a: Report | undefined, b: Report | undefined): boolean {
+export function isLater(a: Report | undefined, b: Report | undefined): boolean {
   if (a === undefined) return false;
   return b === undefined || sortable(a.at) > sortable(b.at);
 }

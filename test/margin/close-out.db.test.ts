@@ -300,6 +300,14 @@ describe('a stop and a close-out in the same second', () => {
     expect((await round(account))[0]).toEqual([`${FIRST} sell 199000`]);
   });
 
+  test('a stop that is called filled after a cancel without a total is not sold again', async () => {
+    const account = await setup();
+    await account.report(STOP, 'CANCELLED');
+    await account.report(STOP, 'STATUS', { orderStatus: 'FILLED' });
+    await advanceDueGroup(market.parts, { accountId: account.accountId, groupId: 'g' });
+    expect((await round(account))[0]).toEqual([]);
+  });
+
   test('a cancel without a total is followed by one status request', async () => {
     const account = await setup();
     await account.report(STOP, 'CANCELLED');

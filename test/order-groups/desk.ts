@@ -223,6 +223,10 @@ export class Desk {
     await this.#report(id, status, status === 'REJECTED' ? {} : { cumulativeQuantity: String(order.filled) });
   }
 
+  async answerStatus(id: string): Promise<void> {
+    await this.#report(id, 'STATUS', { orderStatus: this.orders.get(id)!.status });
+  }
+
   async cancel(id: string): Promise<number> {
     return (await this.tekil.post(`/v1/orders/${id}/cancel`)).status;
   }

@@ -6,6 +6,7 @@ export type Action =
   | 'closePosition'
   | 'offer'
   | 'buyLate'
+  | 'sellLate'
   | 'buyHalf'
   | 'fee'
   | 'amend'
@@ -43,6 +44,9 @@ const CASH = 1_000_000;
 export const MIXES: Readonly<Record<string, Mix>> = {
   'no faults': { actions: [...TRADING, 'cancelStop', 'cancelGroup'], isSmooth: true },
   'busts and late fills': { actions: ['enter', 'sell', 'sell', 'amend', 'amend', 'buyLate', 'bracket'] },
+  'totals before their fills': {
+    actions: ['enter', 'enter', 'bracket', 'exit', 'offer', 'sellLate', 'sellLate', 'closePosition'],
+  },
   'purchases that are booked again': {
     actions: ['buyHalf', 'buyHalf', 'protect', 'rebook', 'rebook', 'sell', 'enter'],
     isSmooth: true,

@@ -1,5 +1,6 @@
 import { decimal, decimalText, ZERO } from '../../src/domain/decimal';
 import type { Execution, ExecutionType, ReportedStatus } from '../../src/domain/execution';
+import { missingQuantity } from '../../src/domain/missing-fills';
 import { isTerminal } from '../../src/domain/order';
 import { inSequence, OWN_REPLACEMENT, type Child } from '../../src/domain/order-groups/children';
 import {
@@ -53,6 +54,7 @@ export class ModelOrder {
   /** What Tekil knows. */
   progress: OrderProgress;
   reportedFills = 0;
+  isAmended = false;
   isCancelledOnRequest = false;
   changedAtMs = 0;
   readonly replacements: (NonNullable<Child['replacement']> & { isResizing: boolean })[] = [];
@@ -67,6 +69,8 @@ export class ModelOrder {
   readonly reports: Report[] = [];
   /** Fills that the venue reports only when it is asked. */
   readonly withheld: Report[] = [];
+  /** Fills that come on a way of their own, so that ends and answers overtake them. */
+  readonly relayed: Report[] = [];
 
   constructor(id: string, role: Role, terms: ChildTerms, placedAtMs: number, isRefused: boolean) {
     this.id = id;
@@ -106,7 +110,9 @@ export class ModelOrder {
       quantity: decimalText(progress.quantity),
       requestedQuantity: progress.requestedQuantity && decimalText(progress.requestedQuantity),
       cumulativeQuantity: decimalText(progress.cumulativeQuantity),
-      missingQuantity: String(Math.max(Number(progress.reports.filledQuantity ?? 0) - this.reportedFills, 0)),
+      missingQuantity: decimalText(
+        missingQuantity({ ...progress, cumulativeQuantity: decimal(String(this.reportedFills)) }),
+      ),
       isCancelledOnRequest: this.isCancelledOnRequest,
       replacement: this.replacements.at(-1) ?? null,
       resizing: this.replacements.findLast(({ isResizing }) => isResizing) ?? null,
@@ -203,9 +209,28 @@ export class GroupModel {
     (isWithheld ? order.withheld : order.reports).push({ type: 'FILL', traded: quantity });
   }
 
+  /** The venue fills an order and ends it. It states the total at once, and the fill waits for `relay`. */
+  fillLate(order: ModelOrder, quantity: number): void {
+    this.fill(order, quantity);
+    order.relayed.push(order.reports.pop()!);
+    if (order.unfilled === 0) {
+      this.#answer(order);
+      return;
+    }
+    order.atVenue.status = 'EXPIRED';
+    const change = { cumulativeQuantity: String(order.atVenue.filled) };
+    order.reports.push(...order.withheld.splice(0), { type: 'EXPIRED', change });
+  }
+
+  relay(order: ModelOrder): void {
+    order.reports.push(...order.relayed.splice(0));
+  }
+
   /** The venue doesn't work a busted quantity of a filled order again. The order's workflow asks about it. */
   bust(order: ModelOrder, quantity: number): void {
     order.atVenue.filled -= quantity;
+    order.isAmended = true;
+    this.relay(order);
     order.reports.push(...order.withheld.splice(0), { type: 'BUST', traded: -quantity });
     if (order.atVenue.status === 'FILLED') order.atVenue.status = 'CANCELLED';
     order.commands.push({ do: 'ask' });

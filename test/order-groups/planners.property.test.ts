@@ -53,6 +53,8 @@ class Walk {
       [25, onAny(({ commands }) => commands.length > 0, model.receive.bind(model))],
       [30, onAny(({ reports }) => reports.length > 0, model.book.bind(model))],
       [8, onAny(isLive, this.#fill.bind(this))],
+      [1.5, onAny((order) => isLive(order) && !order.isAmended, this.#fillLate.bind(this))],
+      [1, onAny(({ relayed }) => relayed.length > 0, model.relay.bind(model))],
       [6, () => (model.nowMs += this.#upTo(40_000))],
       [
         3,
@@ -90,6 +92,10 @@ class Walk {
     this.model.fill(order, quantity, isWithheld);
   }
 
+  #fillLate(order: ModelOrder): void {
+    this.model.fillLate(order, this.#random() < 0.5 ? order.unfilled : this.#upTo(order.unfilled));
+  }
+
   #bust(order: ModelOrder): void {
     this.model.bust(order, this.#upTo(order.atVenue.filled));
   }
@@ -124,6 +130,9 @@ class Walk {
   rest(): void {
     const { model } = this;
     Object.assign(model.habits, { rejectsNew: false, losesNew: false, rejectsReplace: false });
+    model.settle();
+    checkBeforeLateFills(model);
+    for (const order of model.orders) model.relay(order);
     for (let round = 0; round < 50; round += 1) {
       model.settle();
       const slices = model.orders.filter(({ role, unfilled }) => role === 'slice' && unfilled > 0);
@@ -147,6 +156,15 @@ function checkAlways({ model, ordersAtCancel }: Walk): void {
     check(most <= 100, `${role} can trade ${most}`);
   }
   check(model.orders.length <= (ordersAtCancel ?? Infinity), 'an order follows the cancel');
+}
+
+/** Everything but the relayed fills has arrived. No exit may close what the venue has stated as closed. */
+function checkBeforeLateFills({ orders }: GroupModel): void {
+  const entered = orders.find(({ role }) => role === 'entry')?.atVenue.filled ?? 100;
+  const exits = orders.filter(({ role }) => isExit(role));
+  const open = exits.reduce((rest, { atVenue }) => rest - atVenue.filled, entered);
+  for (const { id, unfilled } of exits)
+    check(unfilled <= Math.max(open, 0), `${id} has ${unfilled} of ${open} before the late fills`);
 }
 
 function checkTwapAtRest({ model }: Walk): void {

@@ -6,8 +6,8 @@ import { sum } from './due-stops';
 const STEPS = 10;
 
 /** What the venue can still sell. The two exits of a bracket count once. */
-function sellable(desk: Desk): number {
-  const sells = [...desk.orders.values()].filter(({ side }) => side === 'sell');
+function sellable(desk: Desk, counts: (order: VenueOrder) => boolean = () => true): number {
+  const sells = [...desk.orders.values()].filter((order) => order.side === 'sell' && counts(order));
   const of = (group: string | null, kind: string | null) =>
     sum(sells.filter(({ groupId, role }) => groupId === group && role === kind).map(unfilled));
   const groups = [...new Set(sells.map(({ groupId }) => groupId))];
@@ -68,4 +68,27 @@ export async function closeAtRandom(desk: Desk, random: () => number, log: strin
   assert(closing.sales.length <= 1 && sold <= quantity && desk.held >= 0, `the close has sold ${sold}`);
   assert(filledQuantity === String(sold), `the close says that it has sold ${filledQuantity}`);
   assert(status !== 'DONE' || desk.held <= before - quantity, 'the close is done too early');
+}
+
+/** A sell trades, and the venue states its total long before the fill arrives. A close may run out of time meanwhile. */
+export async function sellLate(desk: Desk, random: () => number, log: string[]): Promise<void> {
+  const sells = [...desk.orders.values()].filter((each) => each.side === 'sell' && unfilled(each) > 0);
+  const order = sells[Math.floor(random() * sells.length)];
+  if (order === undefined || unfilled(order) > desk.held) return;
+  const isWhole = order.role === 'stopLoss' || random() < 0.5;
+  const { quantity } = await desk.fill(order.id, Math.ceil(unfilled(order) * (isWhole ? 1 : random())), true);
+  const closing = new Closing(desk, { closeId: `late${log.length}`, cancelOrders: true });
+  const isClosing = random() < 0.5 && (await closing.send()).status === 'OPEN';
+  log.push(`  ${order.id} ${quantity}, ${order.status}${isClosing ? ', with a close' : ''}`);
+  if (random() < 0.5) await desk.plan();
+  await (order.status === 'FILLED' ? desk.answerStatus(order.id) : desk.end(order.id));
+  if (isClosing) {
+    await closing.step();
+    await closing.passDeadline();
+    await closing.finish();
+  }
+  await desk.rest();
+  const exits = sellable(desk, ({ role }) => role !== null);
+  assert(exits <= desk.held, `the exits can sell ${exits} of ${desk.held}`);
+  await desk.bookLateReports();
 }

@@ -3,7 +3,7 @@ import { Desk, unfilled, type Trade, type VenueOrder } from './desk';
 import { findOversized, keptBy, reinstate, roundDown, sum, type Group } from './due-stops';
 import { MIXES, type Mix } from './mixes';
 import { BRACKET, quoteAt, setGate } from './played-venues';
-import { closeAtRandom } from './random-closes';
+import { closeAtRandom, sellLate } from './random-closes';
 
 /** A random day of one position with brackets. Everything is judged by the venue's ledger and by what operators are shown. */
 
@@ -61,6 +61,7 @@ class Walk {
         await desk.rest();
         await desk.bookLateReports();
       },
+      sellLate: () => this.#atRest(() => sellLate(desk, this.#random, this.log)),
       buyHalf: () => desk.order(id, 100).then(() => desk.fill(id, 50)),
       rebook: () => this.#atRest(() => this.#rebook()),
       cancelSells: () => this.#cancelSells(id),

@@ -143,9 +143,13 @@ export class OrderModel {
         decimal(quantity),
       ),
     );
+    const fills = [...byFill].map(([executionId, amendments]) => {
+      const { quantity = '', price = '' } = this.#fills.get(executionId)!;
+      return { fill: { executionId, quantity: decimal(quantity), price: decimal(price) }, amendments };
+    });
     return at === undefined
       ? undefined
-      : { at, tradedQuantity: largest.reduce((sum, each) => sum.plus(each), ZERO) };
+      : { at, fills, tradedQuantity: largest.reduce((sum, each) => sum.plus(each), ZERO) };
   }
 
   #totals(): Totals {

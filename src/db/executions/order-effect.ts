@@ -3,12 +3,15 @@ import { REASONS, withQuarantined, withReasons } from '../../domain/attention';
 import type { HashedExecution } from '../../domain/content-hash';
 import { decimalText } from '../../domain/decimal';
 import type { Execution } from '../../domain/execution';
+import { statesTrades } from '../../domain/missing-fills';
 import { attentionWithOldReports, raisesDoubt } from '../../domain/old-reports';
 import type { OrderTerms } from '../../domain/order';
 import { advanceOrder, refusedCancelOf, type OrderProgress } from '../../domain/order-progress';
+import { reportOf } from '../../domain/order-state';
 import { isFarAhead } from '../../domain/trading-day';
+import { findAmendedFills } from '../orders/amended-fills';
 import { isOversold, showsLateEntry, showsSecondVenue, storeAttention } from '../orders/attention';
-import { findAmendedFills, type LockedOrder, type OrderEvent } from '../orders/order-updates';
+import type { LockedOrder, OrderEvent } from '../orders/order-updates';
 import { statusRequestOf, storeCommands } from '../orders/planned-commands';
 import { applyReplacementAnswers, type ReplacementAnswers } from '../orders/replacement-answers';
 import type { PoolClient } from '../pool';
@@ -116,9 +119,7 @@ async function withLookups(
   executions: readonly Execution[],
   booked: BookedFills,
 ): Promise<LockedOrder> {
-  const isCalledFilled =
-    order.reports.answers?.FILLED !== undefined ||
-    executions.some(({ orderStatus }) => orderStatus === 'FILLED');
+  const hasTotal = statesTrades(order.reports) || executions.some((each) => statesTrades(reportOf(each)));
   const isAtTwoVenues = await showsSecondVenue(connection, order, executions);
   const isCopied = await hasCopiedFill(connection, order, executions, booked);
   const isMisdated = executions.some(
@@ -131,7 +132,7 @@ async function withLookups(
   ];
   return {
     ...order,
-    amended: isCalledFilled ? await findAmendedFills(connection, order) : undefined,
+    amended: hasTotal ? await findAmendedFills(connection, order) : undefined,
     attention: withReasons(order.attention, ...reasons),
   };
 }

@@ -1,13 +1,13 @@
 import { assert } from '../../domain/assert';
 import { decimal, decimalText } from '../../domain/decimal';
+import { missingQuantity, statesTrades } from '../../domain/missing-fills';
 import type { OrderKey, Side } from '../../domain/order';
 import type { Role } from '../../domain/order-groups/group';
 import type { OrderProgress } from '../../domain/order-progress';
-import type { AmendedFills } from '../../domain/order-state';
-import { canonicalTimestamp } from '../../domain/timestamp';
 import { MAIN_VENUE } from '../../domain/venue';
 import { withNamedParameters } from '../named-parameters';
-import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+import { allRows, type PoolClient } from '../pool';
+import { findAmendedFills } from './amended-fills';
 import { rebuildReports } from './earlier-orders';
 
 /** An order's row, locked until the transaction ends. */
@@ -93,9 +93,9 @@ async function completeOrder(connection: PoolClient, raw: RawLockedOrder): Promi
     reportedThrough < order.lastEventSequence
       ? { ...order, ...(await rebuildReports(connection, key)) }
       : order;
-  return complete.reports.answers?.FILLED === undefined
-    ? complete
-    : { ...complete, amended: await findAmendedFills(connection, key) };
+  return statesTrades(complete.reports)
+    ? { ...complete, amended: await findAmendedFills(connection, key) }
+    : complete;
 }
 
 /** Locks an order that was accepted before. Its row is never deleted. */
@@ -103,26 +103,6 @@ export async function lockAcceptedOrder(connection: PoolClient, key: OrderKey): 
   const order = await lockOrder(connection, key);
   assert(order !== undefined, 'an accepted order has a row');
   return order;
-}
-
-/** See `OrderFacts.amended`. */
-export async function findAmendedFills(
-  queryable: Queryable,
-  key: OrderKey,
-): Promise<AmendedFills | undefined> {
-  const row = await firstRow<{ quantity: string; at: string }>(queryable, {
-    text: `
-      select sum(greatest(f.quantity, a.quantity))::text as "quantity", ${rfc3339('max(a.executed_at)')} as "at"
-      from fills f, lateral (
-        select max(quantity) as quantity, max(executed_at) as executed_at from fill_amendments
-        where source = f.source and root_execution_id = f.execution_id
-          and account_id = f.account_id and client_order_id = f.client_order_id) a
-      where f.account_id = $1::text and f.client_order_id = $2::text
-      having count(a.executed_at) > 0`,
-    values: [key.accountId, key.clientOrderId],
-  });
-  if (row === undefined) return undefined;
-  return { tradedQuantity: decimal(row.quantity), at: canonicalTimestamp(row.at) ?? row.at };
 }
 
 const UPDATE_ORDER = withNamedParameters({
@@ -135,9 +115,7 @@ const UPDATE_ORDER = withNamedParameters({
           limit_price = @limitPrice::numeric, stop_price = @stopPrice::numeric,
           cumulative_quantity = @cumulativeQuantity::numeric, cumulative_cost = @cumulativeCost::numeric,
           overfilled = @overfilled::boolean, venue_reports = @reports::jsonb,
-          missing_quantity = case when @reportedQuantity::numeric > @cumulativeQuantity::numeric then (
-            select nullif(greatest(@reportedQuantity::numeric - coalesce(sum(f.quantity), 0), 0), 0) from fills f
-            where f.account_id = @accountId::text and f.client_order_id = @clientOrderId::text) end,
+          missing_quantity = nullif(@missingQuantity::numeric, 0),
           attention = (@attention::text[])[1], further_attention = (@attention::text[])[2:],
           cancel_attempt = @cancelAttempt::integer, cancel_rejections = @cancelRejections::integer,
           unanswered_cancels = @unansweredCancels::integer,
@@ -174,7 +152,7 @@ export async function updateOrder(
       cumulativeCost: decimalText(progress.cumulativeCost),
       overfilled: progress.overfilled,
       reports: JSON.stringify(progress.reports),
-      reportedQuantity: progress.reports.filledQuantity,
+      missingQuantity: decimalText(missingQuantity(progress)),
       attention: progress.attention,
       cancelAttempt: progress.cancelAttempt,
       cancelRejections: progress.cancelRejections,

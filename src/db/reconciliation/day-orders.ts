@@ -6,7 +6,7 @@ import { summariseTimeline, type TimelineEvent } from '../../domain/order-timeli
 import { canonicalTimestamp } from '../../domain/timestamp';
 import { ACCEPTED_TERMS, type OrderTimeline } from '../orders/earlier-orders';
 import { IS_OPEN } from '../orders/open-orders';
-import { findAmendedFills } from '../orders/order-updates';
+import { findAmendedFills } from '../orders/amended-fills';
 import { allRows, rfc3339, type Queryable } from '../pool';
 import type { Span } from './day-entries';
 

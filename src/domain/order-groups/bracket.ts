@@ -1,6 +1,14 @@
 import { REASONS, type Attention } from '../attention';
 import { decimalText, largest, ZERO, type Decimal } from '../decimal';
-import { filledBy, isOpen, isWorking, unfilledBy, wasRejected, type Child } from './children';
+import {
+  awaitsOnlyFills,
+  filledBy,
+  isOpen,
+  isWorking,
+  unfilledBy,
+  wasRejected,
+  type Child,
+} from './children';
 import { exitsOf, isMissing, isRejected, planExit, type Exit } from './exits';
 import { isLive, type GroupStatus } from './group';
 import { quantitiesOf, type Quantities } from './open-quantity';
@@ -26,7 +34,10 @@ export function planBracket(situation: Situation): Plan {
   const plans = exits.map((exit) =>
     planExit(situation, exit, open, { mayGrow, mayPlace: mayPlace(situation, bracket, exit) }),
   );
-  const exitSteps = plans.flatMap(({ steps }) => steps);
+  const filled = new Set(situation.children.filter(awaitsOnlyFills).map((child) => child.clientOrderId));
+  const exitSteps = plans
+    .flatMap(({ steps }) => steps)
+    .filter((step) => step.do === 'place' || !filled.has(step.clientOrderId));
   const status = statusOf(bracket, situation.children);
   const doubts = doubtsAbout(situation);
   const times = mayGrow ? plans.map(({ wakeAtMs }) => wakeAtMs) : [situation.nowMs + ROOM_PAUSE_MS];

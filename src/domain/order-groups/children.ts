@@ -83,6 +83,11 @@ export function wasRejected({ status, reports }: Child): boolean {
   return status === 'REJECTED' && reports.isKnown !== true && reports.ends?.REJECTED !== undefined;
 }
 
+/** True if the order is only open because its fills are late. The venue would refuse any command for it. */
+export function awaitsOnlyFills(child: Child): boolean {
+  return child.missingQuantity !== '0' && child.requestedQuantity === null && unfilledOf(child).lte(ZERO);
+}
+
 /** What the orders have traded, including fills that are only announced. */
 export function tradedBy(children: readonly Child[]): Decimal {
   return sum(children, (child) => decimal(child.cumulativeQuantity).plus(child.missingQuantity));

@@ -1,0 +1,149 @@
+import { findAttention, markOrderSeen } from '../../src/db/orders/attention';
+import { endOrder } from '../../src/db/executions/end-order';
+import { REASONS } from '../../src/domain/attention';
+import { TESTER } from '../support/author';
+import { Closing } from './closing';
+import { Desk } from './desk';
+import { api, BRACKET, SHORT } from './played-venues';
+
+let desk: Desk;
+afterEach(() => desk.close());
+
+async function setup(bracket = {}, account = {}, entered?: number): Promise<void> {
+  desk = await Desk.open(account);
+  await desk.enter({ ...BRACKET, ...bracket }, entered);
+}
+
+/** The venue fills an order, and only its answer to a status request says so. */
+async function callFilled(id: string): Promise<void> {
+  await desk.fill(id, undefined, true);
+  await desk.answerStatus(id);
+}
+
+async function bookLateFills(): Promise<void> {
+  await desk.bookLateReports();
+  await desk.rest();
+}
+
+const keyOf = (clientOrderId: string) => ({ accountId: desk.tekil.accountId, clientOrderId });
+const attentionOf = (id: string) => findAttention(api.pool, keyOf(id));
+
+describe.each([
+  ['a long position', {}, {}],
+  ['a short position', SHORT, {}],
+  ['a cash account', {}, { symbol: 'COIN', cash: 20_000 }],
+  ['a trailing stop', { stopLoss: { stopPrice: '95', trailingDistance: '5' } }, {}],
+])('with %s', (_, bracket, account) => {
+  test('no stop comes back after a close if the take profit is called filled', async () => {
+    await setup(bracket, account);
+    const closing = new Closing(desk);
+    await closing.send();
+    await desk.plan();
+    await callFilled('g:tp:1');
+    await closing.step();
+    await closing.passDeadline();
+    expect(await closing.finish()).toMatchObject({ status: 'INCOMPLETE', orders: [] });
+    expect([desk.resting(), await attentionOf('g:entry:1')]).toEqual([{}, []]);
+    await bookLateFills();
+    expect([desk.held, desk.orders.size, await attentionOf('g:tp:1')]).toEqual([0, 3, []]);
+  });
+
+  test('an exit that is called filled is left alone, and the other one is cancelled', async () => {
+    await setup(bracket, account);
+    await callFilled('g:sl:1');
+    await desk.rest();
+    expect([desk.resting('takeProfit'), await attentionOf('g:sl:1')]).toEqual([{}, [REASONS.fills_missing]]);
+  });
+});
+
+test('an entry that is called filled enlarges no exit', async () => {
+  await setup({}, {}, 60);
+  await callFilled('g:entry:1');
+  await desk.rest();
+  expect(desk.resting()).toEqual({ 'g:sl:1': 60 });
+});
+
+test('what an exit has announced and what the other one covers both count against a reduce-only order', async () => {
+  await setup({}, {}, 60);
+  await callFilled('g:tp:1');
+  await desk.fill('g:entry:1');
+  await desk.trade('more', 10);
+  await desk.tekil.account.setRule({ state: 'REDUCE_ONLY' });
+  await desk.rest();
+  expect(desk.resting()).toEqual({ 'g:sl:1': 40 });
+  expect([await desk.order('a', -11), await desk.order('b', -10)]).toEqual(['REDUCE_ONLY', undefined]);
+});
+
+test('a bust before the end hides no late fill', async () => {
+  await setup();
+  await desk.amend(await desk.fill('g:tp:1', 20));
+  await desk.fill('g:tp:1', 30, true);
+  await desk.end('g:tp:1');
+  await desk.rest();
+  expect(desk.resting()).toEqual({ 'g:sl:1': 70 });
+});
+
+test('the stop comes back if an operator ends the order that was called filled', async () => {
+  await setup();
+  await callFilled('g:tp:1');
+  await desk.rest();
+  await endOrder(api.pool, keyOf('g:tp:1'), TESTER);
+  await desk.rest();
+  expect(desk.resting()).toEqual({ 'g:sl:2': 100 });
+});
+
+describe.each([
+  ['is called filled', -30, () => callFilled('sell')],
+  ['ends with a total', -50, () => desk.fill('sell', 30, true).then(() => desk.end('sell'))],
+])('another sell that %s', (_, quantity, announce) => {
+  async function sell(): Promise<void> {
+    await setup();
+    await desk.order('sell', quantity);
+    await announce();
+    await desk.rest();
+    expect(desk.resting()).toEqual({ 'g:sl:1': 70 });
+  }
+
+  test('is taken off the exits once', async () => {
+    await sell();
+    await bookLateFills();
+    expect([desk.resting(), await desk.attention()]).toEqual([{ 'g:sl:1': 70 }, []]);
+  });
+
+  test('keeps the stop smaller only while it has attention', async () => {
+    await sell();
+    await markOrderSeen(api.pool, keyOf('sell'), REASONS.fills_missing, TESTER);
+    await desk.rest();
+    expect(desk.resting()).toEqual({ 'g:sl:1': 100 });
+  });
+
+  test('leaves room for the next stop of a cash account', async () => {
+    await setup({}, { cash: 20_000 }, 60);
+    await desk.trade('more', 50);
+    await desk.order('sell', quantity);
+    await announce();
+    await desk.fill('g:entry:1', 10);
+    await desk.end('g:entry:1');
+    await desk.rest();
+    expect(desk.resting()).toEqual({ 'g:sl:1': 70 });
+  });
+
+  test('is not reserved again for a close', async () => {
+    await setup();
+    await new Closing(desk, { quantity: '40' }).send();
+    await desk.order('sell', quantity);
+    await announce();
+    await desk.rest();
+    expect(desk.resting()).toEqual({ 'g:sl:1': 60 });
+  });
+});
+
+test('the sale of a close that is called filled is taken off the exits once', async () => {
+  await setup();
+  const closing = new Closing(desk, { quantity: '40' });
+  await closing.send();
+  await closing.step();
+  await callFilled('close:c:1');
+  await closing.step();
+  expect([desk.resting(), closing.sales.length]).toEqual([{ 'g:sl:1': 60 }, 1]);
+});
