@@ -83,6 +83,26 @@ test('a bust before the end hides no late fill', async () => {
   expect(desk.resting()).toEqual({ 'g:sl:1': 70 });
 });
 
+test('a sale beside the announced fill of an exit shrinks the stop, and the bracket comes to rest', async () => {
+  await setup();
+  await desk.fill('g:tp:1', 30, true);
+  await desk.end('g:tp:1');
+  await desk.rest();
+  await desk.trade('sell', -20);
+  await desk.rest();
+  expect(desk.resting()).toEqual({ 'g:sl:1': 50 });
+});
+
+test('a younger bracket does not count on what the exit of an older one has announced', async () => {
+  await setup();
+  await desk.enter({ ...BRACKET, groupId: 'h' });
+  await callFilled('g:tp:1');
+  await desk.rest();
+  await desk.trade('sell', -20);
+  await desk.rest();
+  expect(desk.resting()).toEqual({ 'h:sl:1': 80 });
+});
+
 test('the stop comes back if an operator ends the order that was called filled', async () => {
   await setup();
   await callFilled('g:tp:1');

@@ -174,7 +174,11 @@ async function wakeForPosition(queryable: Queryable, keys: readonly GroupKey[]):
   });
 }
 
-const OPEN = `g.progress ->> 'openQuantity'`;
+/** The part of the booked position that a bracket has. That still contains what its exits have only announced. */
+const OPEN = `trim_scale((g.progress ->> 'openQuantity')::numeric + (
+  select coalesce(sum(missing_quantity), 0)
+  from (select * from orders where account_id = g.account_id and missing_quantity is not null offset 0) o
+  where o.group_id = g.group_id and o.group_role <> 'entry'))::text`;
 
 /** Wakes the brackets whose share of a position has become too small, and the groups whose position was split or renamed. */
 export async function wakeByPositions(queryable: Queryable): Promise<void> {

@@ -53,7 +53,7 @@ export function planBracket(situation: Situation): Plan {
       cancelled: ownCancels(situation, exits, exitSteps),
     },
     steps: [...exitSteps, ...cancelling(entry !== undefined && endsEntry(bracket) ? [entry] : [])],
-    claimedQuantity: decimalText(claims(bracket) ? largest(open, ZERO) : ZERO),
+    claimedQuantity: decimalText(claimOf(bracket)),
     nextStep: NEXT_STEPS[status],
     wakeAtMs: earliest([...times, doubts.wakeAtMs]),
     wakePrice: plans[0]?.wakePrice,
@@ -104,6 +104,13 @@ function stopOf(exits: readonly Exit[]): Exit | undefined {
 function protectedBy(stop: Exit | undefined): Decimal {
   if (stop === undefined) return ZERO;
   return largest(unfilledBy([...stop.parts, ...stop.orders.slice(-1).filter(isWorking)]), ZERO);
+}
+
+/** The booked position still contains what the exits have only announced. */
+function claimOf(bracket: Bracket): Decimal {
+  const { exits, exited, open } = bracket;
+  const announced = exited.minus(filledBy(exits.flatMap(({ orders }) => orders)));
+  return claims(bracket) ? largest(open.plus(announced), ZERO) : announced;
 }
 
 /** A bracket without a working or coming exit leaves its position to younger groups. */
