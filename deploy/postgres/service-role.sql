@@ -21,6 +21,8 @@ $$;
 
 revoke all on all tables in schema public from tekil_service;
 grant usage on schema public to tekil_service;
+-- "tekil status" compares them with their tables.
+grant select on all sequences in schema public to tekil_service;
 grant select, insert, update on all tables in schema public to tekil_service;
 grant delete on processed_events, idempotency_keys, duplicates, parked_executions, statement_trades, quote_minutes,
   content_trades, statement_amounts, order_repairs, pending_cancels, early_cancels, group_wakes, group_commands, venue_backlogs,
@@ -48,9 +50,12 @@ begin
     from pg_class c join pg_attribute a on a.attrelid = c.oid
     where c.relname = 'reports' and a.attname = 'digest'
       and not (has_schema_privilege('tekil_service', c.relnamespace, 'usage')
-               and has_table_privilege('tekil_service', c.oid, 'select'))
+               and has_table_privilege('tekil_service', c.oid, 'select')
+               and not exists (select from pg_sequence q join pg_class s on s.oid = q.seqrelid
+                               where s.relnamespace = c.relnamespace and not has_sequence_privilege('tekil_service', q.seqrelid, 'select')))
   loop
-    grants := format('grant usage on schema %1$s to %2$s; grant select on %1$s.orders, %1$s.commands, %1$s.reports to %2$s',
+    grants := format('grant usage on schema %1$s to %2$s; grant select on %1$s.orders, %1$s.commands, %1$s.reports to %2$s; '
+                     'grant select on all sequences in schema %1$s to %2$s',
                      journal.name, 'tekil_service');
     if journal.is_ours then
       execute grants;

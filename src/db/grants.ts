@@ -5,7 +5,7 @@ import { allRows, type Queryable } from './pool';
 
 const ROLE_FILE = join(packageRoot(), 'deploy', 'postgres', 'service-role.sql');
 const TABLE_RULE =
-  /^(grant|revoke)\s+([\w, ()]+?)\s+on\s+(?!schema\b)([^;]+?)\s+(?:to|from)\s+tekil_service;/gm;
+  /^(grant|revoke)\s+([\w, ()]+?)\s+on\s+(?!schema\b|all sequences\b)([^;]+?)\s+(?:to|from)\s+tekil_service;/gm;
 /** A privilege on one column, such as `update (is_published)`. */
 const COLUMN_PRIVILEGE = /(?<=^grant )\w+ \(\w+\)/gm;
 

@@ -88,6 +88,10 @@ describe('sequences that have started again', () => {
     expect(await startJournal()).toEqual([]);
   });
 
+  test('are seen with the role of the processes', async () => {
+    expect(await checkPostgres(service, service)).toMatchObject([OK, ...failures]);
+  });
+
   test("count as unchecked without a grant, but the adapter's user sees those of its journal", async () => {
     await database.pool.query('revoke all on all sequences in schema public, venue from tekil_service');
     const unchecked = { state: 'pending', detail: expect.stringContaining('run service-role.sql') as string };
