@@ -52,6 +52,7 @@ async function startTekil(): Promise<Reader> {
         duplicates.add(execution);
       },
       quarantine: never,
+      storeCheckAnswers: () => Promise.resolve(),
       publishDeadLetters: never,
       unavailableServer: () => undefined,
     },

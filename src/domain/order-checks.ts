@@ -44,6 +44,8 @@ export interface Verdict {
   /** True if the venue works the order, and has filled no more than is booked. */
   readonly isConfirmed?: boolean;
   readonly needsRequest?: boolean;
+  /** True if the difference has just been concluded. Its reason counts even if an operator has seen the same one before. */
+  readonly isNews?: boolean;
 }
 
 export interface CheckTurn {
@@ -67,7 +69,7 @@ const WAITS = {
 
 export function judgeCheck(order: CheckedOrder, turn: CheckTurn): Verdict {
   const stated = reliablePart(order);
-  if (stated.status === 'LIVE' && !differs(stated, order)) return { difference: null, isConfirmed: true };
+  if (confirms(stated, order)) return { difference: null, isConfirmed: true };
   const difference = differenceOf(stated, order, turn.nowMs);
   if (difference === null) return { difference };
   if (difference.isConcluded === true)
@@ -75,6 +77,12 @@ export function judgeCheck(order: CheckedOrder, turn: CheckTurn): Verdict {
   return lacksReports(difference.stated, order)
     ? pursueReports(difference, order, turn)
     : pursueUnknown(difference, order, turn);
+}
+
+/** A lower total doesn't take back an earlier one, unless a booked bust or correction explains it. */
+function confirms({ status, total }: StatedOrder, { filled, everFilled, difference }: CheckedOrder): boolean {
+  const earlier = difference?.stated.total ?? '0';
+  return status === 'LIVE' && decimal(total).lte(filled) && decimal(earlier).lte(everFilled);
 }
 
 function reliablePart({ answer, isCrossed, wasMarketClosed }: CheckedOrder): StatedOrder {
@@ -138,7 +146,8 @@ function pursueReports(difference: Difference, order: CheckedOrder, turn: CheckT
   if (!isOverdue) return { difference };
   const isUnexplained = differs(stated, { ...order, filled: order.everFilled });
   const reason = isUnexplained ? CHECK_REASONS.differs : undefined;
-  return { difference: { ...difference, isConcluded: requestedAtMs !== undefined, reason } };
+  const isConcluded = requestedAtMs !== undefined;
+  return { difference: { ...difference, isConcluded, reason }, isNews: isConcluded };
 }
 
 /** A status request would only get the same answer, and an adapter may end the order for it. */

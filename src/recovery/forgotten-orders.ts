@@ -1,5 +1,6 @@
 import type { KafkaMessage } from 'kafkajs';
 import { randomUUID } from 'node:crypto';
+import { checkCommand } from '../contracts/order-check';
 import { ORIGIN_HEADER, orderOrigin, type OrderOriginHeader } from '../contracts/order-groups';
 import type { AcceptOrderCommand } from '../contracts/order-messages';
 import { venueCommand, type VenueCommand } from '../contracts/venue-command';
@@ -63,15 +64,16 @@ interface SentCommand extends Routed<VenueCommand>, OrderOriginHeader {
 
 /** Reads the commands of one venue. An order that belongs to another one stays there, and is left for a person. */
 function restoreSent(search: Search, venue: string, topic: string): Promise<void> {
-  const parse = ({ value, headers = {} }: KafkaMessage): SentCommand | undefined => {
+  const parse = ({ value, headers = {} }: KafkaMessage): SentCommand | null | undefined => {
     const sent = parseValue(venueCommand, value);
+    if (sent === undefined) return parseValue(checkCommand, value) && null;
     const origin = headers[ORIGIN_HEADER]?.toString();
-    const command = sent && {
+    const command = {
       ...sent,
       ...(origin === undefined ? {} : parseValue(orderOrigin, Buffer.from(origin))),
     };
     const routedBy = routedByField.safeParse(headers[ROUTED_BY_HEADER]?.toString()).data;
-    if (command === undefined || (routedBy === undefined && venue === MAIN_VENUE)) return command;
+    if (routedBy === undefined && venue === MAIN_VENUE) return command;
     return { ...command, route: { venue, routedBy: routedBy ?? 'rule' }, wasRouted: routedBy !== undefined };
   };
   return readValues(search, topic, parse, async (commands) => {

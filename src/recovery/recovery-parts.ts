@@ -87,11 +87,11 @@ export function countAloud(
   };
 }
 
-/** Reads a topic since the backup. Skips and counts the messages that don't fit its schema. */
+/** Reads a topic since the backup. Skips and counts the messages that don't fit its schema. A function returns null for one that isn't needed. */
 export async function readValues<T>(
   { kafka, since, say }: Recovery,
   topic: string,
-  schema: z.ZodType<T> | ((message: KafkaMessage) => T | undefined),
+  schema: z.ZodType<T> | ((message: KafkaMessage) => T | null | undefined),
   onValues: (values: readonly T[], partition: number) => Promise<void>,
 ): Promise<void> {
   let skipped = 0;
@@ -100,7 +100,10 @@ export async function readValues<T>(
       .map((message) => (typeof schema === 'function' ? schema(message) : parseValue(schema, message.value)))
       .filter((each) => each !== undefined);
     skipped += messages.length - values.length;
-    return onValues(values, partition);
+    return onValues(
+      values.filter((each) => each !== null),
+      partition,
+    );
   });
   if (skipped > 0) say(`unreadable messages skipped on ${topic}: ${skipped}`);
 }

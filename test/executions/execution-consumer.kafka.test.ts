@@ -12,7 +12,7 @@ const setup = useFillBridge();
 async function markProcessed(events: readonly ExecutionEvent[]): Promise<void> {
   const executions = events.map((event) => {
     const parsed = parseExecution(aMessage(event));
-    if (parsed.kind === 'malformed') throw new Error(parsed.fault);
+    if (parsed.kind !== 'execution') throw new Error(JSON.stringify(parsed));
     return parsed;
   });
   const connection = await setup.pool.connect();

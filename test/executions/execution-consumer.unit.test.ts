@@ -108,6 +108,7 @@ describe('the execution consumer', () => {
         deliver: (batch) => deliver(batch),
         recordDuplicate: () => undefined,
         quarantine: () => Promise.resolve(),
+        storeCheckAnswers: () => Promise.resolve(),
         publishDeadLetters: () => Promise.resolve(),
         unavailableServer: () => 'temporal',
       },

@@ -118,6 +118,7 @@ describe('malformed messages that are too large for one request', () => {
     deliver: () => Promise.resolve('order'),
     recordDuplicate: () => undefined,
     quarantine: () => Promise.resolve(),
+    storeCheckAnswers: () => Promise.resolve(),
     publishDeadLetters: (letters) => {
       if (fails && published.length === 2) return Promise.reject(new Error('the broker is gone'));
       published.push(letters.length);

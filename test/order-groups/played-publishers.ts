@@ -50,7 +50,16 @@ beforeEach(() => api.pool.query('truncate group_commands, group_wakes, venue_bac
 afterAll(() => temporal.close());
 
 export const accepts: VenueCommandProducer['publish'] = (command, instruments, route, terms, origin) =>
-  Promise.resolve(void topic.push({ command, instruments, route, terms, origin, by: 'group' }));
+  Promise.resolve(
+    void topic.push({
+      command: command as OutgoingCommand['command'],
+      instruments,
+      route,
+      terms,
+      origin,
+      by: 'group',
+    }),
+  );
 export const fails = (mayBePublished: boolean) => () =>
   Promise.reject(new KafkaUnavailableError('no answer', { mayBePublished }));
 

@@ -34,7 +34,7 @@ describe('a connection that the venue closes while its reports wait for the jour
 
     // As if a message had been on its way to the engine.
     session.state.isUp = true;
-    const heartbeat = session.send(new Map([[35, '0']]), '2100-01-01T00:00:00Z', false);
+    const heartbeat = session.send(new Map([[35, '0']]), '2100-01-01T00:00:00Z', 'command');
     await expect(heartbeat).rejects.toThrow('the FIX line is down, or it is too late');
     session.state.isUp = false;
 

@@ -21,6 +21,8 @@ test.each([
   ['live', '150=I|39=0|14=0', 'LIVE', '0'],
   ['cancelled', '150=I|39=4|14=3|6=1.08', 'CANCELLED', '3'],
   ['unknown', '150=I|39=8|103=5', 'UNKNOWN', '0'],
+  ['rejected', '150=8|39=8|58=too many requests', 'UNKNOWN', '0'],
+  ['resent', '97=Y|150=I|39=8', 'UNKNOWN', '0'],
   ['denied', '150=I|39=8|58=try again', 'UNKNOWN', '0'],
 ])(
   'the answer "%s" is only passed on, and a late fill counts once',
@@ -64,6 +66,31 @@ test('a status request is answered after a check that the venue has ignored', as
   }
   expect(await line.tekil.waitForType(order, 'STATUS')).toMatchObject({ orderStatus: 'FILLED' });
   expect(await line.tekil.waitForType(order, 'FILL')).toMatchObject({ quantity: '10' });
+});
+
+test('a copy of an answer neither ends the order nor contradicts a later fill', async () => {
+  const order = await setup('copies');
+  const fill = '150=F|39=1|32=4|31=1.08';
+  const messages = [
+    '150=I|39=8',
+    '150=I|39=8',
+    `17=a|${fill}|14=4`,
+    '97=Y|150=I|39=0|14=0',
+    `17=b|${fill}|14=8`,
+  ];
+  for (const fields of messages) line.report(order, fields);
+  await waitFor('the reports', () => line.typesOf(order).length >= 4);
+  expect(line.typesOf(order)).toEqual(['NEW', 'CHECKED', 'FILL', 'FILL']);
+});
+
+test("a refused check does not take the answer to the adapter's own status request", async () => {
+  const order = await setup('own');
+  line.venue.send('j', `372=H|379=${idOf(order)}|380=8`);
+  line.report(order, '150=8|39=0|103=6');
+  await waitFor('the request', () => line.received('H', order).length === 2);
+  line.report(order, '150=I|39=4|14=0');
+  await waitFor('the answer', () => line.typesOf(order).length === 2);
+  expect(line.typesOf(order)).toEqual(['NEW', 'CANCELLED']);
 });
 
 test('the engine deletes old status requests, and no order', async () => {

@@ -67,7 +67,7 @@ async function pass(intervals: number, checked = CHECKED): Promise<void> {
   const member = (name: string) => `'${name}', (difference ->> '${name}')::float8 - ${ms}`;
   await query(`
     update orders set ${earlier('accepted_at')}; update order_replacements set ${earlier('updated_at')};
-    update venue_checks set ${earlier('spent_until')};
+    update venue_checks set ${earlier('spent_until', 'renewed_at')};
     update order_checks set ${earlier('sent_at', 'asked_at', 'awaited_at', 'judge_at')},
       difference = difference || jsonb_strip_nulls(jsonb_build_object(${member('sinceMs')}, ${member('requestedAtMs')}))`);
   await turn(checked);
@@ -208,6 +208,26 @@ test('a second lost fill gets its own request instead of attention', async () =>
   await pass(3);
   await pass(0.5);
   expect(await outcome()).toEqual([2]);
+});
+
+test('a further loss gives attention again after an operator has seen the first', async () => {
+  const { key, answer, outcome } = await setup();
+  for (const total of [1, 2]) {
+    await answer('LIVE', String(total));
+    await pass(1);
+    await pass(3);
+    expect(await outcome()).toEqual([total, CHECK_REASONS.differs]);
+    await markOrderSeen(database.pool, key, CHECK_REASONS.differs, TESTER);
+  }
+});
+
+test('an answer without a total does not take back a lost fill', async () => {
+  const { answer, outcome, confirmedAt } = await setup();
+  await answer('LIVE', '40');
+  await pass(1);
+  await answer('LIVE', '0', { cumulativeQuantity: undefined });
+  await pass(3);
+  expect([await confirmedAt(), ...(await outcome())]).toEqual([null, 1, CHECK_REASONS.differs]);
 });
 
 test('a lost fill outlasts the end of its order, until an operator has seen it', async () => {

@@ -155,12 +155,47 @@ test('a late check, and one of an order that the journal lacks, reach no venue',
 });
 
 test.each([
-  ['an ordinary status request', 1, ['CANCELLED']],
+  ['an ordinary status request', 1, ['CANCELLED', 'CANCELLED']],
   ['the request after a check', REQUESTS_AFTER_CHECKS[0], []],
 ])('"unknown order" for %s (attempt %d) is answered with %j', async (_name, attempt, expected) => {
   const { order, send } = await setup();
+  answerWith();
+  await send({ ...order, command: 'STATUS_REQUEST', attempt: 2 });
   answerWith(aStatus('UNKNOWN'));
   await send({ ...order, command: 'STATUS_REQUEST', attempt });
   const answers = stage.published({ clientOrderId: order.clientOrderId, type: 'STATUS' });
   expect(answers.map(({ orderStatus }) => orderStatus)).toEqual(expected);
+});
+
+test('a denial ends no order if it is repeated, or if an earlier process has asked', async () => {
+  const { id, send, types } = await setup();
+  const denial = { id, ...aStatus('UNKNOWN') };
+  await adapter.report([
+    { ...denial, askedAtMs: Date.parse('2021-01-01') },
+    { ...denial, isCheck: true },
+  ]);
+  answerWith();
+  await send();
+  const dated = { ...denial, askedAtMs: Date.now() };
+  await adapter.report([dated, dated]);
+  expect(await types()).toEqual(['NEW', 'CHECKED', 'CHECKED']);
+  expect((await query(`select from journal.reports where order_id = '${id}'`)).rowCount).toBe(1);
+});
+
+test.each(['polled', 'of a cancel'])('a failed check takes no later status that is %s', async (kind) => {
+  const { id, order, send, types } = await setup();
+  const cancel = { ...order, command: 'CANCEL' } as const;
+  asked = () => Promise.reject(new Error('504'));
+  await send();
+  await send(cancel);
+  const origin = kind === 'polled' ? { id, askedAtMs: Date.now() } : { id: anIdentifiedCommand(cancel).id };
+  await adapter.report([{ ...origin, ...aStatus('CANCELLED') }]);
+  expect(await types()).toEqual(['NEW', 'CANCELLED']);
+});
+
+test('an unreadable total confirms nothing', async () => {
+  const { send, types } = await setup();
+  answerWith(aStatus('LIVE', '4e0'));
+  await send();
+  expect(await types()).toEqual(['NEW']);
 });

@@ -127,10 +127,10 @@ function lockAnswered(connection: PoolClient, venue: string): Promise<AnsweredOr
 async function applyToOrder(
   connection: PoolClient,
   order: AnsweredOrder,
-  { difference, needsRequest }: Verdict,
+  { difference, needsRequest, isNews }: Verdict,
 ): Promise<boolean> {
   const reason = difference?.reason;
-  const isChanged = reason !== order.difference?.reason;
+  const isChanged = isNews === true || reason !== order.difference?.reason;
   if (!isChanged && needsRequest !== true) return true;
   const locked = await firstRow<{ attention: Attention }>(connection, {
     text: `select ${ALL_REASONS} as "attention" from orders where id = $1::bigint for update skip locked`,

@@ -20,6 +20,12 @@ export function isMarketClosed(time: string): string {
 
 /** Maximum number of orders that one call adds. */
 const MAX_ADDED = 10_000;
+const MAX_LISTING_PAUSE_MS = 10_000;
+
+/** The time between two looks at all open orders. */
+export function listingPauseMs(intervalMs: number): number {
+  return Math.min(intervalMs / 3, MAX_LISTING_PAUSE_MS);
+}
 
 /** Records that a venue is checked, adds its orders that are due soon, and removes those that have ended without a difference. */
 export async function listCheckedOrders(
@@ -29,24 +35,26 @@ export async function listCheckedOrders(
   await queryable.query({
     text: `
       with turn as (
-        -- This locks the venue's row, which the other parts wait for.
+        -- The other parts wait for this row, and do nothing if another order-worker has just done the work.
         insert into venue_checks (venue, per_minute) values ($1::text, $2::integer)
         on conflict (venue) do update set per_minute = excluded.per_minute, renewed_at = now()
+        where venue_checks.renewed_at <= now() - $4::float8 * interval '1 ms'
         returning venue
       ), ended as (
         -- An answer that is on its way may still show a fill.
         delete from order_checks c
-        where c.venue = (select venue from turn) and c.judge_at is null and c.sent_at < now() - $3::integer * interval '1 ms'
+        where exists (select from turn) and c.venue = $1::text and
+          c.judge_at is null and c.sent_at < now() - $3::integer * interval '1 ms'
           and not (select ${IS_OPEN} from orders where id = c.order_id)
       )
       insert into order_checks (order_id, venue, is_urgent, sent_at)
       select o.id, $1::text, (o.group_role in ('entry', 'stopLoss', 'takeProfit')) is true, o.accepted_at from orders o
       where o.${IS_OPEN} and o.status in ('NEW', 'PARTIALLY_FILLED')
-        and coalesce(o.venue, '${MAIN_VENUE}') = (select venue from turn)
+        and coalesce(o.venue, '${MAIN_VENUE}') = $1::text and exists (select from turn)
         and o.accepted_at < now() - $3::integer / 2 * interval '1 ms'
         and not exists (select from order_checks where order_id = o.id offset 0)
       limit ${MAX_ADDED}
       on conflict (order_id) do nothing`,
-    values: [venue, perMinute, intervalMs],
+    values: [venue, perMinute, intervalMs, listingPauseMs(intervalMs)],
   });
 }

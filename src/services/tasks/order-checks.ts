@@ -1,6 +1,6 @@
 import type { Config } from '../../config/config';
 import { hasPursuedDifference } from '../../db/order-checks/answers';
-import { listCheckedOrders, type CheckedVenue } from '../../db/order-checks/checked-orders';
+import { listCheckedOrders, listingPauseMs, type CheckedVenue } from '../../db/order-checks/checked-orders';
 import { takeCheckTurn } from '../../db/order-checks/turn';
 import { countUnanswered } from '../../db/order-checks/views';
 import type { Pool } from '../../db/pool';
@@ -13,8 +13,6 @@ import { startTask, type TaskParts } from './start-task';
 
 /** An adapter that is behind drops a check instead of catching up. */
 const VALID_FOR_MS = 5_000;
-/** Maximum time between two looks at all open orders. */
-const MAX_LISTING_PAUSE_MS = 10_000;
 
 interface CheckParts extends TaskParts {
   readonly config: Pick<Config, 'VENUE_CHECKS' | 'VENUE_CHECK_INTERVAL_MS'>;
@@ -43,7 +41,7 @@ export function createCheckTurn(
     if (performance.now() >= listAtMs) {
       await listCheckedOrders(pool, checked);
       metrics.uncheckedOrders.set({ venue }, await countUnanswered(pool, checked));
-      listAtMs = performance.now() + Math.min(intervalMs / 3, MAX_LISTING_PAUSE_MS);
+      listAtMs = performance.now() + listingPauseMs(intervalMs);
     }
     // A report that seems lost may wait in Temporal. Checks that agree don't ask it.
     if (load.hasTimedOut() || ((await hasPursuedDifference(pool, venue)) && (await load.isBehind()))) return;

@@ -15,12 +15,11 @@ import {
   type OrderHistory,
   type StartedAdapter,
   type VenueAdapterOptions,
-  type VenueReport,
 } from '../kit';
-import { translateDuringCheck } from './check-answer';
+import { translateWithChecks, type CheckContext, type CheckedTranslation } from './check-answer';
 import { FixLine, type LineEvents, type LineOptions } from './fix-line';
 import { isoTime, type FixMessage } from '../../fix/fix-message';
-import { REJECTIONS, translate, type OrderContext, type Translation } from './incoming';
+import { REJECTIONS, type Translation } from './incoming';
 import { Lanes, type LaneWork } from './lanes';
 import { OrderFates } from './order-fates';
 import { messageOf, UnsupportedCommandError } from './outgoing';
@@ -52,7 +51,7 @@ export interface FixAdapterOptions extends Omit<VenueAdapterOptions, 'send' | De
 const ABOUT_ORDERS: ReadonlySet<string | undefined> = new Set(['8', '9', '3', 'j', 'AE']);
 const SEQUENCE_RESET = '4';
 const NOT_RECEIVED = 'the FIX line broke before the venue received it';
-const REFUSED_CHECK = 'the venue has refused a check of an open order';
+const UNUSED_ANSWER = 'the venue has refused a check of an open order, or repeated an old answer';
 const NO_HISTORY: OrderHistory = { commands: [], executions: [] };
 const RETRY_INTERVAL_MS = 500;
 
@@ -226,7 +225,7 @@ export class FixAdapter {
       return;
     }
     if (message.get(372) === 'H' && this.#fates.awaitsOnlyChecks) {
-      this.#logger.warn({ message: raw }, REFUSED_CHECK);
+      this.#logger.warn({ message: raw }, UNUSED_ANSWER);
       return;
     }
     // Somebody else has sent the order, and the kit sets the message aside. Venues use the id of an ended order again.
@@ -271,27 +270,19 @@ export class FixAdapter {
     const questions = this.#fates.questionsBefore(orderId, receivedAtMs);
     const refusedType = refused?.get(35);
     const { id: askedId, askedAtMs = 0, isCheck } = { ...questions[0] };
+    const translation = await this.#translate(message, order, {
+      isAsked: refusedType === undefined ? this.#fates.mayBeAsked(id) : refusedType === 'H',
+      askedId,
+      followsCancel: questions.some((question) => question.id === id && question.followsCancel),
+      awaitsCheck: isCheck === true,
+    });
     // A repeated answer is older than every question on this connection.
-    const awaitsCheck = isCheck === true && !message.isRepeated;
-    const translation = await this.#translate(
-      awaitsCheck ? translateDuringCheck : translate,
-      message,
-      order,
-      {
-        isAsked: refusedType === undefined ? this.#fates.mayBeAsked(id) : refusedType === 'H',
-        askedId,
-        followsCancel: questions.some((question) => question.id === id && question.followsCancel),
-      },
-    );
-    if (!awaitsCheck || translation.isAnswer !== true)
+    if (translation.isCheck !== true)
       return this.#apply(message, order, translation, message.isRepeated ? 0 : askedAtMs);
-    await this.#reportCheck(message, translation, { id: orderId, askedAtMs });
-    this.#fates.checked(orderId, receivedAtMs);
-  }
-
-  async #reportCheck(message: FixMessage, { reports }: Translation, check: VenueReport): Promise<void> {
-    if (reports.length === 0) this.#logger.warn({ message: message.readable }, REFUSED_CHECK);
-    else await this.#kit.report(reports.map((report) => ({ ...report, ...check })));
+    const [answer] = translation.reports;
+    if (answer === undefined) this.#logger.warn({ message: message.readable }, UNUSED_ANSWER);
+    else await this.#kit.report([{ ...answer, id: orderId, askedAtMs, isCheck: true }]);
+    if (isCheck === true) this.#fates.checked(orderId, receivedAtMs);
   }
 
   async #apply(
@@ -302,7 +293,9 @@ export class FixAdapter {
   ): Promise<void> {
     const { isAnswer, ask, isCancelled, differingTotal } = translation;
     const all = reportsOf(message, translation);
-    await this.#kit.report(all.map((report) => ({ id, raw: message.readable, askedAtMs, ...report })));
+    await this.#kit.report(
+      all.map((report) => ({ id, raw: message.readable, askedAtMs, isCheck: false, ...report })),
+    );
     this.#fates.settled(orderId);
     if (isAnswer === true) this.#fates.answered(orderId, ask === undefined);
     if (differingTotal !== undefined) this.#options.onDifferingTotal?.();
@@ -334,11 +327,10 @@ export class FixAdapter {
   }
 
   async #translate(
-    read: typeof translate,
     message: FixMessage,
     order: NamedOrder,
-    asked: Pick<OrderContext, 'isAsked' | 'askedId' | 'followsCancel'>,
-  ): Promise<Translation> {
+    asked: Pick<CheckContext, 'isAsked' | 'askedId' | 'followsCancel' | 'awaitsCheck'>,
+  ): Promise<CheckedTranslation> {
     const { id, orderId, command } = order;
     const history = await this.#kit.historyOf(orderId);
     const { name, unit = '1' } = this.#instrumentOf(order);
@@ -346,7 +338,7 @@ export class FixAdapter {
       const { filled: quantity, value } = orderStateOf(history);
       const known = { quantity, value };
       const context = { id, orderId, history, command, name, unit, known, ...asked };
-      return read(message, context, this.#settings);
+      return translateWithChecks(message, { ...context, hasChecked: this.#fates.hasChecked }, this.#settings);
     } catch (error) {
       // Another try would fail in the same way, and hold up all later messages.
       return { reports: [], fault: `the message can't be translated: ${String(error)}` };

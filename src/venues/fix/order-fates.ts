@@ -56,6 +56,7 @@ export class OrderFates {
   /** Ends the wait for the answer about an order. */
   readonly #waiting = new Map<string, () => void>();
   #isRecovered = false;
+  #hasChecked = false;
 
   constructor(parts: FateParts) {
     this.#parts = parts;
@@ -64,6 +65,10 @@ export class OrderFates {
   /** False from a logon until the venue has said what became of all orders whose reports may be lost. */
   get isRecovered(): boolean {
     return this.#isRecovered;
+  }
+
+  get hasChecked(): boolean {
+    return this.#hasChecked;
   }
 
   /** The open questions that a message can answer, the oldest first. It may have waited for PostgreSQL while others were asked. */
@@ -211,6 +216,7 @@ export class OrderFates {
     const isAwaited = open().some((each) => isRecent(each) || this.#parts.line.isBehind(each.askedAtMs));
     if (isAwaited || !this.#isRecovered)
       throw new NotSentError('an earlier status request has no answer yet');
+    this.#hasChecked = true;
     this.#questions.delete(orderId);
     try {
       await this.#askVenue(command, check);
@@ -245,7 +251,7 @@ export class OrderFates {
       const { orderId: id } = order;
       if (!isScheduled && this.#isOfEarlierSession(order, sessionStartMs)) await kit.report([{ id, fault }]);
       if (settings.onDisconnect === 'cancels' && orderStateOf(await kit.historyOf(id)).status === 'LIVE')
-        await kit.report([{ id, type: 'STATUS', orderStatus: 'CANCELLED', reason }]);
+        await kit.report([{ id, type: 'STATUS', orderStatus: 'CANCELLED', reason, isCheck: false }]);
     }
   }
 

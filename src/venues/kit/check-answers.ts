@@ -21,6 +21,9 @@ export function answerOf(
   const { orderStatus } = report;
   const stated =
     orderStatus === 'UNKNOWN' ? undefined : decimalField.safeParse(report.cumulativeQuantity).data;
+  // The journal's total would confirm the order, whatever the venue has filled.
+  if (orderStatus === 'LIVE' && stated === undefined && report.cumulativeQuantity !== undefined)
+    return undefined;
   return checkAnswer.safeParse({
     source,
     type: 'CHECKED',
@@ -56,7 +59,7 @@ export function withoutRepetitions(
   return reports.flatMap((report) => {
     const { id, type, executionId } = report;
     if (type === undefined) {
-      const raw = report.raw ?? JSON.stringify({ ...report, askedAtMs: undefined });
+      const raw = report.raw ?? JSON.stringify({ ...report, askedAtMs: undefined, executedAt: undefined });
       return messages.includes(raw) ? [] : [{ ...report, raw }];
     }
     if (answeredCommand(type) === undefined || ![order.orderId, ''].includes(id)) return [report];

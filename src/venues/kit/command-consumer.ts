@@ -13,6 +13,7 @@ import {
 import { checkCommand } from '../../contracts/order-check';
 import { venueCommand, type VenueCommand } from '../../contracts/venue-command';
 import { GroupMember } from '../../kafka/group-member';
+import { batchFaultOf } from '../../kafka/internals/record-batches';
 import type { Logger } from '../../platform/logger';
 import { adapterAssigner } from './consumer-groups';
 import type { OffsetRange } from './journal-commands';
@@ -119,10 +120,12 @@ function readCommand(
   };
 }
 
-function parseCommand({ value: text }: KafkaMessage): Parsed<Pick<ReceivedCommand, 'command' | 'isCheck'>> {
-  const { value: command, ...refusal } = parseAs(venueCommand, text);
+function parseCommand(message: KafkaMessage): Parsed<Pick<ReceivedCommand, 'command' | 'isCheck'>> {
+  const fault = batchFaultOf(message);
+  if (fault !== undefined) return { fault };
+  const { value: command, ...refusal } = parseAs(venueCommand, message.value);
   if (command !== undefined) return { value: { command } };
-  const { value: check } = parseAs(checkCommand, text);
+  const { value: check } = parseAs(checkCommand, message.value);
   if (check === undefined) return refusal;
   return { value: { command: { ...check, command: 'STATUS_REQUEST' }, isCheck: true } };
 }

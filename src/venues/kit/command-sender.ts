@@ -133,7 +133,7 @@ export class CommandSender {
     this.#checksInProgress += 1;
     this.#enqueue(check, async () => {
       const outcome = await this.#call(check, sieve).finally(() => (this.#checksInProgress -= 1));
-      if (outcome instanceof NotSentError) this.checks.withdraw(check);
+      if (outcome !== 'sent') this.checks.failed(check, outcome === 'doubtful');
     });
   }
 
@@ -230,7 +230,8 @@ export class CommandSender {
     const { send, report } = this.#parts;
     const limitMs = Math.min(Date.parse(command.sendBy) - Date.now(), MAX_WAIT_MS) + MAX_CALL_MS;
     let calledAtMs: number | undefined = Date.now();
-    const dated = (each: VenueReport): VenueReport => ({ ...each, askedAtMs: each.askedAtMs ?? calledAtMs });
+    const dated = (each: VenueReport): VenueReport =>
+      calledAtMs === undefined ? each : asAnswerTo(command, calledAtMs, each);
     // The journal may not have these yet when the call ends.
     let reported: VenueReport[] = [];
     const reportOfCall: Report = (reports, position) => {
@@ -284,6 +285,14 @@ export class CommandSender {
 
 export function isLate({ sendBy }: Pick<IdentifiedCommand, 'sendBy'>): boolean {
   return Date.now() > Date.parse(sendBy);
+}
+
+/** A report without a time of its own belongs to the call that reports it. */
+function asAnswerTo(command: IdentifiedCommand, calledAtMs: number, report: VenueReport): VenueReport {
+  if (report.askedAtMs !== undefined) return report;
+  const isOwn = report.type === 'STATUS' && report.id === command.orderId;
+  const isCheck = report.isCheck ?? (isOwn ? command.isCheck === true : undefined);
+  return { ...report, askedAtMs: calledAtMs, isCheck };
 }
 
 function showsArrival({ id, orderStatus }: VenueReport, command: IdentifiedCommand): boolean {

@@ -23,7 +23,7 @@ import {
   type OrderRecord,
   type Queue,
 } from './journal';
-import type { OpenChecks } from './open-checks';
+import type { AnsweredCheck, OpenChecks } from './open-checks';
 import { ReportBatch } from './report-batch';
 import { readReport, type StoredReport, type VenueMovement, type VenueReport } from './venue-report';
 
@@ -42,8 +42,8 @@ interface Entry {
   readonly receivedAt: string;
   readonly position?: string | undefined;
   readonly onStored?: () => void;
-  /** The attempt of the check that the report answers. It is kept for another try. */
-  check?: number | undefined;
+  /** The check that the report answers. It is kept for another try. */
+  check?: AnsweredCheck | undefined;
 }
 
 /** Larger batches would hold up the first report in them. */
@@ -98,7 +98,7 @@ export class ReportWriter {
 
   /** Resolves when the kit's own answer to a check is queued. */
   writeCheckAnswer(report: VenueReport, attempt: number): Promise<void> {
-    this.#waiting.push({ report, receivedAt: new Date().toISOString(), check: attempt });
+    this.#waiting.push({ report, receivedAt: new Date().toISOString(), check: { attempt } });
     return this.write([]);
   }
 
@@ -212,8 +212,10 @@ export class ReportWriter {
     if (report === undefined || order === undefined) return undefined;
     entry.check ??= this.#parts.checks?.take(report, order, Date.parse(receivedAt));
     if (entry.check === undefined) return undefined;
-    const answer = answerOf(report, order, entry.check, this.#parts.declared);
-    if (answer === undefined) this.#logger.warn({ report }, 'the answer to a check does not fit its order');
+    const { attempt } = entry.check;
+    const answer = attempt === undefined ? undefined : answerOf(report, order, attempt, this.#parts.declared);
+    if (answer === undefined)
+      this.#logger.warn({ report }, 'the answer to a check is outdated, unreadable or about another order');
     return answer === undefined ? [] : [answer];
   }
 

@@ -50,7 +50,7 @@ export function concludeFromUnknown(
 
 /** The venue has stated a fill or an end of such an order, which a guessed end would hide. */
 function isAskedAfterCheck({ questions }: OrderRecord): boolean {
-  return questions.length > 0 && questions.every(followsCheck);
+  return followsCheck(questions.at(-1) ?? 0);
 }
 
 /**

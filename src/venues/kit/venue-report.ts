@@ -62,6 +62,8 @@ export interface VenueReport {
    * else, for UNKNOWN, a minute ago.
    */
   readonly askedAtMs?: number | undefined;
+  /** Says whether a STATUS answers a check. Default: it follows from the call of `send` that reports it, or from `askedAtMs`. */
+  readonly isCheck?: boolean | undefined;
   /** With UNKNOWN: the adapter has proof of its own that the order never reached the venue. The venue's answer is no proof. */
   readonly neverReceived?: boolean | undefined;
   /** The symbol and side in the venue's message. The report is set aside if they aren't those of the order. */
@@ -204,6 +206,7 @@ export function readReport(value: unknown): VenueReport {
     stated: stated === undefined ? undefined : { symbol: storableText(symbol), side: storableText(side) },
     askedAtMs: Number.isFinite(askedAtMs) ? Number(askedAtMs) : undefined,
     neverReceived: neverReceived === true || undefined,
+    isCheck: [true, false].find((each) => each === given['isCheck']),
   };
 }
 
@@ -254,7 +257,7 @@ export function setAside(
   source: string,
 ): StoredReport {
   const { type, executionId, refExecutionId, quantity, price, venueOrderId } = report;
-  const raw = report.raw ?? JSON.stringify({ ...report, askedAtMs: undefined });
+  const raw = report.raw ?? JSON.stringify({ ...report, askedAtMs: undefined, isCheck: undefined });
   const orderId = order?.orderId;
   // Without an execution id, only the message itself tells two trades apart.
   const content = [fault, orderId ?? venueOrderId, type, executionId ?? raw, refExecutionId, quantity, price];
