@@ -17,7 +17,8 @@ export interface SliceProcessor extends Pick<ExecutionPorts, 'unavailableServer'
   readonly process: (slice: Slice, control: SliceControl) => Promise<void>;
 }
 
-export interface FeedConsumerOptions extends ExecutionFeed, Pick<GroupMemberOptions, 'firstOffsets'> {
+export interface FeedConsumerOptions
+  extends ExecutionFeed, Pick<GroupMemberOptions, 'firstOffsets' | 'onHeartbeat'> {
   /** Maximum number of orders that are signalled at the same time, over all partitions. */
   readonly parallelOrders: number;
   /** Maximum delay between two retries. */
@@ -26,6 +27,7 @@ export interface FeedConsumerOptions extends ExecutionFeed, Pick<GroupMemberOpti
   readonly onFatal: (error: unknown) => void;
   /** Called after each rebalance, and when a consumer has ended. Nothing is held any more. */
   readonly onAssigned?: () => void;
+  readonly onCommitted?: () => Promise<void>;
   /** Without them, only the consumer group knows how far the topic was read. */
   readonly offsets?: ReadOffsets | undefined;
   /** Tests shorten these. */
@@ -140,6 +142,7 @@ export class FeedConsumer {
         onHeartbeat: () => {
           void this.#partitions.detectRecreatedTopic();
           this.#keeper?.checkIfDue();
+          options.onHeartbeat?.();
         },
         firstOffsets: options.firstOffsets,
         onFatal: options.onFatal,
@@ -157,6 +160,10 @@ export class FeedConsumer {
   async stop(): Promise<void> {
     await this.#member.stop();
     await Promise.all([this.#admin.close(), this.#keeper?.close()]);
+  }
+
+  commitFor(...commit: Parameters<GroupMember['commitFor']>): Promise<void> {
+    return this.#member.commitFor(...commit);
   }
 
   /** Readiness check. @throws {Error} if this consumer isn't an active member of its group. */
@@ -258,6 +265,7 @@ export class FeedConsumer {
     if (offset !== state.committed) {
       await payload.commitOffsetsIfNecessary({ topics: [{ topic, partitions: [{ partition, offset }] }] });
       state.committed = offset;
+      await this.#options.onCommitted?.();
     }
     await stored;
     await payload.heartbeat();

@@ -11,6 +11,7 @@ import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import type { DecoderThread, Turn } from './decoder-thread';
 import { findFirstOffsets } from './first-offsets';
+import { OffsetCopy } from './offset-copy';
 import { createPublisher, positionOf, type Publish, type RelayRoute } from './relay-publisher';
 import { BEFORE_START, skipped, unreadable, type Translation } from './translation';
 
@@ -50,7 +51,8 @@ export function createFillRelay(kafka: Kafka, settings: RelaySettings, parts: Re
     skipping: new Set<number>(),
   };
   beforeOffsetReset(settings.groupId, (partition) => reportDeleted(relay, partition));
-  return new FeedConsumer(
+  const copy = new OffsetCopy({ ...relay, commitFor: (...commit) => consumer.commitFor(...commit) });
+  const consumer: FeedConsumer = new FeedConsumer(
     kafka,
     {
       process: (slice, control) => relaySlice(relay, slice, control),
@@ -62,7 +64,11 @@ export function createFillRelay(kafka: Kafka, settings: RelaySettings, parts: Re
       // The order of an undecoded message is unknown, so one held message pauses its partition.
       parallelOrders: 1,
       maxBackoffMs: MAX_BACKOFF_MS,
-      firstOffsets: () => begin(relay),
+      firstOffsets: async () => [...(await begin(relay)), ...(await copy.findSkipped())],
+      onCommitted: () => copy.update(),
+      onHeartbeat: () => {
+        copy.renewIfDue();
+      },
       onAssigned: () => {
         metrics.fillRelayStuckOffset.reset();
       },
@@ -76,6 +82,7 @@ export function createFillRelay(kafka: Kafka, settings: RelaySettings, parts: Re
     },
     logger,
   );
+  return consumer;
 }
 
 async function begin(relay: Relay): Promise<PartitionOffset[]> {

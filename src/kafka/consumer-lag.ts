@@ -101,3 +101,19 @@ export function consumerLagSample(
     close: connection.close,
   };
 }
+
+/**
+ * Like `committedOffsets`, but empty for a group that this user may not read.
+ * kafkajs reports a forbidden group like a coordinator that is away. Only the list of groups tells them apart.
+ */
+export async function findCommitted(
+  admin: Admin,
+  { topic, groupId }: { readonly topic: string; readonly groupId: string },
+): Promise<ReadonlyMap<number, string>> {
+  try {
+    return await committedOffsets(admin, topic, groupId);
+  } catch (error) {
+    if ((await admin.listGroups()).groups.some((group) => group.groupId === groupId)) throw error;
+    return new Map();
+  }
+}

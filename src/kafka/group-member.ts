@@ -46,6 +46,7 @@ export class GroupMember {
   #joined: Consumer | undefined;
   /** The id of the last consumer that has joined, until the next one has removed it from the group. */
   #memberId: string | undefined;
+  #commitIfEmpty: ReturnType<typeof reachCoordinator>['commitIfEmpty'] | undefined;
   #heartbeatAtMs = -Infinity;
   #restarts = 0;
   #running: Promise<void> | undefined;
@@ -75,6 +76,12 @@ export class GroupMember {
   /** Has no effect outside the group: the next consumer begins at the committed offsets. */
   seek(partition: number, offset: string): void {
     this.#joined?.seek({ topic: this.#options.topic, partition, offset });
+  }
+
+  /** Commits for another group, which has no members. Has no effect outside this member's own group. */
+  async commitFor(groupId: string, partitions: PartitionOffset[]): Promise<void> {
+    if (this.#joined !== undefined)
+      await this.#commitIfEmpty?.(groupId, { topic: this.#options.topic, partitions });
   }
 
   /** @throws {Error} if this isn't an active member of its group. */
@@ -115,6 +122,7 @@ export class GroupMember {
       // `fromBeginning` also applies if an offset is out of range: reading twice is harmless, skipping messages isn't.
       await consumer.subscribe({ topics: [topic], fromBeginning: true });
       hasSubscribed = true;
+      this.#commitIfEmpty = commitIfEmpty;
       if (this.#memberId !== undefined)
         await removeMember({ groupId: config.groupId, memberId: this.#memberId });
       this.#memberId = undefined;

@@ -3,7 +3,7 @@ import { findUnknownMovements, takeMovements } from '../db/executions/movements'
 import { findMovementOffsets, recordMovementOffsets } from '../db/money/movement-offsets';
 import { claimSources, findSourceVenues } from '../db/venues/venue-sources';
 import { withAdmin } from '../kafka/connections';
-import { committedOffsets } from '../kafka/consumer-lag';
+import { findCommitted } from '../kafka/consumer-lag';
 import { readMovements } from '../kafka/parse-movement';
 import { fetchRanges, hasOffsets, readRanges, startAt, type Range } from '../kafka/topic-reader';
 import { movementFeedOf, type ExecutionFeed } from '../kafka/topics';
@@ -124,17 +124,4 @@ async function findUnrecorded(stores: MovementStores, admin: Admin): Promise<Mes
     found.push({ feed, ranges: taken });
   }
   return found;
-}
-
-/** kafkajs reports a forbidden group like a coordinator that is away. Only the list of groups tells them apart. */
-async function findCommitted(
-  admin: Admin,
-  { topic, groupId }: ExecutionFeed,
-): Promise<ReadonlyMap<number, string>> {
-  try {
-    return await committedOffsets(admin, topic, groupId);
-  } catch (error) {
-    if ((await admin.listGroups()).groups.some((group) => group.groupId === groupId)) throw error;
-    return new Map();
-  }
 }

@@ -158,6 +158,23 @@ test("the deletion of a partition's first message is reported, also if the group
   ]);
 });
 
+test("messages that a reset of the group's offsets has skipped are relayed", async () => {
+  await write(0, aTrade(0));
+  const relay = await firm.startRelay();
+  await firm.awaitEnd();
+  await relay.stop();
+  await write(0, aTrade(1));
+  await write(1, aTrade(2));
+  const partitions = await topics.admin.fetchTopicOffsets(firm.topic);
+  await topics.admin.setOffsets({ groupId: firm.groupId, topic: firm.topic, partitions });
+  await firm.awaitEnd();
+  await firm.startRelay();
+  await firm.awaitEnd();
+  expect(new Set((await relayed()).map(({ executionId }) => executionId))).toEqual(
+    new Set([0, 1, 2].map(tradeId)),
+  );
+});
+
 test('try-decoder prints what the manual shows, and nothing publishes or creates a topic', async () => {
   const isOnPage = ({ place }: { readonly place: string }) => place.startsWith('docs/fill-relay.md');
   const { text, output } = documentedCommands().find(isOnPage)!;

@@ -16,6 +16,7 @@ export async function createFirmTopic({ admin, brokers, prefix }: TestTopics, nu
   const relays: ServiceProcess[] = [];
   return {
     topic,
+    groupId,
     startRelay: async (env: Readonly<Record<string, string>> = {}) => {
       const relay = await startService('dist/src/services/fill-relay.js', {
         KAFKA_BROKERS: brokers.join(),
