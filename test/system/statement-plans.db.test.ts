@@ -13,6 +13,9 @@ import { findCloseOutPrice } from '../../src/db/margin/close-out-price';
 import { postEntries } from '../../src/db/money/entries';
 import { createApiKey, findClient, findKeyHolder } from '../../src/db/operators/api-keys';
 import { findSession } from '../../src/db/operators/console-sessions';
+import { storeCheckAnswers } from '../../src/db/order-checks/answers';
+import { listCheckedOrders } from '../../src/db/order-checks/checked-orders';
+import { takeCheckTurn } from '../../src/db/order-checks/turn';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
 import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
 import { claimCommands, markPublished } from '../../src/db/orders/planned-commands';
@@ -33,6 +36,7 @@ import { findResumableOrder } from '../../src/db/orders/resumable-orders';
 import { requireWritable } from '../../src/db/pool';
 import { listLaterChanges } from '../../src/db/positions/fees-in-kind';
 import { findPosition } from '../../src/db/positions/positions';
+import { readOffsetsOf } from '../../src/db/recovery/read-offsets';
 import { inTransaction } from '../../src/db/transaction';
 import { addVenueQuantity } from '../../src/db/positions/venue-positions';
 import { listTroubled } from '../../src/db/valuation/dangers';
@@ -72,7 +76,7 @@ const NAMES = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' })
   .toSorted();
 
 /** These have a row for each venue or source, and don't grow with trading. */
-const READ_WHOLE = / on (venues|venue_sources)(_pkey)?$/;
+const READ_WHOLE = / on (venues|venue_sources|venue_checks)(_pkey)?$/;
 
 describe('no statement of a hot path scans a table:', () => {
   let database: TestDatabase;
@@ -90,6 +94,7 @@ describe('no statement of a hot path scans a table:', () => {
     await runCloses();
     await runHotPaths();
     await runGroup();
+    await runChecks();
     for (const [statement] of query.mock.calls as unknown as [string | { name?: string; text: string }][]) {
       if (typeof statement === 'object' && statement.name !== undefined)
         texts.set(statement.name, statement.text);
@@ -109,6 +114,22 @@ describe('no statement of a hot path scans a table:', () => {
   afterAll(async () => {
     await database.drop();
   });
+
+  const runChecks = async (): Promise<void> => {
+    const { pool } = database;
+    const order = await anAcceptedOrder(pool);
+    await applyTo(pool, order, anExecutionOf(order, 'NEW'));
+    const checked = { venue: 'main', perMinute: 60, intervalMs: 0 };
+    await listCheckedOrders(pool, checked);
+    await pool.query(`update venue_checks set spent_until = 'epoch'`);
+    const [check] = (await takeCheckTurn(pool, checked)).checks;
+    await storeCheckAnswers(pool, [{ ...check!, source: 'TEST', type: 'CHECKED', orderStatus: 'LIVE' }]);
+    await takeCheckTurn(pool, checked);
+    await readOffsetsOf(pool, 'complete').pass(
+      { clusterId: 'c', topic: 't' },
+      { partition: 0, from: 0, end: 1 },
+    );
+  };
 
   const runHotPaths = async (): Promise<void> => {
     const { pool } = database;
