@@ -131,6 +131,10 @@ class Walk {
     const { model } = this;
     Object.assign(model.habits, { rejectsNew: false, losesNew: false, rejectsReplace: false });
     model.settle();
+    // Few walks end with a late fill of an exit by themselves.
+    const exit = model.orders.find((order) => isExit(order.role) && order.unfilled > 0 && !order.isAmended);
+    if (exit !== undefined && this.#random() < 0.3) this.#fillLate(exit);
+    model.settle();
     checkBeforeLateFills(model);
     for (const order of model.orders) model.relay(order);
     for (let round = 0; round < 50; round += 1) {
