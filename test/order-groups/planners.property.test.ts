@@ -5,6 +5,8 @@ import { BRACKET, GroupModel, TWAP, type ModelOrder } from './model';
 
 const SEEDS = 400;
 const STEPS = 150;
+/** Further walks, which end while the exits still work. */
+const SHORT = { seeds: 200, steps: 25 };
 
 const { entry, ...OCO } = BRACKET;
 const { takeProfit, ...OTO } = BRACKET;
@@ -202,11 +204,11 @@ function checkBracketAtRest({ model }: Walk): void {
 
 test('no role can trade more than the quantity, and at rest each exit has the open quantity or needs attention', () => {
   const seen = new Set<string>();
-  for (let seed = 0; seed < SEEDS; seed += 1) {
+  for (let seed = 0; seed < SEEDS + SHORT.seeds; seed += 1) {
     const walk = new Walk(seed);
     const { model } = walk;
     try {
-      for (let step = 0; step < STEPS; step += 1) {
+      for (let step = 0; step < (seed < SEEDS ? STEPS : SHORT.steps); step += 1) {
         walk.step();
         checkAlways(walk);
       }
