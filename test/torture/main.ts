@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Violation } from './checker/check';
+import { tortureChecks, type CheckMode } from './checks/run';
 import { FILL_AIM_MS, secondsOf } from './fill-waits';
 import type { LogLine } from './log';
 import { marginCoverage } from './margin-coverage';
@@ -38,8 +39,19 @@ function positive(option: string, text: string, most: number): number {
   throw new Error(`--${option} must be a number above 0 and up to ${most}, not ${text}`);
 }
 
-function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
-  const { values } = parseArgs({
+function checkModeOf(mode: string | undefined, given: readonly string[]): CheckMode | undefined {
+  if (mode === undefined) return undefined;
+  if (mode !== 'losses' && mode !== 'frequent')
+    throw new Error(`--checks must be losses or frequent, not ${mode}`);
+  const other = given.find((name) => !['checks', 'seed', 'venue', 'shared-servers'].includes(name));
+  if (other !== undefined)
+    throw new Error(`--checks takes only --seed, --venue and --shared-servers, not --${other}`);
+  return mode;
+}
+
+function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> & { readonly mode: CheckMode | undefined } {
+  const { values, tokens } = parseArgs({
+    tokens: true,
     options: {
       seed: { type: 'string', default: '1' },
       minutes: { type: 'string', default: '3' },
@@ -51,6 +63,7 @@ function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
       impatient: { type: 'boolean', default: false },
       transactions: { type: 'boolean', default: false },
       faults: { type: 'string' },
+      checks: { type: 'string' },
       'shared-servers': { type: 'boolean', default: false },
     },
   });
@@ -61,7 +74,9 @@ function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
     throw new Error(`--venue must be rest, fix or both, not ${protocol}`);
   if (values.transactions && protocol === 'fix') throw new Error('--transactions needs --venue rest or both');
   const lengthMs = positive('minutes', values.minutes, 120) * 60_000;
+  const given = tokens.flatMap((token) => (token.kind === 'option' ? [token.name] : []));
   return {
+    mode: checkModeOf(values.checks, given),
     seed,
     protocol,
     faults: faults === undefined ? { lengthMs } : { kinds: faults.split(',').map(faultKindOf) },
@@ -78,8 +93,16 @@ function readOptions(): Omit<TortureOptions, 'folder' | 'signal'> {
 const listOf = (counts: readonly (readonly [string, number])[]): string =>
   counts.map(([name, count]) => `${name} ${count}`).join(', ');
 
+async function runChecks({ protocol, ...options }: TortureOptions, mode: CheckMode): Promise<never> {
+  if (protocol === 'both') throw new Error('--checks needs --venue rest or fix');
+  const { violations, summary, log } = await tortureChecks({ ...options, protocol, mode });
+  for (const violation of violations) console.log(describe(violation, log));
+  console.log(`${summary.join('\n')}\nseed ${options.seed}: ${violations.length} violations`);
+  process.exit(violations.length === 0 ? 0 : 1);
+}
+
 async function main(): Promise<void> {
-  const options = readOptions();
+  const { mode, ...options } = readOptions();
   const { seed, protocol } = options;
   const folder = mkdtempSync(join(tmpdir(), `tekil-torture-${protocol}-${seed}-`));
   console.log(`log: ${join(folder, 'run.jsonl')}`);
@@ -94,7 +117,9 @@ async function main(): Promise<void> {
     console.error(error);
     interrupted.abort(error);
   });
-  const result = await torture({ ...options, folder, signal: interrupted.signal });
+  const run = { ...options, folder, signal: interrupted.signal };
+  if (mode !== undefined) return runChecks(run, mode);
+  const result = await torture(run);
   for (const rule of new Set(result.violations.map((violation) => violation.rule))) {
     const broken = result.violations.filter((violation) => violation.rule === rule);
     for (const violation of broken.slice(0, SHOWN_PER_RULE)) console.log(describe(violation, result.log));

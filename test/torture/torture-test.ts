@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { tortureChecks, type CheckOptions } from './checks/run';
 import { torture, type TortureOptions } from './torture';
 import { shortfalls, type Traffic } from './traffic';
 
@@ -64,5 +65,30 @@ export function testTorture(
       rmSync(folder, { recursive: true });
     },
     timeoutMs + STOP_TIMEOUT_MS,
+  );
+}
+
+const CHECK_CLAIMS = {
+  losses: 'each lost fill or end is booked once or pages in time',
+  frequent: "frequent checks cause no page, and nothing that the venue's ledger lacks",
+};
+
+export function testChecks(options: Pick<CheckOptions, 'mode' | 'protocol' | 'seed'>): void {
+  test(
+    `${CHECK_CLAIMS[options.mode]} (${options.protocol}, seed ${options.seed})`,
+    async () => {
+      const folder = mkdtempSync(join(tmpdir(), 'tekil-torture-log-'));
+      const signal = AbortSignal.timeout(RUN_TIMEOUT_MS);
+      const { violations, summary } = await tortureChecks({
+        ...options,
+        sharesServers: false,
+        folder,
+        signal,
+      });
+      process.stderr.write(`${summary.join('\n')}\n`);
+      expect(violations).toEqual([]);
+      rmSync(folder, { recursive: true });
+    },
+    RUN_TIMEOUT_MS + STOP_TIMEOUT_MS,
   );
 }

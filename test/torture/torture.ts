@@ -1,8 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Lifecycle } from '../../src/platform/lifecycle';
-import { silentLogger } from '../../src/platform/logger';
+import type { Lifecycle } from '../../src/platform/lifecycle';
 import { packageRoot } from '../../src/platform/package-root';
 import { startSystem, type TestSystem } from '../support/system';
 import { temporalClient } from '../support/temporal-client';
@@ -26,6 +25,7 @@ import { startNight, type NightVerdict, type RunningNight, type Verdict } from '
 import { setUpSymbols } from './payments';
 import { hitsCancels, hitsServer, planFaults, type FaultKind } from './plan';
 import { recordQuotes, type QuoteTape } from './quote-tape';
+import { runUntil } from './run-until';
 import { Servers } from './servers';
 import { startServices } from './services';
 import { shortfalls, trafficOf, type Traffic } from './traffic';
@@ -105,25 +105,12 @@ const ORDERS_BETWEEN_FAULTS = 8;
 const TRADING_TIMEOUT_MS = 180_000;
 /** A mass cancel begins up to this long before a fault. The fault's duration decides, so the seed does. */
 const MAX_CANCEL_LEAD_MS = 70;
-/** For each part of the system. */
-const STOP_TIMEOUT_MS = 30_000;
 /** The gate closes after a second without a quote. */
 const GATE_CLOSED_AFTER_MS = 1_500;
 
 /** Runs the whole system under load and faults, waits until it is at rest, and compares its books with the venue's. */
-export async function torture(options: TortureOptions): Promise<TortureResult> {
-  const lifecycle = new Lifecycle(silentLogger(), STOP_TIMEOUT_MS);
-  const { signal } = options;
-  const interrupted = new Promise<never>((_, reject) => {
-    signal.addEventListener('abort', () => {
-      reject(signal.reason as Error);
-    });
-  });
-  try {
-    return await Promise.race([run(options, lifecycle), interrupted]);
-  } finally {
-    await lifecycle.stop();
-  }
+export function torture(options: TortureOptions): Promise<TortureResult> {
+  return runUntil(options.signal, (lifecycle) => run(options, lifecycle));
 }
 
 async function run(options: TortureOptions, lifecycle: Lifecycle): Promise<TortureResult> {
@@ -315,7 +302,7 @@ async function awaitRest(
       async () => (await venue.ledger()).pendingSteps === 0,
       TRADING_TIMEOUT_MS,
     );
-    const evidence = await collectEvidence(addressesOf(system, scene.reports));
+    const evidence = await collectEvidence(addressesOf(system, scene.reports.topic));
     const [ledger, margin] = await Promise.all([venue.ledger(), marginOf(scene)]);
     const deaths = Object.values(services).flatMap((service) => service.deaths);
     const violations = [
@@ -364,13 +351,13 @@ async function startServers(
   return () => servers;
 }
 
-function addressesOf({ env, topics, database, taskQueue }: TestSystem, reports: ReportPath): Addresses {
+export function addressesOf({ env, topics, database, taskQueue }: TestSystem, executions: string): Addresses {
   return {
     database: { connectionString: database.url },
     temporal: env['TEMPORAL_ADDRESS']!,
     taskQueue,
     brokers: topics.brokers,
-    executions: reports.topic,
+    executions,
     venueCommands: topics.names.venueCommands,
     ...('VENUES' in env ? { prefixOfB: `${topics.prefix}b.` } : {}),
   };
@@ -387,7 +374,7 @@ function closedGateOf({ lines }: RunLog): { fromMs: number; toMs: number }[] {
 }
 
 /** The errors in docs/errors.md, e.g. `409 EXPIRED`. */
-function readDocumentedErrors(): Set<string> {
+export function readDocumentedErrors(): Set<string> {
   const text = readFileSync(join(packageRoot(), 'docs', 'errors.md'), 'utf8');
   return new Set(
     [...text.matchAll(/^### ([A-Z_]+)\n\n\*\*(\d{3})\*\*/gm)].map(([, code, status]) => `${status} ${code}`),

@@ -8,7 +8,7 @@ import { freeTestPort } from '../support/ports';
 import { startProgram, type Program, type ProgramOptions } from './program';
 import { COMP_IDS } from './venue/fix-session';
 import { traitsOf, type Protocol } from './venue/habits';
-import type { Ledger } from './venue/ledger';
+import type { Act, Ledger, Silence } from './venue/ledger';
 
 type Env = Readonly<Record<string, string>>;
 
@@ -25,9 +25,14 @@ interface VenueOptions {
 export interface RunningVenue {
   readonly ledger: () => Promise<Ledger>;
   readonly endHabits: () => Promise<unknown>;
-  /** Calls the exchange's `backdate` or `bust`, and returns false if that does nothing. */
+  /** Gives one of the instructions of `venue/main.ts`, and returns false if that does nothing. */
   readonly instruct: (
-    ...words: ['backdate', id: string, latestMs: number] | ['bust', id: string]
+    ...words:
+      | ['backdate', id: string, latestMs: number]
+      | ['bust', id: string]
+      | ['harmless']
+      | ['silence', id: string, silence: Silence]
+      | ['act', id: string, act: Act]
   ) => Promise<boolean>;
   /** Starts the adapter for this venue, with the settings of a system. */
   readonly startAdapter: (env: Env) => Promise<Program>;

@@ -127,7 +127,8 @@ export async function collectEvidence(addresses: Addresses): Promise<Evidence> {
   const [rows, runs] = await Promise.all([readRows(addresses.database), readRuns(addresses)]);
   return {
     ...rows,
-    executions: [...executions, ...executionsOfB],
+    // The answer to a check is never booked, so it justifies nothing in the books.
+    executions: [...executions, ...executionsOfB].filter(({ type }) => type !== 'CHECKED'),
     commands: [...commands, ...commandsOfB.map((command) => ({ ...command, venue: 'b' }))],
     runs,
     publishedMs,

@@ -1,6 +1,6 @@
 import Big from 'big.js';
 import type { Habit, Habits, Quirk, Traits } from './habits';
-import type { Ledger, LedgerOrder, LedgerTrade, Terms } from './ledger';
+import type { Act, Ledger, LedgerOrder, LedgerTrade, Silence, Terms } from './ledger';
 
 export interface Order extends LedgerOrder {
   readonly venueOrderId: string;
@@ -46,6 +46,7 @@ const MAX_FILL_PAUSE_MS = 500;
 const MAX_REPEAT_PAUSE_MS = 2_000;
 const AMEND_AFTER_MS = 1_000;
 const MAX_PIECES = 4;
+const PARTIAL_SHARE = '0.4';
 const FEE_PER_UNIT = '0.013';
 
 /** The order book behind both protocols. It takes a repeated id as a new order. */
@@ -61,6 +62,8 @@ export class Exchange {
   readonly #latestMs = new Map<string, number>();
   /** Busts the last trade of a filled order, by its id. */
   readonly #busts = new Map<string, () => void>();
+  /** The orders on which the run has acted. A repeated report would make up for the one that it loses. */
+  readonly #reportedOnce = new Set<string>();
   #pendingSteps = 0;
   #reports = 0;
   #clockMs = 0;
@@ -160,6 +163,33 @@ export class Exchange {
   bust(id: string): boolean {
     this.#busts.get(id)?.();
     return this.#busts.delete(id);
+  }
+
+  /** Fills or cancels a resting order. Returns false if it isn't live. */
+  act(id: string, act: Act): boolean {
+    const order = this.#byId.get(id);
+    if (order?.status !== 'LIVE') return false;
+    this.#reportedOnce.add(id);
+    const rest = Big(order.quantity).minus(order.traded);
+    if (act === 'end') this.#end(order, 'CANCELLED');
+    else this.#trade(order, (act === 'fill' ? rest : rest.times(PARTIAL_SHARE)).toFixed());
+    return true;
+  }
+
+  silence(id: string, silence: Silence): void {
+    this.#byId.get(id)!.silence = silence;
+  }
+
+  answersAbout(id: string): boolean {
+    return this.#byId.get(id)?.silence !== 'answers';
+  }
+
+  /** Returns true if the stream must leave out this report, and counts it. */
+  withholds({ order: { id, silence } }: Report): boolean {
+    if (silence !== 'stream') return false;
+    const order = this.#byId.get(id)!;
+    order.withheld = (order.withheld ?? 0) + 1;
+    return true;
   }
 
   later(afterMs: number, step: () => void): void {
@@ -277,6 +307,7 @@ export class Exchange {
 
   #tell(report: Report): void {
     this.onReport(this.habits.shows('puts a zero byte in a text') ? { ...report, text: 'a\0b' } : report);
+    if (this.#reportedOnce.has(report.order.id)) return;
     if (!this.habits.shows('repeats a report in other words')) return;
     this.later(this.habits.upTo(MAX_REPEAT_PAUSE_MS), () => {
       const price = report.price === undefined ? {} : { price: `${report.price}00` };

@@ -37,6 +37,7 @@ export class FixGateway {
     });
     this.server = this.#session.server;
     exchange.onReport = (report) => {
+      if (exchange.withholds(report)) return;
       if (report.type === 'FILL' && this.#skips(report)) return;
       this.#session.send('8', { ...fieldsOf(report), ...this.#flawsOf(report) });
       if (report.type === 'NEW') this.#named.add(report.order.venueOrderId);
@@ -57,7 +58,7 @@ export class FixGateway {
     if (type === 'D') this.#enter(id, quantity, message);
     if (type === 'F') this.#answer(message, this.#exchange.cancel(original, id));
     if (type === 'G') this.#answer(message, this.#exchange.replace(original, id, quantity));
-    if (type !== 'H') return;
+    if (type !== 'H' || !this.#exchange.answersAbout(id)) return;
     const status = this.#exchange.status(id);
     const unknown = { 6: '0', 11: id, 14: '0', 17: '0', 37: 'NONE', 39: '8', 103: '5', 150: 'I', 151: '0' };
     const asked = { 54: message[54], 55: message[55], 790: message[790] };

@@ -26,6 +26,15 @@ const PERIODS = {
 
 export type Habit = keyof typeof PERIODS;
 
+/** These only delay, repeat or reorder reports. None calls for a person, or makes an adapter ask about other orders. */
+const HARMLESS: ReadonlySet<Habit> = new Set([
+  'answers only when the order is entered',
+  'reports in reverse',
+  'misses a cancel',
+  'repeats a report in other words',
+  'replaces by a cancel and a new order',
+]);
+
 /** The traits that a venue has for a whole run. 16 consecutive seeds cover all combinations. */
 export interface Traits {
   readonly forgetsEndedOrders: boolean;
@@ -62,6 +71,7 @@ export class Habits {
   readonly shown: Partial<Record<Habit, number>> = {};
   /** A polite venue shows none. */
   isPolite = false;
+  isHarmless = false;
   readonly #random: () => number;
   readonly #turns = new Map<Habit, number>();
 
@@ -70,6 +80,7 @@ export class Habits {
   }
 
   shows(habit: Habit): boolean {
+    if (this.isHarmless && !HARMLESS.has(habit)) return false;
     const turn = this.#turns.get(habit) ?? this.upTo(PERIODS[habit]);
     this.#turns.set(habit, turn + 1);
     if (this.isPolite || turn % PERIODS[habit] !== 0) return false;

@@ -36,7 +36,16 @@ export interface LedgerOrder {
   isCancelRefused: boolean;
   /** A SequenceReset has taken the place of one of its fills. */
   isFillSkipped?: boolean;
+  /** The stream leaves out its reports, or the venue answers no question about it. */
+  silence?: Silence;
+  /** The number of its reports that the stream has left out. */
+  withheld?: number;
 }
+
+export type Silence = 'stream' | 'answers';
+
+/** What a run can make the venue do with a resting order. */
+export type Act = 'fill' | 'partial-fill' | 'end';
 
 /** The record of what really happened at the venue, whatever it has told the adapter. */
 export interface Ledger extends Traits {

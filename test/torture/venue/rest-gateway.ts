@@ -1,6 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Exchange, Outcome, Report } from './exchange';
 import type { Terms } from './ledger';
 
@@ -11,6 +12,8 @@ const LONG_POLL_MS = 1_000;
 const MAX_EVENTS_PER_PAGE = 200;
 /** Shorter than the time until a trade is amended, so a contradiction never overtakes its fill. */
 const HOLD_MS = 900;
+/** Later events can overtake an answer for this long. */
+const MAX_ANSWER_MS = 150;
 const TIMEOUT: Answer = [504, { error: 'gateway timeout' }];
 const ANSWERS: Readonly<Record<Outcome, Answer>> = {
   done: [202, {}],
@@ -72,11 +75,15 @@ export class RestGateway {
     return this.#answerOf('done');
   }
 
-  #status(id: string): Answer {
+  async #status(id: string): Promise<Answer> {
+    if (!this.#exchange.answersAbout(id)) return TIMEOUT;
     const report = this.#exchange.status(id);
     if (report === undefined) return ANSWERS.unknown;
     const { order, filled, at } = report;
-    return [200, { status: order.status, filled, at, events: this.#histories.get(order.venueOrderId) ?? [] }];
+    const events = this.#histories.get(order.venueOrderId) ?? [];
+    const { habits } = this.#exchange;
+    if (habits.isHarmless) await sleep(habits.upTo(MAX_ANSWER_MS));
+    return [200, { status: order.status, filled, at, events }];
   }
 
   async #events(after: number): Promise<Answer> {
@@ -93,6 +100,7 @@ export class RestGateway {
     const event = eventOf(report);
     const history = this.#histories.get(venueOrderId) ?? [];
     this.#histories.set(venueOrderId, [...history, event]);
+    if (this.#exchange.withholds(report)) return;
     if (history.length === 0 && this.#exchange.habits.shows('reports in reverse')) this.#hold(venueOrderId);
     const held = this.#held.get(venueOrderId);
     if (held === undefined) this.#publish(event);
