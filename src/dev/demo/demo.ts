@@ -11,6 +11,8 @@ const NORMAL = { default: {}, symbols: {} };
 const SYMBOL = 'EURUSD';
 /** The API takes longer to restart. */
 const READ_TIMEOUT_MS = 500;
+/** Long enough for the default interval between checks. */
+const CHECK_TIMEOUT_MS = 120_000;
 
 function newOrder(run: string, name: string, quantity = '1') {
   return {
@@ -201,9 +203,30 @@ async function sendDepositFiveTimes(client: DemoClient, run: string): Promise<vo
   check('The balance has grown by 10000, not by 50000.', moved === terms.amount, moved);
 }
 
+async function loseFillReport(client: DemoClient, run: string): Promise<void> {
+  step(7, 'The venue fills an order of 10, and loses the report of that fill.');
+  const { data } = await client.operator.request('GET', '/v1/operator/venues');
+  if (data?.venues.find(({ name }) => name === 'main')?.checks === undefined) {
+    console.log('   Skipped: this step needs checks of open orders, such as VENUE_CHECKS=main=60.');
+    return;
+  }
+  await client.venue('PUT', '/v1/behaviour', { ...NORMAL, default: { pieces: 1, reportFills: false } });
+  const order = newOrder(run, 'lost-fill', '10');
+  const positionBefore = await readPosition(client);
+  const { refusal } = await client.tekil.submit(order);
+  check('The order is accepted.', refusal === undefined, refusal);
+  await awaitStatus(client.tekil, order.clientOrderId, 'FILLED', CHECK_TIMEOUT_MS);
+  const questions = (await client.countMessages('venueCommands', order.clientOrderId)) - 1;
+  check('Tekil has checked the open order with the venue, and found the fill.', questions > 0, questions);
+  const fills = await client.countRows('fills', order.clientOrderId);
+  const moved = decimalText(decimal(await readPosition(client)).minus(positionBefore));
+  check('It is booked once: the position has grown by 10.', fills === 1 && moved === '10', { fills, moved });
+  await client.venue('PUT', '/v1/behaviour', NORMAL);
+}
+
 /** The first venue also sends the quotes, so the second one fails. */
 async function failVenue(client: DemoClient, run: string, pid: number): Promise<void> {
-  step(7, 'GBPUSD goes to the venue b, with main as its fallback. Then b freezes (SIGSTOP).');
+  step(8, 'GBPUSD goes to the venue b, with main as its fallback. Then b freezes (SIGSTOP).');
   const { tekil, operator, system } = client;
   const symbol = 'GBPUSD';
   const body = { accountId: system.accountId, symbol, venues: ['b', 'main'], reason: 'the demo' };
@@ -282,9 +305,10 @@ async function showProblems(client: DemoClient, run: string): Promise<void> {
   await stopQuotes(client, run);
   await killProcesses(client, run);
   await sendDepositFiveTimes(client, run);
+  await loseFillReport(client, run);
   const second = services['simulated-venue-b'];
   if (second !== undefined) await failVenue(client, run, second.pid);
-  const closeOut = await showCloseOut(client, run, second === undefined ? 7 : 8);
+  const closeOut = await showCloseOut(client, run, second === undefined ? 8 : 9);
   console.log(`\nDone. The console shows how each order went: ${consoleUrl}/orders`);
   if (closeOut !== undefined) console.log(`It also explains the close-out: ${consoleUrl}${closeOut}`);
   console.log(`Sign in with the key that "${commandText('start')}" has printed.`);
