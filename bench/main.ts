@@ -19,6 +19,7 @@ import { measureIdle } from './support/idle';
 import { heading, load, percentile, runBenchmark, table } from './support/measurements';
 import { measureNetwork, NETWORK, type NetworkOptions } from './support/network';
 import { measureNight, measureNights, NIGHT_FEED } from './support/nights';
+import { CHECK_DEFAULTS, measureChecks } from './support/order-checks';
 import { measureReactions, restBrackets } from './support/order-groups';
 import { filledOrders, keepBalances, measureFills, newOrders } from './support/order-lives';
 import { measureLatency, measureMemory, measureOverload, measureQuiet } from './support/order-loads';
@@ -257,7 +258,7 @@ function positiveNumber(text: string): number {
 const command = new Command('npm run bench --')
   .addArgument(
     new Argument('[parts...]', 'what to measure')
-      .choices([...Object.keys(PARTS), ...BAD_DAY, ...NETWORK, ...Object.keys(SETS), 'idle'])
+      .choices([...Object.keys(PARTS), ...BAD_DAY, ...NETWORK, ...Object.keys(SETS), 'idle', 'checks'])
       .default(['filled', 'latency', 'overload', 'quiet', 'new']),
   )
   .addOption(againstOption())
@@ -294,6 +295,7 @@ const command = new Command('npm run bench --')
     'after',
     `
 "retail" compares plain orders with those of margin accounts that pay a commission.
+"checks" fills orders beside resting ones, with and without checks. Its defaults are --orders 2000 --rounds 4 --warm-up 300.
 "busy" measures cancels, replacements and fills of many orders. "bursts" runs these parts:
   plain-speed  filled orders and cancel-all, only with --against
   gap          resting orders fill in one batch, then the entries of brackets, then their take profits
@@ -314,9 +316,9 @@ const command = new Command('npm run bench --')
 const parts = (command.processedArgs as [string[]])[0].flatMap((part) => SETS[part] ?? [part]);
 const { against, profile, set = [] } = command.opts<Options>();
 if (process.platform !== 'linux') command.error('this benchmark reads /proc, so it needs Linux');
-if (parts.includes('idle') && parts.length > 1) command.error('run "idle" without other parts');
-if (parts.includes('price-streams') && parts.length > 1)
-  command.error('run "price-streams" without other parts');
+for (const part of ['idle', 'price-streams', 'checks'])
+  if (parts.includes(part) && parts.length > 1) command.error(`run "${part}" without other parts`);
+if (parts.includes('checks')) useDefaults(CHECK_DEFAULTS);
 const feed = {
   ...(parts.includes('night') && NIGHT_FEED),
   ...(parts.includes('price-streams') && STREAM_FEED),
@@ -333,6 +335,7 @@ if (isNetwork) {
     command.error(`these parts need relays, so run them without others: ${NETWORK.join(', ')}`);
   useDefaults(NETWORK_DEFAULTS);
 }
+const limits = isBadDay ? DEFAULT_LIMITS : {};
 const roots = rootsOf(command.opts());
 const headline = `${heading([command.name(), ...process.argv.slice(2)].join(' '))}\n`;
 
@@ -348,12 +351,16 @@ runBenchmark(async (defer) => {
   const env = {
     ...SETTINGS,
     ...feed,
-    ...(isBadDay ? DEFAULT_LIMITS : {}),
+    ...limits,
     ...(parseEnv(set.join('\n')) as Env),
   };
   if (isNetwork) {
     console.log(headline);
     return measureNetwork(defer, parts, roots, { ...options, env });
+  }
+  if (parts.includes('checks')) {
+    console.log(headline);
+    return measureChecks(defer, { ...options, env });
   }
   if (parts.includes('engines')) await installPeers();
   const servers = await startServers(defer, parts.includes('statements'));
