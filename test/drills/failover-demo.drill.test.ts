@@ -32,6 +32,7 @@ test('npm start -- --venue two runs two venues, and the demo shows one of them f
   await withLocalSystem('two', { ...others, TEKIL_DATA: join(folder, 'data') }, async (_, tekil) => {
     await interruptDemo(join(folder, 'data'));
     const demo = await tekil('demo');
+    expect(demo).toContain('✓ It is booked once');
     expect(demo).toContain('✓ b is down. The next order fails over to main, and is filled.');
     expect(demo).toContain('✓ b is back, and gets the next order.');
     expect(demo).toMatch(/✓ Nothing is closed\..*✓ Tekil has sent one closing order\./s);

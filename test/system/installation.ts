@@ -259,7 +259,9 @@ export function testInstallation(installation: Installation): void {
 
   test('shows the demo, while no other start can use the same data', async () => {
     const refused = expect(claimDataDirectory(user.dataDir)).rejects.toThrow('already running here');
-    expect(await user.paste('npx tekil demo')).toContain('A retry still gets the first answer.');
+    expect(await user.paste('npx tekil demo')).toMatch(
+      /A retry still gets the first answer.*It is booked once/s,
+    );
     await refused;
   });
 

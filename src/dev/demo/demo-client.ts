@@ -127,9 +127,13 @@ export class DemoClient {
     return row?.count ?? 0;
   }
 
-  /** Counts the messages of an order in a topic, by reading the topic from its beginning. */
+  /** Counts the messages of an order in a topic, by reading the topic from its beginning. Checks and their answers don't count. */
   async countMessages(topic: 'executions' | 'venueCommands', clientOrderId: string): Promise<number> {
-    return (await this.#readMessages(topic, [clientOrderId])).length;
+    return (await this.#readMessages(topic, [clientOrderId])).filter((text) => !isAboutCheck(text)).length;
+  }
+
+  async countChecks(clientOrderId: string): Promise<number> {
+    return (await this.#readMessages('venueCommands', [clientOrderId])).filter(isAboutCheck).length;
   }
 
   /** Adds up the fills that the venue has published for these orders. A copy counts once. */
@@ -166,6 +170,11 @@ export class DemoClient {
   async close(): Promise<void> {
     await this.#pool.end();
   }
+}
+
+function isAboutCheck(message: string): boolean {
+  const { command, type } = JSON.parse(message) as { command?: string; type?: string };
+  return command === 'CHECK' || type === 'CHECKED';
 }
 
 async function cancelOrders(tekil: Tekil, prefix: string) {

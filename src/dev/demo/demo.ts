@@ -216,8 +216,8 @@ async function loseFillReport(client: DemoClient, run: string): Promise<void> {
   const { refusal } = await client.tekil.submit(order);
   check('The order is accepted.', refusal === undefined, refusal);
   await awaitStatus(client.tekil, order.clientOrderId, 'FILLED', CHECK_TIMEOUT_MS);
-  const questions = (await client.countMessages('venueCommands', order.clientOrderId)) - 1;
-  check('Tekil has checked the open order with the venue, and found the fill.', questions > 0, questions);
+  const checks = await client.countChecks(order.clientOrderId);
+  check('Tekil has checked the open order with the venue, and found the fill.', checks > 0, checks);
   const fills = await client.countRows('fills', order.clientOrderId);
   const moved = decimalText(decimal(await readPosition(client)).minus(positionBefore));
   check('It is booked once: the position has grown by 10.', fills === 1 && moved === '10', { fills, moved });
