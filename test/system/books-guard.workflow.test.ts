@@ -37,7 +37,8 @@ describe('a restored database', () => {
       rpcTimeoutMs: 10_000,
       logger: silentLogger(),
     });
-    await guard.check();
+    // Like a process, it checks again after a failed call: a check has no retries, and these topics are new.
+    await waitFor('a verdict', () => guard.check().then(() => guard.state !== 'unknown'));
     return guard.state;
   };
 
