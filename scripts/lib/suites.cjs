@@ -108,7 +108,12 @@ const WAITING = [
 ];
 
 /** These keep up their load however slow the machine is. Beside others, they and the others would need far more time. */
-const ALONE = ['drills/starved.drill', 'system/torture.fault'];
+const ALONE = [
+  'drills/checks/losses-fix-15.drill',
+  'drills/checks/losses-rest-2.drill',
+  'drills/starved.drill',
+  'system/torture.fault',
+];
 
 const kindOf = (name) => name.split('.').at(-1);
 
