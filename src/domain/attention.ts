@@ -1,5 +1,6 @@
+import { ZERO } from './decimal';
 import { isCancelRefusal, OPERATOR_END, type Execution } from './execution';
-import { lacksFills } from './missing-fills';
+import { lacksFills, missingQuantity } from './missing-fills';
 import { isTerminal, type OrderStatus } from './order';
 import { isAfterEnd, type OrderFacts, type OrderState } from './order-state';
 
@@ -145,7 +146,10 @@ function overfill({ overfilled }: OrderState): Attention {
   return overfilled ? [REASONS.overfilled] : [];
 }
 
-function missingFills(order: OrderFacts, { cumulativeQuantity, orderStatus }: Execution): Attention {
+function missingFills(order: OrderFacts, { type, cumulativeQuantity, orderStatus }: Execution): Attention {
+  // One from before the total may arrive after it, and only then show that a fill is missing.
+  if (type === 'BUST' || type === 'CORRECT')
+    return missingQuantity(order).gt(ZERO) ? [REASONS.fills_missing] : [];
   const statesTotal = cumulativeQuantity !== undefined || orderStatus === 'FILLED';
   return statesTotal && lacksFills(order) ? [REASONS.fills_missing] : [];
 }

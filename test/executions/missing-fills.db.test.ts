@@ -1,3 +1,4 @@
+import { REASONS } from '../../src/domain/attention';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { permutations } from '../support/permutations';
@@ -53,9 +54,10 @@ test.each<[string, number, Report[]]>([
       await applyTo(pool, order, execution);
     }
     const { rows } = await pool.query(
-      `select coalesce(missing_quantity, 0)::float8 as "missing", missing_quantity is not null and attention is null as "isSilent"
+      `select coalesce(missing_quantity, 0)::float8 as "missing",
+              missing_quantity is not null and ($3 = any (attention || further_attention)) is not true as "isSilent"
        from orders where account_id = $1 and client_order_id = $2`,
-      [accountId, clientOrderId],
+      [accountId, clientOrderId, REASONS.fills_missing],
     );
     expect([arrival, rows]).toEqual([arrival, [{ missing, isSilent: false }]]);
   }
