@@ -103,6 +103,21 @@ test('a younger bracket does not count on what the exit of an older one has anno
   expect(desk.resting()).toEqual({ 'h:sl:1': 80 });
 });
 
+test.each([
+  ['is called filled', () => callFilled('g:tp:1')],
+  ['ends with a total', () => desk.fill('g:tp:1', 30, true).then(() => desk.end('g:tp:1'))],
+])('an exit that %s excuses a missing stop only while it has attention', async (_, announce) => {
+  await setup();
+  await announce();
+  await desk.rest();
+  expect(await desk.attention()).not.toContain('unprotected');
+  await markOrderSeen(api.pool, keyOf('g:tp:1'), REASONS.fills_missing, TESTER);
+  await desk.rest();
+  expect(await desk.attention()).toContain('unprotected');
+  await bookLateFills();
+  expect(await desk.attention()).not.toContain('unprotected');
+});
+
 test('the stop comes back if an operator ends the order that was called filled', async () => {
   await setup();
   await callFilled('g:tp:1');

@@ -24,6 +24,8 @@ import { HELD, LOT, POSITION, REDEFINITIONS } from './situation';
 
 const IS_CONFIRMED = `o.status in ('NEW', 'PARTIALLY_FILLED')`;
 const UNFILLED = 'greatest(o.quantity - o.cumulative_quantity - coalesce(o.missing_quantity, 0), 0)';
+/** Fills that never come must not cost a stop in silence. */
+const SHOWS_MISSING_FILLS = `'${REASONS.fills_missing}' = any (o.attention || o.further_attention)`;
 /** The venue's clock may differ from Tekil's, but a fill `f` is neither before its order `o` nor after its booking. */
 const FILLED_AT = 'least(greatest(f.executed_at, o.accepted_at), f.booked_at)';
 const OF_BRACKET = '(o.account_id, o.group_id) = (b.account_id, b.group_id)';
@@ -52,7 +54,7 @@ const BRACKETS = `
   left join instruments i on i.symbol = g.symbol, lateral (
     select least(sum(o.cumulative_quantity) filter (where o.group_role = 'entry'), (g.request ->> 'quantity')::numeric) as entered,
            coalesce(sum(o.cumulative_quantity) filter (where o.group_role <> 'entry'), 0) as exited,
-           coalesce(sum(o.missing_quantity) filter (where o.group_role <> 'entry'), 0) as announced,
+           coalesce(sum(o.missing_quantity) filter (where o.group_role <> 'entry' and ${SHOWS_MISSING_FILLS}), 0) as announced,
            coalesce(sum(${UNFILLED}) filter (where o.group_role = 'stopLoss' and ${IS_CONFIRMED}), 0) as stops,
            coalesce(sum(${UNFILLED}) filter (where o.group_role = 'takeProfit' and ${IS_CONFIRMED}), 0) as profits,
            bool_or(o.group_role = 'entry' and o.${IS_OPEN}) as is_entering, bool_or(o.${IS_OPEN}) as has_open_order,
