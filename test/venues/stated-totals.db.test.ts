@@ -37,6 +37,11 @@ test.each([
     [status('LIVE'), CANCELLED, status('CANCELLED', '3')],
     ['STATUS', 'CANCELLED', 'CANCELLED 3'],
   ],
+  [
+    'a FILLED that was taken back',
+    [status('FILLED'), status('LIVE', '0'), CANCELLED, status('UNKNOWN')],
+    ['STATUS', 'CANCELLED'],
+  ],
   ['complete fills', [fill('T1', '3'), status('CANCELLED', '3')], ['STATUS', 'CANCELLED 3']],
   ['a live order', [status('LIVE', '3')], ['STATUS']],
 ])(

@@ -59,12 +59,18 @@ export function awaitedTotal(order: OrderRecord, declared: Declarations): string
   return stated.gt(sumOfFills(order)) ? decimalText(stated) : undefined;
 }
 
-/** The highest total that the venue has stated, counted like `Statement.total`. FILLED without one states the order's quantity. */
+/**
+ * The highest total that the venue has stated, counted like `Statement.total`. FILLED without one states the order's quantity, until
+ * the venue answers LIVE.
+ */
 function statedTotal(order: OrderRecord): Decimal {
   const whole = orderStateOf(order).terms?.quantity ?? '0';
+  const lastLive = order.statements.findLastIndex(
+    ({ type, status }) => type === 'STATUS' && status === 'LIVE',
+  );
   return highest(
-    order.statements.map(({ total, doubt, status }) =>
-      decimal(total ?? doubt?.total ?? (status === 'FILLED' ? whole : '0')),
+    order.statements.map(({ total, doubt, status }, index) =>
+      decimal(total ?? doubt?.total ?? (status === 'FILLED' && index > lastLive ? whole : '0')),
     ),
   );
 }
