@@ -43,6 +43,7 @@ const DB_SUBJECTS = [
   'valuation',
   'money',
   'orders',
+  'order-checks',
   'positions',
   'venues',
   'trading',

@@ -37,11 +37,9 @@ const venueChecksBody = z
       description:
         'The oldest confirmation of an open order, or the acceptance of one without any. Null if none is due.',
     }),
-    fromRecords: z
-      .boolean()
-      .meta({
-        description: "True if the venue can't be asked, so that its adapter answers from its own records.",
-      }),
+    fromRecords: z.boolean().meta({
+      description: "True if the venue can't be asked, so that its adapter answers from its own records.",
+    }),
   })
   .meta({
     id: 'VenueChecks',
