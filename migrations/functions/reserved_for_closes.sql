@@ -1,5 +1,6 @@
--- What open closes take of a position at a venue: what their sales may still fill, and while they sell, at least what is unsold. A sale
--- that has ended without a total counts whole. `ordered` is the part that open sales have. A close from a recovery never sells.
+-- What closes take of a position at a venue: what their sales may still fill, and while they sell, at least what is unsold. A sale
+-- that has ended without a total counts whole, also after its close has ended. `ordered` is the part that open sales have. A close from
+-- a recovery never sells, and one that still waits takes nothing.
 create or replace function reserved_for_closes(
   account text, traded text, held_side text, at_venue text, out reserved numeric, out ordered numeric
 ) language plpgsql stable as $body$
@@ -9,15 +10,20 @@ declare
 begin
   reserved := 0;
   ordered := 0;
+  if not exists (select from position_closes where account_id = account and (status = 'OPEN' or is_overdue and not is_settled)) then
+    return;
+  end if;
+  select coalesce(sum(quantity), 0) into reserved
+  from unsettled_sales(account, traded, case held_side when 'buy' then 'sell' else 'buy' end) where has_close_ended and venue = at_venue;
   for c in select * from position_closes where account_id = account and symbol = traded and status = 'OPEN' and side <> held_side loop
-    select coalesce(sum(live_quantity(o)), 0) as live, sum(greatest(live_quantity(o), o.missing_quantity, case
-             when o.status in ('CANCELLED', 'EXPIRED') and not o.venue_reports ? 'filledQuantity' and now() < c.lapses_at
-             then o.quantity - o.cumulative_quantity end)) as fillable
+    select coalesce(sum(live_quantity(o)), 0) as live, sum(greatest(live_quantity(o), o.missing_quantity, (
+             select u.quantity from unsettled_sales(account, traded, c.side) u where u.client_order_id = o.client_order_id))) as fillable
     into sales from unnest(c.sales) s (id),
     lateral (select * from orders where account_id = account and client_order_id = s.id offset 0) o
     where coalesce(o.venue, 'main') = at_venue;
     ordered := ordered + sales.live;
-    reserved := reserved + greatest(0, sales.fillable, case when c.reason is null and c.stored_in is not null and now() < c.lapses_at then
+    reserved := reserved + greatest(0, sales.fillable, case
+      when c.reason is null and c.stored_in is not null and now() < c.lapses_at and at_venue <> all (waiting_venues(c)) then
       -- A bracket takes off the announced fills of its exits by itself, and held_for_exits those of other orders.
       unsold_quantity(c, at_venue) - (
         select coalesce(sum(missing_quantity), 0) from orders

@@ -17,6 +17,11 @@ begin
     where f.account_id = c.account_id and f.symbol = c.symbol and f.position_sequence > since_sequence and f.side = c.side
       -- A recovery books earlier fills again.
       and f.client_order_id <> all (c.sales) and (c.stored_in is not null or f.executed_at >= c.accepted_at)
+      -- The late fill of an earlier close was withheld from this one.
+      and not exists (
+        select from position_closes e
+        where e.account_id = c.account_id and e.close_id = split_part(f.client_order_id, ':', 2) and e.is_overdue
+          and f.client_order_id = any (e.sales))
   ) filled where coalesce(venue, 'main') = at_venue;
   return greatest(0, (
     select least(h.quantity - sold, held_to_close(c.account_id, c.symbol, c.side, at_venue) - h.stays)

@@ -1,5 +1,6 @@
 import { assert } from '../domain/assert';
 import { BOOKS_STATE } from './books';
+import { IS_UNSETTLED } from './closes/closes';
 import { IS_LIVE } from './order-groups/groups';
 import { IS_OPEN } from './orders/open-orders';
 import { firstRow, type Queryable } from './pool';
@@ -20,7 +21,7 @@ const CONDITIONS = {
   brackets: 'exists (select from open_brackets) or exists (select from protection_gaps)',
   closeOuts: `exists (select from margin_levels where level = 'CLOSE_OUT') or exists (select from margin_levels where has_uncovered_orders)
     or exists (select from margin_levels where obstacle is not null) or exists (select from close_out_claims)`,
-  closes: `exists (select from position_closes where status = 'OPEN')`,
+  closes: `exists (select from position_closes where ${IS_UNSETTLED})`,
   planChanges: `exists (select from plans where copied_to is not null) or exists (${failedAccounts('plan_changes')})`,
   aftermath: `exists (select from close_out_watches where state <> 'settled')`,
   events: `exists (select from order_events where number is null) or (select max(number) from order_events) > last_number`,

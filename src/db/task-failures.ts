@@ -16,6 +16,7 @@ export type IsolatedTask =
   | 'margin_levels'
   | 'plan_changes'
   | 'close_outs'
+  | 'closes'
   | 'submission_wakes'
   | 'repairs'
   | 'long_stops'

@@ -28,6 +28,7 @@ export interface TemporalOptions {
 export interface TemporalServer extends RunningServer {
   readonly address: string;
   readonly port: number;
+  readonly pid?: number | undefined;
   readonly uiUrl?: string | undefined;
 }
 
@@ -73,6 +74,7 @@ export async function startTemporal(options: TemporalOptions): Promise<TemporalS
     address: `127.0.0.1:${port}`,
     port,
     ...(uiPort === undefined ? {} : { uiUrl: `http://127.0.0.1:${uiPort}` }),
+    pid: server.pid,
     stop: () => server.stop(),
     kill: () => server.kill(),
   };

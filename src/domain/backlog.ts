@@ -26,10 +26,21 @@ const MAX_LOOKS = 300;
 
 /** Adds a look at a topic, and keeps those whose messages aren't all read yet. The first one says how old the backlog is. */
 export function unreadLooks(earlier: readonly TopicLook[], look: TopicLook): TopicLook[] {
-  const isUnread = ({ partitions }: TopicLook): boolean =>
-    look.partitions.some(({ partition, committed, lag }) => {
-      const then = partitions.find((each) => each.partition === partition);
-      return lag > 0n && then !== undefined && then.lag > 0n && committed < then.committed + then.lag;
-    });
-  return [...earlier, look].filter(isUnread).slice(0, MAX_LOOKS);
+  return [...earlier, look].filter((then) => countUnread(then, look) > 0).slice(0, MAX_LOOKS);
+}
+
+/** Counts the partitions in which a message from an earlier look is still unread. */
+function countUnread({ partitions }: TopicLook, look: TopicLook): number {
+  return look.partitions.filter(({ partition, committed, lag }) => {
+    const then = partitions.find((each) => each.partition === partition);
+    return lag > 0n && then !== undefined && then.lag > 0n && committed < then.committed + then.lag;
+  }).length;
+}
+
+export const LOOKS_UNTIL_BEHIND = 4;
+
+/** True if most partitions still have messages from the first of these looks. A single one may only have a stuck order. */
+export function isTopicBehind(looks: readonly TopicLook[]): boolean {
+  const [first, last] = [looks[0], looks.at(-1)];
+  return first !== undefined && last !== undefined && 2 * countUnread(first, last) > last.partitions.length;
 }

@@ -13,6 +13,7 @@ import type { Metrics } from '../platform/metrics';
 import type { ExecutionDelivery } from '../temporal/interfaces';
 import type { EventStreams } from './orders/event-streams';
 import type { SubmitOrderDeps } from './orders/submit-order';
+import type { CloseQueue } from './positions/close-queue';
 import type { RequestLimits } from './request-limits';
 import type { QuoteStreams } from './trading/quote-streams';
 import type { QuotesOf } from './trading/watched-quotes';
@@ -60,6 +61,7 @@ export interface OperatorDeps extends OrderDeps {
   readonly maxOpenGroups: number;
   /** Returns true if a new group would have to wait for the work of earlier ones. Rejects if Temporal is down. */
   readonly areGroupsBehind: (key: GroupKey) => Promise<boolean>;
+  readonly closeQueue: CloseQueue;
   /** Publishes the stored commands of groups now. A process without an order worker leaves them to the others. */
   readonly publishGroupCommands?: () => Promise<void>;
   /** Starts the workflow of a group. */

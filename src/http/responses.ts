@@ -114,7 +114,7 @@ function problemAnswer({ code, message, facts, headers }: ProblemError, requestI
     status,
     contentType: 'application/problem+json',
     body: JSON.stringify(problemOf(code, message, { ...facts, requestId })),
-    headers: { ...headers, ...(retry === 'later' ? { 'Retry-After': String(RETRY_AFTER_SECONDS) } : {}) },
+    headers: { ...(retry === 'later' ? { 'Retry-After': String(RETRY_AFTER_SECONDS) } : {}), ...headers },
   };
 }
 

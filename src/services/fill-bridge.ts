@@ -29,6 +29,7 @@ import { connectExecutionDelivery } from './shared/order-workflows';
 import { databaseCheck, openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
 import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
+import { startBookingHeartbeats } from './tasks/booking-heartbeats';
 import { startLagSampling } from './tasks/lag-sampling';
 import { watchDeliveries } from './tasks/waiting-executions';
 
@@ -73,10 +74,18 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
       offsets: readOffsetsOf(pool, 'complete'),
       timings,
     };
-    const consumers = feeds.map(
-      (feed) =>
-        new ExecutionConsumer(kafka, wrapPorts?.(ports) ?? ports, { ...options, ...feed }, metrics, logger),
-    );
+    const readFeeds = feeds.map((feed) => ({
+      ...feed,
+      consumer: new ExecutionConsumer(
+        kafka,
+        wrapPorts?.(ports) ?? ports,
+        { ...options, ...feed },
+        metrics,
+        logger,
+      ),
+    }));
+    const consumers = readFeeds.map(({ consumer }) => consumer);
+    const checkTemporal = temporalCheck(temporal.client, config);
     const startReading = async (): Promise<void> => {
       await awaitTopics(config, logger);
       startLagSampling(lifecycle, config, { kafka, feeds }, metrics, logger);
@@ -88,6 +97,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
         await Promise.all([...consumers, ...movements].map((consumer) => consumer.stop()));
       });
       await Promise.all(consumers.map((consumer) => awaitServers(() => consumer.start(), logger)));
+      startBookingHeartbeats(lifecycle, { pool, kafka, checkTemporal, metrics, logger }, readFeeds);
     };
     const starting = startReading();
     await settleWithin(starting, QUIET_START_MS, () => undefined);
@@ -95,8 +105,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
       await Promise.all(consumers.map((consumer) => consumer.check()));
     };
     const checks = { database: databaseCheck(pool), executions: checkConsumers };
-    const others = { temporal: temporalCheck(temporal.client, config) };
-    await openAdminServer(lifecycle, config, { logger, metrics }, checks, others);
+    await openAdminServer(lifecycle, config, { logger, metrics }, checks, { temporal: checkTemporal });
     await starting;
   });
 }

@@ -1,4 +1,10 @@
-import { backlogPauseMs, MAX_BACKLOG_WAIT_MS, unreadLooks, type TopicLook } from '../../src/domain/backlog';
+import {
+  backlogPauseMs,
+  MAX_BACKLOG_WAIT_MS,
+  isTopicBehind,
+  unreadLooks,
+  type TopicLook,
+} from '../../src/domain/backlog';
 
 /** Returns the time of the oldest unread look after each one. A look is the committed offset and the end of a partition. */
 function oldestAfter(...looks: [number, number][]): (number | undefined)[] {
@@ -27,4 +33,17 @@ test('a backlog is as old as the first look whose messages are not all read', ()
 test('the wait for an answer in the backlog doubles, and ends', () => {
   const lateMs = [0, 2_000, 4_000, 100_000, MAX_BACKLOG_WAIT_MS];
   expect(lateMs.map(backlogPauseMs)).toEqual([2_000, 2_000, 4_000, 30_000, undefined]);
+});
+
+test.each([
+  ['is idle', [0n, 0n, 0n], 0n, false],
+  ['has one stuck partition', [5n, 0n, 0n], 0n, false],
+  ['is busy and being read', [5n, 5n, 5n], 5n, false],
+  ['has mostly old messages', [5n, 5n, 0n], 4n, true],
+])('the heartbeat judges a topic that %s', (_, lags, read, isBehind) => {
+  const looks = [0n, read].map((committed) => ({
+    atMs: 0,
+    partitions: lags.map((lag, partition) => ({ partition, committed, lag })),
+  }));
+  expect(isTopicBehind(looks)).toBe(isBehind);
 });

@@ -1,6 +1,6 @@
 import { acceptClose, findCloseOutcome } from '../../src/db/closes/accept-close';
 import { advanceClose } from '../../src/db/closes/advance-close';
-import { planAllClosing } from '../../src/services/tasks/order-groups';
+import { planCloseOuts, planCloses } from '../../src/services/tasks/order-groups';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { ClosingDesk, EUR, openTwinMarket, WHOLE } from './closing-desk';
 
@@ -68,17 +68,16 @@ test.each([
   expect(await desk.laterRound()).toEqual([closing]);
 });
 
-test("a close waits for only one batch of other accounts' close-outs", async () => {
-  const { market, send } = await open({});
+test('a close-out waits for no heartbeat and no close, and a close for no close-out', async () => {
+  const { market, desk, send } = await open({});
   const { accountId } = await market.accountA('100000');
-  for (let count = 0; count < 33; count += 1) await market.accountA();
+  await database.pool.query(`insert into booking_heartbeats values ('main', '-infinity')`);
   await market.hold({ EURUSD: '1.07' });
   await send({ accountId });
-  await planAllClosing(market.parts, () => undefined);
-  const { rows } = await database.pool.query(
-    `select distinct later.client_order_id as id from orders sale join orders later on later.id > sale.id
-     where sale.account_id = $1 and sale.client_order_id = 'close:c:1'`,
-    [accountId],
-  );
-  expect(rows).toContainEqual({ id: EUR });
+  await planCloses(market.parts, () => undefined);
+  expect(await send({ accountId })).toMatchObject({ body: { orders: [{ clientOrderId: 'close:c:1' }] } });
+  expect(await desk.account.closingOrders()).toEqual([]);
+  await planCloseOuts(market.parts, () => undefined);
+  expect(await desk.account.closingOrders()).toHaveLength(1);
+  await database.pool.query('delete from booking_heartbeats');
 });

@@ -47,7 +47,8 @@ describe('a position with a bracket', () => {
       closeId: answers[first]!.closeId,
     });
     await desk.plan();
-    await desk.end('g:sl:1', 'CANCELLED');
+    await desk.end('g:tp:1', 'CANCELLED');
+    await winner.makeRoom();
     await desk.plan();
     await winner.round();
     expect((await winner.send()).orders).toEqual([]);
@@ -116,6 +117,7 @@ describe('a position with a bracket', () => {
   ])('the stop comes back if the sale is impossible: %s', async (reason, interfere) => {
     const closing = await setup();
     await closing.send();
+    await closing.makeRoom();
     await desk.rest();
     await interfere(closing);
     const close = await closing.finish();
@@ -126,6 +128,7 @@ describe('a position with a bracket', () => {
   test('the stop comes back if no round ever runs', async () => {
     const closing = await setup();
     await closing.send();
+    await closing.makeRoom();
     await desk.rest();
     await closing.change('lapses_at = accepted_at');
     await desk.rest();
@@ -141,6 +144,7 @@ describe('a position with a bracket', () => {
     async (filled, sales, stops) => {
       const closing = await setup();
       await closing.send();
+      await closing.makeRoom();
       await desk.plan();
       await desk.fill('g:sl:1', filled);
       await desk.trade('again', 50);
@@ -158,6 +162,7 @@ describe('a position with a bracket', () => {
     async (total) => {
       const closing = await setup();
       await closing.send();
+      await closing.makeRoom();
       await desk.plan();
       await desk.fill('g:sl:1', 20, true);
       await desk.tekil.report('g:sl:1', 'CANCELLED', total);
@@ -174,6 +179,7 @@ describe('a position with a bracket', () => {
     await desk.tekil.hold(40, 'b');
     expect((await new Closing(desk, { closeId: 'part', quantity: '5' }).send()).code).toBe('VENUE_REQUIRED');
     await closing.send();
+    await closing.makeRoom();
     await desk.plan();
     await closing.round();
     await desk.tekil.report(SALE, 'FILL');
@@ -211,6 +217,7 @@ describe('a position with a bracket', () => {
   ] as const)('after a $kind, a person is called in place of the stop', async (terms) => {
     const closing = await setup();
     await closing.send();
+    await closing.makeRoom();
     await desk.rest();
     await desk.tekil.account.adjust({ ...terms, symbol: 'ACME' });
     expect(await closing.finish()).toMatchObject({ status: 'INCOMPLETE', orders: [] });

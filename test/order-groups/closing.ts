@@ -1,10 +1,18 @@
 import type { CloseBody } from '../../src/contracts/position-closes';
 import { advanceClose } from '../../src/db/closes/advance-close';
+import type { Pool } from '../../src/db/pool';
 import { DEADLINE_RULES } from '../support/orders';
 import { unfilled, type Desk, type VenueOrder } from './desk';
 import { api } from './played-venues';
 
 const MAX_ROUNDS = 8;
+
+/** Stops the heartbeat of a venue for all accounts, as of ten minutes ago, or lets it go on. */
+export async function setBooking(pool: Pool, venue: string, isBooking: boolean): Promise<void> {
+  await pool.query('delete from booking_heartbeats where venue = $1', [venue]);
+  if (!isBooking)
+    await pool.query(`insert into booking_heartbeats values ($1, now() - interval '10 min')`, [venue]);
+}
 
 /** A close of a desk's position. It only has a round when the test says so, and no deadline passes by itself. */
 export class Closing {
@@ -36,8 +44,15 @@ export class Closing {
     return [...this.#desk.orders.values()].filter(({ id }) => id.startsWith(`close:${this.#body.closeId}:`));
   }
 
+  /** Lets the take profits make room. If the stops may then go, their brackets are woken. */
+  async makeRoom(): Promise<void> {
+    await this.#desk.rest();
+    await this.round();
+  }
+
   /** Lets the brackets make room, and the venue take the sale. */
   async step(): Promise<void> {
+    await this.makeRoom();
     await this.#desk.rest();
     await this.round();
     await this.#desk.rest();

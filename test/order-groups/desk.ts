@@ -341,6 +341,7 @@ export class Desk {
   async close(): Promise<void> {
     const { pool, accountId } = this.tekil;
     await pool.query(`update order_groups set status = 'EXPIRED' where account_id = $1`, [accountId]);
+    await pool.query(`update position_closes set stop_venues = '{}' where account_id = $1`, [accountId]);
     await pool.query('delete from open_brackets where account_id = $1', [accountId]);
   }
 

@@ -10,6 +10,7 @@ import type { AppDeps } from '../../src/http/dependencies';
 import { EventStreams } from '../../src/http/orders/event-streams';
 import { createKeyLookups } from '../../src/http/orders/key-lookups';
 import { OrderQueue } from '../../src/http/orders/order-queue';
+import { CloseQueue } from '../../src/http/positions/close-queue';
 import { RequestLimits, type RequestLimitRules } from '../../src/http/request-limits';
 import { QuoteStreams } from '../../src/http/trading/quote-streams';
 import { readPayload } from '../../src/kafka/parse-execution';
@@ -95,6 +96,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     askGate: (symbol) => Promise.resolve(aVerdict(symbol)),
     maxOpenGroups: 100,
     areGroupsBehind: () => Promise.resolve(false),
+    closeQueue: new CloseQueue({ pool, maxWaitMs: 25_000, checkTemporal: () => Promise.resolve() }),
     wakeGroup: () => Promise.resolve(),
     askVenue: () => Promise.resolve(),
     findRuns: () => Promise.resolve([]),

@@ -122,6 +122,13 @@ comment on column balances.fees is 'The part of the balance that comes from fees
 comment on column balances.income is 'The part of the balance that comes from financing, dividends, taxes and OTHER';
 comment on column balances.commissions is 'The part of the fees that the firm has charged. Null if it never has';
 
+create table booking_heartbeats (
+  venue text not null,
+  beat_at timestamp with time zone not null,
+  constraint booking_heartbeats_pkey PRIMARY KEY (venue)
+);
+comment on table booking_heartbeats is 'When fill-bridge last found that a report of the venue would be booked promptly';
+
 create table charges (
   account_id text not null,
   charge_id text not null,
@@ -1400,11 +1407,16 @@ create table position_closes (
   lapses_at timestamp with time zone not null default now(),
   round_at timestamp with time zone not null default now(),
   asked_at timestamp with time zone,
+  stop_venues text[] not null default '{}'::text[],
+  waits_at text[],
+  is_settled boolean not null default false,
   constraint position_closes_pkey PRIMARY KEY (account_id, close_id),
   constraint position_closes_refusal_check CHECK (((status = 'REFUSED'::text) = (refusal IS NOT NULL))),
   constraint position_closes_status_check CHECK ((status = ANY (ARRAY['OPEN'::text, 'DONE'::text, 'INCOMPLETE'::text, 'REFUSED'::text])))
 );
 CREATE INDEX position_closes_open ON public.position_closes USING btree (account_id, symbol) WHERE (status = 'OPEN'::text);
+CREATE INDEX position_closes_unsettled ON public.position_closes USING btree (account_id, symbol) WHERE ((status = 'OPEN'::text) OR (is_overdue AND (NOT is_settled)));
+CREATE INDEX position_closes_with_stops ON public.position_closes USING btree (accepted_at) WHERE (stop_venues <> '{}'::text[]);
 comment on table position_closes is 'Requests to close a position. An open one reserves its quantity: see reserved_for_closes';
 comment on column position_closes.side is 'The side of its sales, which are purchases for a short position';
 comment on column position_closes.holdings is 'For each venue, the quantity to close and what is to stay';
@@ -1412,9 +1424,12 @@ comment on column position_closes.sales is 'The client_order_id of each of its o
 comment on column position_closes.reason is 'Why it stores no further sale';
 comment on column position_closes.stored_in is 'The run of the database that has accepted it. No other one sells';
 comment on column position_closes.redefinitions is 'The number of splits and symbol changes of the position at its acceptance';
-comment on column position_closes.has_begun is 'True after its first round, which cancels the orders that are in its way';
+comment on column position_closes.has_begun is 'True once a round has cancelled all orders that are in its way';
 comment on column position_closes.is_overdue is 'True once its unfinished sales were cancelled and got attention';
 comment on column position_closes.lapses_at is 'From then on, only open sales and announced fills are reserved, even if no round runs';
+comment on column position_closes.stop_venues is 'The venues at which a stop has to make room for it';
+comment on column position_closes.waits_at is 'Those at which it leaves the stops alone so far. Null before its first round. Read it with waiting_venues';
+comment on column position_closes.is_settled is 'True once it has ended, and the total of each of its orders is known';
 
 create table positions (
   account_id text not null,

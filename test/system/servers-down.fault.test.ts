@@ -1,9 +1,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Tekil } from '../../src/client/tekil';
+import type { ExecutionEvent } from '../../src/contracts/execution-event';
+import { importSamples } from '../../src/db/trading/instruments';
 import { startPostgres, type PostgresServer } from '../../src/dev/postgres';
 import { startTemporal, type TemporalServer } from '../../src/dev/temporal';
 import { decimal, decimalText } from '../../src/domain/decimal';
+import { anInstrument } from '../money/funded-account';
+import { TESTER } from '../support/author';
 import { anEvent } from '../support/execution-events';
 import type { ServiceProcess } from '../support/service-process';
 import { aBody, startSystem, type ApiClient, type TestSystem } from '../support/system';
@@ -115,6 +120,61 @@ describe('while a server is down', () => {
     expect(await readPosition()).toBe('3');
     await awaitCheck('temporal', 0);
     await expectBothRunning();
+  });
+
+  test('while Temporal or fill-bridge is frozen, a close gets 503 and leaves the stop', async () => {
+    const { venue, database } = system;
+    const holder = await system.client();
+    const { accountId, apiKey } = holder;
+    const tekil = new Tekil({ url: system.apiUrl, apiKey, timeoutMs: 120_000 });
+    const answer = async (
+      clientOrderId: string,
+      command: 'NEW_ORDER' | 'CANCEL',
+      report: Pick<ExecutionEvent, 'type'> & Partial<ExecutionEvent>,
+    ) => {
+      const { symbol, side } = await venue.awaitCommand(clientOrderId, command);
+      const identity = {
+        source: 'TEST',
+        executionId: `${clientOrderId}-${command}`,
+        accountId,
+        clientOrderId,
+      };
+      await venue.report({ ...identity, symbol, side, executedAt: new Date().toISOString(), ...report });
+    };
+    const awaitRow = (rows: string) =>
+      waitFor(rows, async () => (await database.pool.query(`select from ${rows}`)).rowCount === 1);
+    const fill = { type: 'FILL', quantity: '10', price: '1.1' } as const;
+    await importSamples(database.pool, [anInstrument('EURUSD', { stopOrders: 'stop' })], TESTER);
+    await tekil.submitGroup({
+      ...{ groupId: 'g', symbol: 'EURUSD', side: 'buy', quantity: '10' },
+      ...{ entry: { type: 'market', timeInForce: 'day' }, stopLoss: { stopPrice: '0.5' } },
+    });
+    await answer('g:entry:1', 'NEW_ORDER', fill);
+    await answer('g:sl:1', 'NEW_ORDER', { type: 'NEW' });
+    await awaitRow(`orders where client_order_id = 'g:sl:1' and status = 'NEW'`);
+    await awaitRow('booking_heartbeats');
+    const close = () => holder.request('POST', '/v1/positions/EURUSD/close', { closeId: 'c' });
+
+    process.kill(temporal.pid!, 'SIGSTOP');
+    try {
+      expect((await close()).status).toBe(503);
+      await awaitRow(`booking_heartbeats where beat_at < now() - interval '5 s'`);
+      bridge.freeze();
+    } finally {
+      process.kill(temporal.pid!, 'SIGCONT');
+    }
+    const refused = await close().finally(() => {
+      bridge.thaw();
+    });
+    expect([refused.json['code'], venue.commands('g:sl:1').includes('CANCEL')]).toEqual([
+      'OVERLOADED',
+      false,
+    ]);
+
+    const closing = tekil.closePosition('EURUSD', { closeId: 'c' });
+    await answer('g:sl:1', 'CANCEL', { type: 'CANCELLED', cumulativeQuantity: '0' });
+    await answer('close:c:1', 'NEW_ORDER', fill);
+    expect((await closing).close?.status).toBe('DONE');
   });
 
   test('without PostgreSQL, all orders get 503, and fills wait', async () => {

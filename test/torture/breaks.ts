@@ -229,8 +229,8 @@ export const BREAKS: readonly Break[] = [
   {
     name: 'a close is doubled',
     file: CLOSE,
-    from: 'const sale of plan.sales',
-    to: 'const sale of [...plan.sales, ...plan.sales]',
+    from: 'const sale of sales',
+    to: 'const sale of [...sales, ...sales]',
     also: [{ file: CLOSE, from: ', reduceOnly: true', to: '' }],
     rule: 'no close sells twice',
     options: QUIET_RUN,

@@ -19,6 +19,8 @@ import { gateRefusal } from '../orders/accept-order';
 import { explainRefusal, type Refusal } from '../orders/explain-refusal';
 import { findOrder, listOrdersById } from '../orders/orders';
 import { firstRow, type PoolClient, type Queryable } from '../pool';
+import { together } from '../transaction';
+import { listStopVenues } from './admission';
 import { findClose, insertClose, insertRefusal, type CloseRow } from './closes';
 import { wakeBrackets } from './other-orders';
 import { readCloseFacts, type StoredFacts } from './situation';
@@ -33,7 +35,7 @@ export type CloseOutcome =
   | { readonly kind: 'no gate' | 'books incomplete' | 'taken' };
 
 /**
- * Accepts or refuses a close, under the account's lock. From then on its quantity is reserved, and rounds do the rest.
+ * Accepts or refuses a close, under the account's lock. Rounds do the rest, and only they take a stop away.
  * @param author the operator who does it; undefined for the account itself
  */
 export function acceptClose(
@@ -50,7 +52,10 @@ export function acceptClose(
     if (await hasUnlinkedSale(connection, request)) return { kind: 'taken' };
     const verdict = verdictOf(request.symbol);
     if (verdict === undefined) return { kind: 'no gate' };
-    const facts = await readCloseFacts(connection, request);
+    const [facts, stopVenues] = await together([
+      readCloseFacts(connection, request, rules.answerTimeoutMs),
+      listStopVenues(connection, request),
+    ]);
     const judged = judgeClose(request, facts);
     const terms = 'code' in judged ? judged : await checkSales(connection, request, judged, facts, verdict);
     if ('code' in terms) {
@@ -59,8 +64,9 @@ export function acceptClose(
       return { kind: 'refused', body, replayed: false };
     }
     const close = { ...terms, request, sentBy, acceptedAt: facts.now, redefinitions: facts.redefinitions };
-    await insertClose(connection, close, rules.answerTimeoutMs);
-    await wakeBrackets(connection, close);
+    await insertClose(connection, { ...close, stopVenues }, rules.answerTimeoutMs);
+    if (terms.holdings.some(({ venue }) => facts.hasTakeProfit || !stopVenues.includes(venue)))
+      await wakeBrackets(connection, close);
     if (author !== undefined) await recordClose(connection, request, author);
     const stored = await findCloseOutcome(connection, request);
     assert(stored?.kind === 'accepted', 'the close was just stored');

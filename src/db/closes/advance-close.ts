@@ -1,11 +1,17 @@
 import { assert } from '../../domain/assert';
 import { CLOSE_OUT_REASONS, withoutReason, withReasons } from '../../domain/attention';
 import { saleIdPrefix, type CloseKey } from '../../domain/closes/close';
-import { planClose, type ClosePlan, type Sale, type SeenOrder } from '../../domain/closes/round';
+import {
+  planClose,
+  planSettling,
+  type ClosePlan,
+  type Sale,
+  type SeenOrder,
+} from '../../domain/closes/round';
 import type { GroupParts, Planning } from '../order-groups/advance-group';
 import { checkedDecision, childCommand, findFreeId } from '../order-groups/place-child';
 import { withQuotes } from '../order-groups/with-quotes';
-import { storeOrder } from '../orders/accept-order';
+import { gateRefusal, storeOrder } from '../orders/accept-order';
 import { storeAttention } from '../orders/attention';
 import { recordCancels } from '../orders/cancels';
 import { lockAcceptedOrder } from '../orders/order-updates';
@@ -13,8 +19,8 @@ import { findOrder } from '../orders/orders';
 import { statusRequestOf, storeCommands } from '../orders/planned-commands';
 import type { PoolClient } from '../pool';
 import { setSavepoint } from '../transaction';
-import { addSale, lockOpenClose, storeRound, type CloseRow } from './closes';
-import { cancelSells, outdateBrackets, wakeBrackets } from './other-orders';
+import { addSale, lockUnsettledClose, storeRound, type CloseRow } from './closes';
+import { cancelSells, listStopsInTheWay, outdateBrackets, wakeBrackets } from './other-orders';
 import { readCloseSituation, type StoredSituation } from './situation';
 
 /** Clients may use the ids of sales themselves. */
@@ -23,47 +29,102 @@ const MAX_SKIPPED_IDS = 100;
 /**
  * Runs one round of a close in one transaction, so any number of processes may run rounds at once. Only storing a sale takes the
  * account's lock, after all locks of groups and orders.
+ * @param symbols those whose quotes are fetched in advance
  */
-export function advanceClose({ pool, askGate, rules }: GroupParts, key: CloseKey): Promise<void> {
-  return withQuotes(pool, askGate, async (connection, verdictOf) => {
-    const close = await lockOpenClose(connection, key);
-    if (close === undefined) return;
-    const situation = await readCloseSituation(connection, key);
-    const plan = planClose(situation);
-    const { status } = plan;
-    if (situation.isOutdated && leavesPosition(situation, plan)) await outdateBrackets(connection, close);
-    const cancelled = await makeWay(connection, close, situation, plan);
-    const isOverdue = await watchSales(connection, close, situation, plan);
-    const asked = situation.mayAsk ? plan.asked : [];
-    await storeCommands(
-      connection,
-      asked.map(({ id }) => statusRequestOf(id, situation.nowMs)),
-    );
-    let { reason } = plan;
-    for (const sale of plan.sales)
-      reason = (await storeSale({ connection, rules, verdictOf }, close, sale, situation)) ?? reason;
-    if (status !== 'OPEN' || reason !== close.reason) await wakeBrackets(connection, close);
-    await storeRound(connection, { ...close, status, reason, cancelled, isOverdue }, asked.length > 0);
+export function advanceClose(
+  { pool, askGate, rules }: GroupParts,
+  key: CloseKey,
+  symbols: readonly string[] = [],
+): Promise<void> {
+  return withQuotes(
+    pool,
+    askGate,
+    (connection, verdictOf) => runRound({ connection, rules, verdictOf }, key),
+    symbols,
+  );
+}
+
+async function runRound(planning: Planning, key: CloseKey): Promise<void> {
+  const { connection } = planning;
+  const close = await lockUnsettledClose(connection, key);
+  if (close === undefined) return;
+  const situation = await readCloseSituation(connection, key);
+  const plan = planRound(planning, close, situation);
+  const { status, waitsAt } = plan;
+  const isSettled = status !== 'OPEN' && plan.overdue.length === 0;
+  const hasEnded = status !== close.status || isSettled;
+  if (hasEnded && leavesOutdatedPosition(situation, plan)) await outdateBrackets(connection, close);
+  const cancelled = await makeWay(connection, close, situation, plan);
+  const isOverdue = await watchSales(connection, close, situation, plan);
+  const hasAsked = await askVenue(connection, situation, plan);
+  const reason = (await storeSales(planning, close, situation, plan)) ?? plan.reason;
+  if (hasEnded || reason !== close.reason || takesStops(situation, plan))
+    await wakeBrackets(connection, close);
+  await storeRound(
+    connection,
+    { ...close, status, reason, cancelled, isOverdue, waitsAt, isSettled },
+    hasAsked,
+  );
+}
+
+function planRound({ verdictOf }: Planning, close: CloseRow, situation: StoredSituation): ClosePlan {
+  if (close.status !== 'OPEN') return planSettling(close, situation);
+  return planClose(situation, () => {
+    const verdict = verdictOf(close.request.symbol);
+    return verdict !== undefined && gateRefusal(verdict) === undefined;
   });
 }
 
+function takesStops(situation: StoredSituation, plan: ClosePlan): boolean {
+  return plan.waitsAt.length < situation.waitsAt.length;
+}
+
+/** Returns true if it has stored a status request. */
+async function askVenue(
+  connection: PoolClient,
+  { mayAsk, nowMs }: StoredSituation,
+  { asked }: ClosePlan,
+): Promise<boolean> {
+  const requests = mayAsk ? asked.map(({ id }) => statusRequestOf(id, nowMs)) : [];
+  await storeCommands(connection, requests);
+  return requests.length > 0;
+}
+
+/** Returns why one of them is refused, if it is. */
+async function storeSales(
+  planning: Planning,
+  close: CloseRow,
+  situation: StoredSituation,
+  { sales }: ClosePlan,
+): Promise<string | undefined> {
+  let refusal: string | undefined;
+  for (const sale of sales) refusal = (await storeSale(planning, close, sale, situation)) ?? refusal;
+  return refusal;
+}
+
 /** A sale keeps its quantity in a split, so even a filled one can leave something. */
-function leavesPosition({ venues }: StoredSituation, { status }: ClosePlan): boolean {
+function leavesOutdatedPosition({ venues, isOutdated }: StoredSituation, { status }: ClosePlan): boolean {
+  if (!isOutdated) return false;
   return status === 'INCOMPLETE' || (status === 'DONE' && venues.some(({ held }) => held !== '0'));
 }
 
-/** The first round cancels what is in the way, unless it comes too late to sell. Returns what the close has cancelled. */
+/**
+ * The first round cancels what is in the way, unless it comes too late to sell. Stops follow when the wait at their venue ends.
+ * @returns what the close has cancelled, or is still going to
+ */
 async function makeWay(
   connection: PoolClient,
   close: CloseRow,
-  { isLate }: StoredSituation,
-  { reason }: ClosePlan,
+  situation: StoredSituation,
+  plan: ClosePlan,
 ): Promise<readonly string[]> {
   const { hasBegun, cancelled, cancelledGroups } = close;
-  if (hasBegun || cancelled.length + cancelledGroups.length === 0) return cancelled;
-  if (isLate || reason !== null) return [];
-  await cancelSells(connection, close);
-  return cancelled;
+  if (cancelled.length + cancelledGroups.length === 0) return cancelled;
+  if (!hasBegun && (situation.isLate || plan.reason !== null)) return [];
+  const kept = await listStopsInTheWay(connection, close, plan.waitsAt);
+  const due = cancelled.filter((id) => !kept.includes(id));
+  if (!hasBegun || takesStops(situation, plan)) await cancelSells(connection, { ...close, cancelled: due });
+  return plan.reason === null ? cancelled : due;
 }
 
 /**
@@ -73,7 +134,7 @@ async function makeWay(
 async function watchSales(
   connection: PoolClient,
   { request: { accountId }, isOverdue }: CloseRow,
-  { sales }: StoredSituation,
+  { sales, mayAsk }: StoredSituation,
   { status, overdue }: ClosePlan,
 ): Promise<boolean> {
   const mark = async (orders: readonly SeenOrder[], change: typeof withoutReason): Promise<void> => {
@@ -91,6 +152,8 @@ async function watchSales(
       sales.filter((sale) => !overdue.includes(sale)),
       withoutReason,
     );
+  // Marking it as seen settles nothing, so the reason comes back with each status request.
+  if (isOverdue && status !== 'OPEN' && mayAsk) await mark(overdue, withReasons);
   if (isOverdue || overdue.length === 0) return isOverdue;
   await recordCancels(
     connection,

@@ -2,7 +2,9 @@ import type { Problem } from '../../contracts/error-codes';
 import type { Sender } from '../../contracts/order-messages';
 import type { AcceptedClose } from '../../domain/closes/acceptance';
 import type { CloseKey, CloseLink, CloseRequest, CloseStatus } from '../../domain/closes/close';
+import type { OrderKey } from '../../domain/order';
 import { ARE_BOOKS_COMPLETE, THIS_DATABASE } from '../books';
+import { IS_OPEN } from '../order-status';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 
 /** The rows of `position_closes`. They are never deleted, so a `closeId` is used once. */
@@ -12,6 +14,7 @@ export interface CloseRow extends CloseLink, AcceptedClose {
   readonly reason: string | null;
   readonly saleIds: readonly string[];
   readonly sentBy: Sender | null;
+  /** True after its first round. */
   readonly hasBegun: boolean;
   readonly isOverdue: boolean;
 }
@@ -27,10 +30,14 @@ export const BY_KEY = 'c.account_id = $1::text and c.close_id = $2::text';
 export const SALES = `unnest(c.sales) s (id),
   lateral (select * from orders where account_id = c.account_id and client_order_id = s.id offset 0) o`;
 
+/** True for a close that needs rounds, as SQL. That is the condition of an index. */
+export const IS_UNSETTLED = `(status = 'OPEN' or is_overdue and not is_settled)`;
+export const IS_PLAIN_STOP = '(stop_price is not null and group_id is null)';
+
 const SELECT = `
   select request as "request", status as "status", refusal as "refusal", side as "side", holdings as "holdings",
          cancelled as "cancelled", cancelled_groups as "cancelledGroups", reason as "reason", sent_by as "sentBy",
-         has_begun as "hasBegun", is_overdue as "isOverdue", ${rfc3339('accepted_at')} as "acceptedAt",
+         has_begun or waits_at is not null as "hasBegun", is_overdue as "isOverdue", ${rfc3339('accepted_at')} as "acceptedAt",
          array(select o.id::text from ${SALES}) as "saleIds"
   from position_closes c where ${BY_KEY}`;
 
@@ -38,17 +45,26 @@ const SELECT = `
 const GRACE = `interval '30 s'`;
 /** If a round fails, or its process dies, the close is due again after this time. */
 const RETRY_AFTER = `interval '3 s'`;
-const PAUSE = `case when c.is_overdue then interval '2 s' else interval '200 ms' end`;
+const PAUSE = `case when c.is_overdue then interval '2 s' when c.accepted_at > now() - interval '5 s' then interval '50 ms'
+                    else interval '200 ms' end`;
+
+/** True while a round would most likely find nothing to do. In a rush, such rounds would take the time that bookings need. */
+const AWAITS_OTHERS = `c.waits_at is not null and c.round_at between now() - interval '1 s' and now() and (
+  exists (select from orders o
+          where (o.account_id, o.symbol, o.side) = (c.account_id, c.symbol, c.side) and o.${IS_OPEN}
+            and (o.cancel_requested_at is not null or o.requested_quantity is not null or o.client_order_id = any (c.sales)) offset 0)
+  or exists (select from group_wakes w join order_groups g using (account_id, group_id)
+             where w.account_id = c.account_id and g.symbol = c.symbol and w.cause in ('order', 'position') offset 0))`;
 
 export function findClose(queryable: Queryable, key: CloseKey): Promise<CloseRow | RefusedRow | undefined> {
   return firstRow(queryable, { name: 'find-close', text: SELECT, values: [key.accountId, key.closeId] });
 }
 
-/** Locks a close, unless it has ended or the database may lack its sales. It is locked before any group, order or account. */
-export function lockOpenClose(connection: PoolClient, key: CloseKey): Promise<CloseRow | undefined> {
+/** Locks a close, unless it is settled or the database may lack its sales. It is locked before any group, order or account. */
+export function lockUnsettledClose(connection: PoolClient, key: CloseKey): Promise<CloseRow | undefined> {
   return firstRow<CloseRow>(connection, {
     name: 'lock-close',
-    text: `${SELECT} and status = 'OPEN' and ${ARE_BOOKS_COMPLETE} for update of c`,
+    text: `${SELECT} and ${IS_UNSETTLED} and ${ARE_BOOKS_COMPLETE} for update of c`,
     values: [key.accountId, key.closeId],
   });
 }
@@ -56,16 +72,24 @@ export function lockOpenClose(connection: PoolClient, key: CloseKey): Promise<Cl
 interface NewClose extends CloseLink, AcceptedClose {
   readonly sentBy: Sender;
   readonly redefinitions: number;
+  readonly stopVenues: readonly string[];
 }
 
 export async function insertClose(queryable: Queryable, close: NewClose, timeoutMs: number): Promise<void> {
   await queryable.query({
     text: `
       insert into position_closes (account_id, close_id, symbol, request, side, holdings, cancelled, accepted_at, status,
-                                   cancelled_groups, sent_by, redefinitions, stored_in, sell_by, lapses_at)
-      select ${LINK_VALUES}, 'OPEN', $9::text[], $10::jsonb, $11::integer, ${THIS_DATABASE}, sell_by, sell_by + ${GRACE}
+                                   cancelled_groups, sent_by, redefinitions, stored_in, sell_by, lapses_at, stop_venues)
+      select ${LINK_VALUES}, 'OPEN', $9::text[], $10::jsonb, $11::integer, ${THIS_DATABASE}, sell_by, sell_by + ${GRACE}, $13::text[]
       from (select $8::timestamptz + $12::integer * interval '1 ms') deadline (sell_by)`,
-    values: [...linkValues(close), close.cancelledGroups, close.sentBy, close.redefinitions, timeoutMs],
+    values: [
+      ...linkValues(close),
+      close.cancelledGroups,
+      close.sentBy,
+      close.redefinitions,
+      timeoutMs,
+      close.stopVenues,
+    ],
   });
 }
 
@@ -103,32 +127,66 @@ export async function insertRefusal(
   });
 }
 
+interface DueClose extends CloseKey {
+  /** Its symbol, if the round is likely to need a quote. */
+  readonly symbols: readonly string[];
+}
+
 /** Takes the closes that need a round, the longest waiting first. A time that is too far ahead is from before a change of the clock. */
-export function takeDueCloses(queryable: Queryable, limit: number): Promise<CloseKey[]> {
-  return allRows<CloseKey>(queryable, {
+export function takeDueCloses(queryable: Queryable, limit: number): Promise<DueClose[]> {
+  return allRows<DueClose>(queryable, {
     // Not prepared: a plan that was made for a small table could read all ended closes, too.
     text: `
       with next as materialized (
-        select account_id, close_id from position_closes
-        where status = 'OPEN' and round_at not between now() and clock_timestamp() + ${RETRY_AFTER} and ${ARE_BOOKS_COMPLETE}
+        select account_id, close_id from position_closes c
+        where ${IS_UNSETTLED} and round_at not between now() and clock_timestamp() + ${RETRY_AFTER} and ${ARE_BOOKS_COMPLETE}
+          and not (${AWAITS_OTHERS})
         order by round_at limit $1::integer for update skip locked
       )
       update position_closes c set round_at = now() + ${RETRY_AFTER}
       from next where (c.account_id, c.close_id) = (next.account_id, next.close_id)
-      returning c.account_id as "accountId", c.close_id as "closeId"`,
+      returning c.account_id as "accountId", c.close_id as "closeId",
+                array(select c.symbol where c.sales = '{}') as "symbols"`,
     values: [limit],
   });
 }
 
-export async function storeRound(queryable: Queryable, close: CloseRow, hasAsked: boolean): Promise<void> {
-  const { request, status, reason, cancelled, isOverdue } = close;
+interface RoundResult extends CloseRow {
+  readonly waitsAt: readonly string[];
+  readonly isSettled: boolean;
+}
+
+export async function storeRound(queryable: Queryable, close: RoundResult, hasAsked: boolean): Promise<void> {
+  const { request, status, reason, cancelled, isOverdue, waitsAt, isSettled } = close;
   await queryable.query({
     name: 'store-close-round',
     text: `
       update position_closes c
-      set status = $3::text, reason = $4::text, cancelled = $5::text[], is_overdue = $6::boolean, has_begun = true,
+      set status = $3::text, reason = $4::text, cancelled = $5::text[], is_overdue = $6::boolean,
+          waits_at = $8::text[], has_begun = $8::text[] = '{}', is_settled = $9::boolean,
           asked_at = case when $7::boolean then now() else asked_at end, round_at = now() + ${PAUSE}
       where ${BY_KEY}`,
-    values: [request.accountId, request.closeId, status, reason, cancelled, isOverdue, hasAsked],
+    values: [
+      request.accountId,
+      request.closeId,
+      status,
+      reason,
+      cancelled,
+      isOverdue,
+      hasAsked,
+      waitsAt,
+      isSettled,
+    ],
   });
+}
+
+/** Returns true if the order is that of a close, and has ended without a total. */
+export async function isUnsettledSale(queryable: Queryable, key: OrderKey): Promise<boolean> {
+  const row = await firstRow(queryable, {
+    text: `
+      select from orders o, unsettled_sales(o.account_id, counted_symbol(o.account_id, o.client_order_id, o.symbol), o.side) u
+      where o.account_id = $1::text and o.client_order_id = $2::text and u.client_order_id = o.client_order_id`,
+    values: [key.accountId, key.clientOrderId],
+  });
+  return row !== undefined;
 }

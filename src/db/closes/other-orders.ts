@@ -1,12 +1,13 @@
 import { REASONS } from '../../domain/attention';
 import type { CloseLink } from '../../domain/closes/close';
+import { MAIN_VENUE } from '../../domain/venue';
 import { markCancelled } from '../order-groups/cancel-group';
 import { HAS_EXITS, IS_LIVE, IS_PLANNED, lockGroup } from '../order-groups/groups';
 import { RELEASED } from '../order-groups/unreserved';
 import { recordCancels } from '../orders/cancels';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, type PoolClient, type Queryable } from '../pool';
-import type { CloseRow } from './closes';
+import { IS_PLAIN_STOP, type CloseRow } from './closes';
 
 /** What a close does to the other orders and groups of its position. */
 
@@ -42,6 +43,23 @@ export async function outdateBrackets(queryable: Queryable, close: CloseLink): P
   });
 }
 
+/** Lists the plain stops among the orders in the way, at these venues. */
+export async function listStopsInTheWay(
+  queryable: Queryable,
+  { request, cancelled }: CloseRow,
+  venues: readonly string[],
+): Promise<string[]> {
+  if (venues.length === 0) return [];
+  const stops = await allRows<{ id: string }>(queryable, {
+    text: `
+      select client_order_id as "id" from orders
+      where account_id = $1::text and client_order_id = any ($2::text[]) and ${IS_PLAIN_STOP}
+        and coalesce(venue, '${MAIN_VENUE}') = any ($3::text[])`,
+    values: [request.accountId, cancelled, venues],
+  });
+  return stops.map(({ id }) => id);
+}
+
 /** Cancels what is in the way. A stop among it gets attention if its position stays. Don't hold the account's lock. */
 export async function cancelSells(connection: PoolClient, close: CloseRow): Promise<void> {
   const { accountId } = close.request;
@@ -55,7 +73,7 @@ export async function cancelSells(connection: PoolClient, close: CloseRow): Prom
         select id, stop_price, group_id from orders where account_id = $1::text and client_order_id = any ($2::text[]) and ${IS_OPEN}
         order by client_order_id for update
       ), watched as (
-        insert into close_out_watches (order_id, account_id) select id, $1::text from sells where stop_price is not null and group_id is null
+        insert into close_out_watches (order_id, account_id) select id, $1::text from sells where ${IS_PLAIN_STOP}
         on conflict on constraint close_out_watches_pkey do update set state = 'watched', since = excluded.since
       )
       select id::text as "id" from sells`,

@@ -4,18 +4,21 @@ import type { CloseKey, CloseRequest } from '../../domain/closes/close';
 import type { CloseSituation } from '../../domain/closes/round';
 import { MAIN_VENUE } from '../../domain/venue';
 import { THIS_DATABASE } from '../books';
+import { areReportsBooked } from '../executions/booking-heartbeats';
 import { IS_LIVE, IS_PLANNED } from '../order-groups/groups';
 import { IS_TRADING, millisecondsOf, REDEFINITIONS } from '../order-groups/situation';
 import { IS_OPEN } from '../orders/open-orders';
 import { firstRow, rfc3339, type Queryable } from '../pool';
-import { BY_KEY, SALES } from './closes';
+import { BY_KEY, IS_PLAIN_STOP, SALES } from './closes';
+import { EXIT_ROOM } from './exit-room';
 
 /** Reads a position with its orders in one snapshot. In the SQL, `c` is the close, or a draft of it. */
 
 const listOf = (rows: string): string => `(select coalesce(json_agg(listed), '[]') from (${rows}) listed)`;
 
 const COMMITTED = `committed as materialized (
-  select k.client_order_id, k.is_open, k.venue, k.quantity, o.group_id, o.cancel_requested_at,
+  select k.client_order_id, k.is_open, k.venue, k.quantity, k.stop_price, o.group_id, o.group_role,
+         o.cancel_requested_at > now() - (c.sell_by - c.accepted_at) and o.unanswered_cancels = 0 as is_leaving,
          k.order_id is null or o.group_role in ('stopLoss', 'takeProfit') as is_exit
   from c cross join commitments(c.account_id) k left join lateral (select * from orders where id = k.order_id offset 0) o on true
   where (k.symbol, k.side) = (c.symbol, c.side))`;
@@ -25,20 +28,26 @@ const IS_PLANNING = `exists (
   select from group_wakes w join order_groups g using (account_id, group_id)
   where w.account_id = c.account_id and w.cause in ('order', 'position') and (g.symbol, g.venue) = (c.symbol, q.venue))`;
 
+const WITHHELD = 'unsettled_sales(c.account_id, c.symbol, c.side) u where u.has_close_ended';
+
 const VENUES = `
-  select q.venue as "venue", trim_scale(case c.side when 'sell' then q.quantity else -q.quantity end)::text as "held",
+  select q.venue as "venue", trim_scale(booked - withheld)::text as "held", trim_scale(withheld)::text as "withheld",
+         ${areReportsBooked('q.venue')} as "areReportsBooked",
          trim_scale(held_to_close(c.account_id, c.symbol, c.side, q.venue))::text as "sellable", ${IS_PLANNING} as "isPlanning", sums.*,
          (select ${IS_TRADING} and venue_health(is_up, checked_at) <> 'down'
           from venues, (select c.account_id, c.symbol, q.venue) g where name = q.venue) as "isTrading"
-  from venue_quantities(c.account_id, c.symbol) q, lateral (
-    select coalesce(sum(k.quantity), 0)::text as "committed", coalesce(sum(k.quantity) filter (where is_exit), 0)::text as "exits"
+  from venue_quantities(c.account_id, c.symbol) q,
+  lateral (select case c.side when 'sell' then q.quantity else -q.quantity end as booked) b, lateral (
+    select least(coalesce(sum(u.quantity), 0), greatest(booked, 0)) as withheld from ${WITHHELD} and u.venue = q.venue) w, lateral (
+    select coalesce(sum(k.quantity), 0)::text as "committed", coalesce(sum(k.quantity) filter (where is_exit), 0)::text as "exits",
+           coalesce(sum(k.quantity) filter (where ${IS_PLAIN_STOP} and is_open and client_order_id = any (c.cancelled)), 0)::text as "plainStops"
     from committed k where k.venue = q.venue) sums
   order by q.venue`;
 
-/** Leaves out what is being cancelled, and the close's own sales. */
+/** Leaves out the close's own sales, and what is being cancelled unless that answer is overdue. */
 const OTHER_SELLS = `
   select null as "groupId", array[client_order_id] as "clientOrderIds", venue as "venue", quantity::text as "quantity"
-  from committed where is_open and group_id is null and cancel_requested_at is null and client_order_id <> all (c.sales || c.cancelled)
+  from committed where is_open and group_id is null and is_leaving is not true and client_order_id <> all (c.sales || c.cancelled)
   union all
   select g.group_id, array(select client_order_id from orders o
                            where (o.account_id, o.group_id) = (g.account_id, g.group_id) and o.${IS_OPEN}),
@@ -59,24 +68,30 @@ const POSITION = `
 export interface StoredFacts extends CloseFacts {
   /** RFC 3339. */
   readonly now: string;
+  readonly hasTakeProfit: boolean;
 }
 
 /** Reads what a new close depends on. Take the account's lock first. */
-export async function readCloseFacts(queryable: Queryable, request: CloseRequest): Promise<StoredFacts> {
+export async function readCloseFacts(
+  queryable: Queryable,
+  request: CloseRequest,
+  timeoutMs: number,
+): Promise<StoredFacts> {
   const row = await firstRow<StoredFacts>(queryable, {
     name: 'read-close-facts',
     text: `
       with c as materialized (
         select $1::text as account_id, $2::text as symbol, case when sum(quantity) < 0 then 'buy' else 'sell' end as side,
-               '{}'::text[] as sales, '{}'::text[] as cancelled, '{}'::text[] as cancelled_groups
+               '{}'::text[] as sales, '{}'::text[] as cancelled, '{}'::text[] as cancelled_groups,
+               now() as accepted_at, now() + $3::integer * interval '1 ms' as sell_by
         from venue_quantities($1::text, $2::text)
       ), ${COMMITTED}
       select c.side as "side", held_for_exits($1::text, $2::text, 'sell', '${MAIN_VENUE}') is null as "isInDoubt",
-             ${rfc3339('clock_timestamp()')} as "now",
+             ${rfc3339('clock_timestamp()')} as "now", exists (select from committed where group_role = 'takeProfit') as "hasTakeProfit",
              (select close_id from position_closes
               where account_id = $1::text and symbol = $2::text and status = 'OPEN' limit 1) as "openCloseId",
              ${POSITION}`,
-    values: [request.accountId, request.symbol],
+    values: [request.accountId, request.symbol, timeoutMs],
   });
   assert(row !== undefined, 'a sum is one row');
   return row;
@@ -93,7 +108,17 @@ const ENDED = `
   select ${SEEN_ORDER} from orders o
   where o.account_id = c.account_id and o.updated_at >= c.accepted_at - interval '1 minute'
     and o.status in ('CANCELLED', 'EXPIRED') and not o.venue_reports ? 'filledQuantity'
-    and o.side = c.side and counted_symbol(o.account_id, o.client_order_id, o.symbol) = c.symbol and o.client_order_id <> all (c.sales)`;
+    and o.side = c.side and counted_symbol(o.account_id, o.client_order_id, o.symbol) = c.symbol and o.client_order_id <> all (c.sales)
+    and o.client_order_id not in (select u.client_order_id from ${WITHHELD})`;
+
+const LARGE_EXITS = `
+  select o.client_order_id as "clientOrderId", o.group_role as "role", g.venue as "venue", o.cancel_rejections as "cancelRejections",
+         o.unanswered_cancels as "unansweredCancels",
+         room = 0 and o.cancel_requested_at is null and o.missing_quantity is null as "needsCancel"
+  from committed k, lateral (select * from orders where (account_id, client_order_id) = (c.account_id, k.client_order_id) offset 0) o,
+  lateral (select * from order_groups where (account_id, group_id) = (o.account_id, o.group_id) offset 0) g,
+  lateral (select ${EXIT_ROOM} as room offset 0) r
+  where k.is_open and k.is_exit and live_quantity(o) > room`;
 
 const HOLDINGS = `
   select h.*, trim_scale(unsold_quantity(c.whole_row, h.venue))::text as "unsold"
@@ -114,6 +139,8 @@ export async function readCloseSituation(queryable: Queryable, key: CloseKey): P
       with c as materialized (select c.*, c as whole_row from position_closes c where ${BY_KEY}), ${COMMITTED}
       select ${listOf(HOLDINGS)} as "holdings", ${listOf(`select ${SEEN_ORDER} from ${SALES} order by o.id`)} as "sales",
              ${listOf(ENDED)} as "ended", c.reason as "reason", ${millisecondsOf('clock_timestamp()')} as "nowMs",
+             waiting_venues(c.whole_row) as "waitsAt", ${listOf(LARGE_EXITS)} as "largeExits",
+             clock_timestamp() >= c.sell_by - (c.sell_by - c.accepted_at) / 3 as "isLateForStops",
              clock_timestamp() >= c.sell_by as "isLate", now() >= c.lapses_at as "hasLapsed",
              (r.count <> c.redefinitions) is true as "isOutdated", c.stored_in is distinct from ${THIS_DATABASE} as "isRestarted",
              (now() < c.asked_at + ${ASK_PAUSE}) is not true as "mayAsk", ${POSITION}`,

@@ -7,12 +7,14 @@ import { canonicalTimestamp } from '../../domain/timestamp';
 import { bookExecutionsWithin } from './apply-executions';
 import { recordAction, subjectOfOrder, type Author } from '../audit-log';
 import { requireCompleteBooks } from '../books';
+import { isUnsettledSale } from '../closes/closes';
 import { atomically, type Database } from '../transaction';
 import { lockAcceptedOrder, type LockedOrder } from '../orders/order-updates';
 
 /**
  * Ends an order that the venue has failed to resolve, and records who did it. The end is an execution like the venue's own, so later
  * fills are booked and a later STATUS LIVE opens the order again. Safe to retry.
+ * It also settles the order of a close that has ended without a total: its booked fills then count as all.
  * @returns the execution, which the order's workflow must get, or why the order can't be ended
  */
 export async function endOrder(
@@ -23,16 +25,17 @@ export async function endOrder(
   return atomically(database, async (connection) => {
     const order = await lockAcceptedOrder(connection, key);
     const { accountId, clientOrderId, status, reports } = order;
-    if (isTerminal(status)) {
+    const isUnsettled = await isUnsettledSale(connection, key);
+    if (isTerminal(status) && !isUnsettled) {
       const end = reports.ends?.CANCELLED;
       if (end?.reason === OPERATOR_END.reason) return endOf(order, end.at);
       return { refusal: `the order has ended already: it is ${status}` };
     }
     await requireCompleteBooks(connection);
-    if (!isUnresolved(order)) {
+    if (!isUnsettled && !isUnresolved(order)) {
       return { refusal: 'nothing shows that the venue cannot resolve the order; cancel it instead' };
     }
-    const now = canonicalTimestamp(new Date().toISOString());
+    const now = canonicalTimestamp(new Date(Math.max(Date.now(), afterCancel(order))).toISOString());
     assert(now !== undefined, 'the clock gives a valid time');
     const execution = endOf(order, decidingTime(reports, now));
     await bookExecutionsWithin(connection, { accountId, clientOrderId, executions: [execution] });
@@ -46,6 +49,12 @@ export async function endOrder(
     });
     return execution;
   });
+}
+
+/** An order keeps only its latest cancel, and the venue's clock may be ahead. */
+function afterCancel({ reports }: LockedOrder): number {
+  const end = reports.ends?.CANCELLED;
+  return end === undefined ? 0 : Date.parse(end.at) + 1;
 }
 
 function endOf({ accountId, clientOrderId, symbol, side }: LockedOrder, executedAt: string): Execution {

@@ -7,6 +7,7 @@ import { inSequence, OWN_REPLACEMENT, type Child } from '../../domain/order-grou
 import { needsKept, quantitiesOf } from '../../domain/order-groups/open-quantity';
 import { incrementsOf, type KnownIncrements, type Situation } from '../../domain/order-groups/situation';
 import type { Route } from '../../domain/venue';
+import { PROFIT_ROOM } from '../closes/exit-room';
 import { IS_OPEN } from '../orders/open-orders';
 import { ROUTE } from '../orders/orders';
 import { firstRow, type Queryable } from '../pool';
@@ -106,6 +107,7 @@ interface Row extends Pick<
   'children' | 'held' | 'areReportsWaiting' | 'isChecked' | 'isOutdated' | 'isTrading' | 'hasMargin' | 'nowMs'
 > {
   readonly instrument: KnownIncrements | null;
+  readonly profitRoom: string | null;
 }
 
 /**
@@ -125,7 +127,7 @@ export async function readSituation(
               where o.account_id = g.account_id and o.group_id = g.group_id) as "children",
              trim_scale(held - case when held > 0 and ($4::boolean or ${LACKS_FEES})
                                  then ${CLAIMED_BY_OLDER} else 0 end)::text as "held",
-             ${IS_CHECKED} as "isChecked",
+             ${IS_CHECKED} as "isChecked", ${PROFIT_ROOM} as "profitRoom",
              (select margin_currency from trading_rules where account_id = g.account_id and symbol = '') is not null as "hasMargin",
              ${reportsWait('g.venue', 'now()')} as "areReportsWaiting",
              exists (select from ${REDEFINITIONS} r

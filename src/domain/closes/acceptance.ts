@@ -69,11 +69,15 @@ function chooseHoldings(
     .filter((whole) => decimal(whole.quantity).gt(ZERO));
   const [first, second] = wholes;
   const place = venue === undefined ? '' : ` at ${venue}`;
-  if (first === undefined) return tooLarge(`the account has no position to close${place}`, '0');
+  const doubt = describeWithheld(facts);
+  if (first === undefined) return tooLarge(`the account has no position to close${place}${doubt}`, '0');
   const most = totalOf(wholes, (whole) => whole.quantity);
   if (quantity === undefined || most.eq(quantity)) return wholes;
   if (most.lt(quantity))
-    return tooLarge(`quantity must be at most ${decimalText(most)}, the position${place}`, decimalText(most));
+    return tooLarge(
+      `quantity must be at most ${decimalText(most)}, the position${place}${doubt}`,
+      decimalText(most),
+    );
   if (second === undefined)
     return [{ venue: first.venue, quantity, stays: decimalText(most.plus(first.stays).minus(quantity)) }];
   return {
@@ -83,10 +87,21 @@ function chooseHoldings(
   };
 }
 
+function describeWithheld({ venues }: ClosingPosition): string {
+  const withheld = totalOf(venues, (each) => each.withheld);
+  return withheld.eq(ZERO)
+    ? ''
+    : `, apart from ${decimalText(withheld)} that an earlier close may have closed; the venue has not said how much its order has filled`;
+}
+
 /** An order may only have an odd lot if it closes all that is held. */
-function wholeOf({ venue, held, sellable }: VenuePosition, { lotSize }: ClosingPosition): ClosedHolding {
+function wholeOf(
+  { venue, held, withheld, sellable }: VenuePosition,
+  { lotSize }: ClosingPosition,
+): ClosedHolding {
   const most = decimal(sellable);
-  const quantity = most.eq(held) || lotSize === null ? most : roundDownTo(most, lotSize);
+  const quantity =
+    (most.eq(held) && withheld === '0') || lotSize === null ? most : roundDownTo(most, lotSize);
   return { venue, quantity: decimalText(quantity), stays: decimalText(most.minus(quantity)) };
 }
 

@@ -4,17 +4,23 @@ import type { ClosedHolding } from './close';
 /** What an account holds at a venue, against the side of the sales. It is negative at a venue that holds the opposite. */
 export interface VenuePosition {
   readonly venue: string;
+  /** It leaves out `withheld`. */
   readonly held: string;
+  /** The quantity that earlier closes may have sold, by orders that have ended without a total. */
+  readonly withheld: string;
   /** Less than `held` if the balance of a spot position lacks some. */
   readonly sellable: string;
   /** What orders on the side of the sales may still fill. The two exits of a bracket count once. */
   readonly committed: string;
   /** The part of `committed` that the exits of brackets have, or will get. */
   readonly exits: string;
+  /** The part of `committed` that is in plain stops which the close cancels. */
+  readonly plainStops: string;
   /** True while a group there has yet to plan. */
   readonly isPlanning: boolean;
   /** False during a halt, outside the trading hours, and while the venue is down. */
   readonly isTrading: boolean;
+  readonly areReportsBooked: boolean;
 }
 
 /** An order or a group on the side of the sales that is no exit, and so doesn't shrink with the position. */

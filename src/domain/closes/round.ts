@@ -1,7 +1,8 @@
-import { decimal, decimalText, smallest, ZERO, type Decimal } from '../decimal';
+import { decimal, decimalText, largest, smallest, ZERO, type Decimal } from '../decimal';
 import { isRecent, isUnfinished } from '../margin/holdings';
 import { isTerminal } from '../order';
 import { isFinal, type Child } from '../order-groups/children';
+import { hasFailedCancels } from '../order-progress';
 import type { ClosedHolding, CloseStatus } from './close';
 import {
   findSellsInTheWay,
@@ -33,7 +34,19 @@ interface Holding extends ClosedHolding {
   readonly unsold: string;
 }
 
+/** An open exit of a bracket that has yet to make room. */
+interface LargeExit extends Pick<Child, 'clientOrderId' | 'role' | 'cancelRejections' | 'unansweredCancels'> {
+  readonly venue: string;
+  /** True if nothing of it may stay, and no cancel is on its way. */
+  readonly needsCancel: boolean;
+}
+
 export interface CloseSituation extends ClosingPosition {
+  /** The venues at which it has left the stops alone so far. */
+  readonly waitsAt: readonly string[];
+  readonly largeExits: readonly LargeExit[];
+  /** True if too little time is left to cancel a stop and then sell. */
+  readonly isLateForStops: boolean;
   readonly holdings: readonly Holding[];
   /** Oldest first. */
   readonly sales: readonly SeenOrder[];
@@ -58,14 +71,19 @@ export interface ClosePlan {
   /** Why it sells no more. */
   readonly reason: string | null;
   readonly sales: readonly Sale[];
+  /** The venues at which the stops still stay. */
+  readonly waitsAt: readonly string[];
   /** The sales that are unfinished after the deadline. */
   readonly overdue: readonly SeenOrder[];
   /** The venue is asked for the status of these orders. */
   readonly asked: readonly SeenOrder[];
 }
 
-/** A close doesn't end while one of its sales may still fill. A client can then take its end for final. */
-export function planClose(situation: CloseSituation): ClosePlan {
+/**
+ * A close doesn't end while one of its sales may still fill. A client can then take its end for final.
+ * @param isGateOpen is only called before a stop goes
+ */
+export function planClose(situation: CloseSituation, isGateOpen: () => boolean): ClosePlan {
   const { holdings, sales, ended, hasLapsed } = situation;
   const awaited = sales
     .filter(isUnfinished)
@@ -77,16 +95,30 @@ export function planClose(situation: CloseSituation): ClosePlan {
     findInterruption(situation) ??
     findFailure(left, situation) ??
     findObstacle(unsent, situation);
-  const idle = { sales: [], asked: [], overdue: findOverdue(situation) };
+  const waitsAt = left
+    .filter(({ venue }) => situation.waitsAt.includes(venue))
+    .filter((holding) => reason !== null || !(mayTakeStops(holding, situation) && isGateOpen()))
+    .map(({ venue }) => venue);
+  const ready = unsent.filter(({ venue }) => !waitsAt.includes(venue));
+  const idle = { waitsAt, sales: [], asked: [], overdue: findOverdue(situation) };
   if (awaited.length === 0 && left.length === 0) return { ...idle, status: 'DONE', reason: null };
   if (awaited.length === 0 && reason !== null) return { ...idle, status: 'INCOMPLETE', reason };
   return {
     ...idle,
     status: 'OPEN',
     reason,
-    sales: reason === null ? unsent.flatMap((holding) => nextSale(holding, situation) ?? []) : [],
+    sales: reason === null ? ready.flatMap((holding) => nextSale(holding, situation) ?? []) : [],
     asked: [...awaited, ...ended.filter(isUnfinished)].filter(({ status }) => isTerminal(status)),
   };
+}
+
+/** A close that has ended goes on asking about its orders until their totals are known. */
+export function planSettling(
+  close: Pick<ClosePlan, 'status' | 'reason'>,
+  { sales, waitsAt }: CloseSituation,
+): ClosePlan {
+  const overdue = sales.filter(isUnfinished);
+  return { status: close.status, reason: close.reason, waitsAt, sales: [], overdue, asked: overdue };
 }
 
 function isAt({ venue }: Pick<Sale, 'venue'>): (other: Pick<Sale, 'venue'>) => boolean {
@@ -126,8 +158,13 @@ function findFailure(
     : `the venue has not finished ${slow.clientOrderId} in time`;
 }
 
-/** A position has no stop while its close waits, so that only waits for exits and cancels. */
+/** A position lacks exits while its close is open, so that only waits for what can end in time. */
 function findObstacle(unsent: readonly Holding[], situation: CloseSituation): string | null {
+  const { largeExits, waitsAt, isLateForStops } = situation;
+  const stuck = largeExits.find(
+    (exit) => exit.needsCancel && hasFailedCancels(exit) && unsent.some(isAt(exit)),
+  );
+  if (stuck !== undefined) return `the venue does not cancel ${stuck.clientOrderId}`;
   for (const position of situation.venues) {
     const holding = unsent.find(isAt(position));
     if (holding === undefined) continue;
@@ -136,14 +173,31 @@ function findObstacle(unsent: readonly Holding[], situation: CloseSituation): st
     const sells = findSellsInTheWay([{ ...holding, stays }], situation);
     if (sells.length > 0) return `other orders are in the way: ${namesOf(sells).join(', ')}`;
   }
-  return null;
+  const isWaiting = unsent.length > 0 && unsent.every(({ venue }) => waitsAt.includes(venue));
+  return isWaiting && isLateForStops
+    ? 'the time was over before other orders had made room, reports were booked and a quote was there, so the stop has stayed'
+    : null;
 }
 
 /** A sale from just before the deadline gets a moment, too. */
-function findOverdue({ sales, isLate, nowMs }: CloseSituation): SeenOrder[] {
-  return isLate && !sales.some(({ placedAtMs }) => isRecent(placedAtMs, nowMs))
+function findOverdue({ sales, isLate, hasLapsed, nowMs }: CloseSituation): SeenOrder[] {
+  return hasLapsed || (isLate && !sales.some(({ placedAtMs }) => isRecent(placedAtMs, nowMs)))
     ? sales.filter(isUnfinished)
     : [];
+}
+
+/** The stops go last: once they are all that keeps the closing order back, and the venue's answer would be booked in time. */
+function mayTakeStops(holding: Holding, situation: CloseSituation): boolean {
+  const { venues, largeExits, isLateForStops } = situation;
+  if (isLateForStops || venues.find(isAt(holding))?.areReportsBooked !== true) return false;
+  if (largeExits.filter(isAt(holding)).some(({ role }) => role === 'takeProfit')) return false;
+  const withoutStops = venues.map((position) => {
+    const { held, committed, exits, plainStops } = position;
+    const stays = decimal(held).minus(isAt(holding)(position) ? holding.unsold : ZERO);
+    const surplus = largest(decimal(exits).minus(stays), ZERO);
+    return { ...position, committed: decimalText(decimal(committed).minus(surplus).minus(plainStops)) };
+  });
+  return nextSale(holding, { ...situation, venues: withoutStops }) !== undefined;
 }
 
 /** A holding is sold once all of it fits, at its venue and in sum, even if every other order fills. */

@@ -1,5 +1,5 @@
 import { REASONS, type Attention } from '../attention';
-import { decimalText, largest, ZERO, type Decimal } from '../decimal';
+import { decimal, decimalText, largest, roundDownTo, ZERO, type Decimal } from '../decimal';
 import {
   awaitsOnlyFills,
   filledBy,
@@ -32,7 +32,10 @@ export function planBracket(situation: Situation): Plan {
   const bracket = bracketOf(situation);
   const { entry, exits, open, released, mayGrow } = bracket;
   const plans = exits.map((exit) =>
-    planExit(situation, exit, open, { mayGrow, mayPlace: mayPlace(situation, bracket, exit) }),
+    planExit(situation, exit, wantedOf(situation, exit, open), {
+      mayGrow,
+      mayPlace: mayPlace(situation, bracket, exit),
+    }),
   );
   const filled = new Set(situation.children.filter(awaitsOnlyFills).map((child) => child.clientOrderId));
   const exitSteps = plans
@@ -75,6 +78,12 @@ export function needsRoom(situation: Situation): boolean {
   if (lacking.some(isRejected)) return true;
   if (released.lt(before.state.released)) return isChecked || !isLive(before.status);
   return isChecked && (hasEndedUnfilled(entry) || exits.some(({ orders }) => !orders.every(isOpen)));
+}
+
+/** The take profit makes room for a close first, so the stop stays if the venue refuses that. */
+function wantedOf({ profitRoom = null, increments }: Situation, { role }: Exit, open: Decimal): Decimal {
+  if (role === 'stopLoss' || profitRoom === null || open.lte(profitRoom)) return open;
+  return roundDownTo(decimal(profitRoom), increments.lotSize);
 }
 
 function hasEndedUnfilled(entry: Child | undefined): boolean {

@@ -36,6 +36,8 @@ export interface Situation {
   readonly kept?: string | undefined;
   /** What the orders of others leave of the position for the group's exits. Present if `needsRoom`. */
   readonly room?: string | undefined;
+  /** The most that the take profit may have while a close waits to take the stop. Otherwise null or absent. */
+  readonly profitRoom?: string | null;
   /** True if the account has the cash check. */
   readonly isChecked: boolean;
   /** True if it has, and the proceeds of the entry and the free balance don't pay for the stop. */

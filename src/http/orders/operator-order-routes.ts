@@ -17,6 +17,7 @@ import {
 import { orderBody, orderResource } from '../../contracts/order-api';
 import { listActions, subjectOfOrder } from '../../db/audit-log';
 import { listCloseActions } from '../../db/closes/close-actions';
+import { isUnsettledSale } from '../../db/closes/closes';
 import { listSetAside } from '../../db/executions/set-aside-events';
 import { findOrderCheck } from '../../db/order-checks/views';
 import { findAttention, markOrderSeen } from '../../db/orders/attention';
@@ -120,7 +121,8 @@ export const OPERATOR_ORDER_OPERATIONS = {
         findAttention(pool, order),
       ]);
       const check = await findOrderCheck(pool, order.id);
-      const unresolved = isUnresolved({ status: order.status, attention });
+      const unresolved =
+        isUnresolved({ status: order.status, attention }) || (await isUnsettledSale(pool, order));
       const actions = [...ownActions, ...closeActions];
       const life = { events, duplicates, setAside, actions, attention, unresolved, ...(check && { check }) };
       return { order: orderResource(order), answer: null, quote: null, ...origin, ...life };

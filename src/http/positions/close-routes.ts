@@ -48,6 +48,7 @@ const ANSWERS = {
     'ORDERS_MISSING',
     'GATE_UNAVAILABLE',
     'OVERLOADED',
+    'TEMPORAL_UNAVAILABLE',
   ],
 } as const;
 
@@ -58,7 +59,7 @@ export const CLOSE_OPERATIONS = {
     permission: 'trade',
     summary: 'Close a position, or a part of it',
     description:
-      'Brackets shrink or cancel their exits, and a market order then closes the quantity. It never reverses the position, and what stays gets the exits of its bracket back. Send the same request again until `status` is not `OPEN`.',
+      'Brackets shrink or cancel their exits, and a market order then closes the quantity. A stop goes last, and only if that order can follow. A close never reverses the position, and what stays gets the exits of its bracket back. Send the same request again until `status` is not `OPEN`.',
     params: z.object({ symbol: symbolField }),
     body: { schema: closeRequestBody, example: EXAMPLE_REQUEST },
     ...ANSWERS,
@@ -103,7 +104,9 @@ async function submitClose(
   }
   if (author !== undefined) await requireAccount(pool, request.accountId);
   await requireRequestedVenue(pool, request);
-  return acceptClose({ ...deps, rules: deps }, request, sentBy, author);
+  return deps.closeQueue.admit(request, deps.keyLookups, () =>
+    acceptClose({ ...deps, rules: deps }, request, sentBy, author),
+  );
 }
 
 /** @throws {ProblemError} if nothing is stored for this request */

@@ -4,6 +4,7 @@ import { areGroupsBehind } from '../../db/order-groups/hand-overs';
 import type { Pool } from '../../db/pool';
 import { groupWorkflowId } from '../../domain/order-groups/group';
 import type { OperatorDeps, OrderDeps } from '../../http/dependencies';
+import { CloseQueue } from '../../http/positions/close-queue';
 import { readPayload } from '../../kafka/parse-execution';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
@@ -17,8 +18,10 @@ import { readQuotes } from './gate-board';
 import { connectExecutionDelivery, orderWorkflowSettings } from './order-workflows';
 import { openPool } from './process-resources';
 import { checkSystem } from './system-checks';
+import { temporalCheck } from './temporal-client';
 
 const CANCEL_CONNECTIONS = 3;
+const MAX_CLOSE_WAIT_MS = 4_000;
 
 type Connected = Omit<OperatorDeps, keyof OrderDeps | 'eventStreams'>;
 
@@ -52,6 +55,11 @@ export function connectOperatorParts(
       await isInQueue(temporal, queue.rpcTimeoutMs, groupWorkflowId(key));
       return areGroupsBehind(pool);
     },
+    closeQueue: new CloseQueue({
+      pool,
+      maxWaitMs: Math.min(config.API_ANSWER_DEADLINE_MS, MAX_CLOSE_WAIT_MS),
+      checkTemporal: temporalCheck(temporal, config),
+    }),
     wakeGroup: (request) => wakeGroupWorkflow(temporal, queue, request),
     askVenue: (order) => askVenue(temporal, queue, order),
     readVenueMessages: (key) => readVenueMessages(journals, key),

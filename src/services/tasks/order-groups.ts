@@ -64,7 +64,8 @@ export function startGroupPlanner(lifecycle: Lifecycle, pool: Pool, parts: Group
   startTask(lifecycle, parts, 'group_wakes', () => planDueGroups(planning, publishMeanwhile));
   startTask(lifecycle, parts, 'group_commands', turn);
   startTask(lifecycle, parts, 'group_markets', () => watchMarkets(pool, quotesOf));
-  startTask(lifecycle, parts, 'close_outs', () => planAllClosing(planning, publishMeanwhile));
+  startTask(lifecycle, parts, 'close_outs', () => planCloseOuts(planning, publishMeanwhile));
+  startTask(lifecycle, parts, 'closes', () => planCloses(planning, publishMeanwhile));
   return { publish, publishMeanwhile };
 }
 
@@ -85,35 +86,25 @@ export async function planDueGroups(parts: GroupParts, publishMeanwhile: () => v
   }
 }
 
-/** Close-outs and closes take turns by the batch. A close has a deadline, and its position has no stop while it waits. */
-export function planAllClosing(parts: GroupParts, publishMeanwhile: () => void): Promise<void> {
-  return planCloseOuts(parts, publishMeanwhile, () => planCloses(parts, publishMeanwhile));
-}
-
 /** Like `planDueGroups`. One price can put many accounts into close-out, so each round expects the symbol of the one before. */
-export async function planCloseOuts(
-  parts: GroupParts,
-  publishMeanwhile: () => void,
-  afterBatch?: () => Promise<void>,
-): Promise<void> {
+export async function planCloseOuts(parts: GroupParts, publishMeanwhile: () => void): Promise<void> {
   // A connection is left for the plans of groups.
   const limited = createLimiter(PARALLEL_PLANS - 1);
   let likely: string[] = [];
   for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
     const due = await takeDueCloseOuts(parts.pool, GROUPS_PER_BATCH);
-    if (due.length === 0) return afterBatch?.();
+    if (due.length === 0) return;
     const planning = { ...parts, askGate: sharedByBatch(parts.askGate) };
     const round = async (accountId: string): Promise<void> => {
       const symbol = await advanceCloseOut(planning, accountId, likely);
       likely = symbol === undefined ? [] : [symbol];
     };
     await isolateAtOnce(parts.pool, 'close_outs', due, (id) => limited(() => round(id)), publishMeanwhile);
-    await afterBatch?.();
   }
 }
 
-/** Plans one batch, so that closes which wait for a venue hold up no close-out. */
-async function planCloses(parts: GroupParts, publishMeanwhile: () => void): Promise<void> {
+/** Plans one batch. Closes have their own task and leave connections free, so they hold up no close-out. */
+export async function planCloses(parts: GroupParts, publishMeanwhile: () => void): Promise<void> {
   const due = await takeDueCloses(parts.pool, CLOSES_PER_BATCH);
   if (due.length === 0) return;
   const limited = createLimiter(PARALLEL_PLANS - 1);
@@ -121,9 +112,9 @@ async function planCloses(parts: GroupParts, publishMeanwhile: () => void): Prom
   const items = due.map((key) => ({ ...key, item: `close ${key.closeId}` }));
   await isolateAtOnce(
     parts.pool,
-    'close_outs',
+    'closes',
     items,
-    (key) => limited(() => advanceClose(planning, key)),
+    (key) => limited(() => advanceClose(planning, key, key.symbols)),
     publishMeanwhile,
   );
 }

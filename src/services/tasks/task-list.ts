@@ -107,11 +107,12 @@ export const TASKS = {
   },
   close_outs: {
     process: 'worker',
-    work: 'close out margin accounts, and close positions',
+    work: 'close out margin accounts',
     pauseMs: 250,
-    awaits: ['closeOuts', 'closes'],
+    awaits: ['closeOuts'],
     alert: 'page',
   },
+  closes: { process: 'worker', work: 'close positions', pauseMs: 50, awaits: ['closes'], alert: 'page' },
 
   submission_wakes: {
     process: 'order-api',
@@ -180,6 +181,13 @@ export const TASKS = {
     work: 'record the executions that wait in workflows',
     pauseMs: 2_000,
     maxPauseMs: 8_000,
+    alert: 'ticket',
+  },
+  booking_heartbeats: {
+    process: 'fill-bridge',
+    work: 'confirm that reports are being booked',
+    pauseMs: 1_000,
+    maxPauseMs: 2_000,
     alert: 'ticket',
   },
   settings: {

@@ -1,0 +1,46 @@
+import type { Kafka } from 'kafkajs';
+import { recordHeartbeat } from '../../db/executions/booking-heartbeats';
+import type { Pool } from '../../db/pool';
+import { isTopicBehind, LOOKS_UNTIL_BEHIND, type TopicLook } from '../../domain/backlog';
+import { MAIN_VENUE } from '../../domain/venue';
+import { keepAdmin } from '../../kafka/connections';
+import { readConsumerLag } from '../../kafka/consumer-lag';
+import type { ExecutionFeed } from '../../kafka/topics';
+import type { Lifecycle } from '../../platform/lifecycle';
+import { startTask, type TaskParts } from './start-task';
+
+interface HeartbeatParts extends TaskParts {
+  readonly pool: Pool;
+  readonly kafka: Kafka;
+  readonly checkTemporal: () => Promise<void>;
+}
+
+interface ReadFeed extends ExecutionFeed {
+  readonly consumer: { check(): Promise<void> };
+}
+
+/** Starts to record, for each venue, that Kafka and Temporal answer and its topics are being read. */
+export function startBookingHeartbeats(
+  lifecycle: Lifecycle,
+  parts: HeartbeatParts,
+  feeds: readonly ReadFeed[],
+): void {
+  const venueOf = ({ venue = MAIN_VENUE }: ReadFeed): string => venue;
+  for (const venue of new Set(feeds.map(venueOf))) {
+    // The next turn tries again.
+    const kafka = keepAdmin(parts.kafka, { retry: { retries: 0 } });
+    lifecycle.started('heartbeat connection', kafka.close);
+    const own = feeds
+      .filter((feed) => venueOf(feed) === venue)
+      .map((feed) => ({ ...feed, looks: [] as TopicLook[] }));
+    startTask(lifecycle, parts, 'booking_heartbeats', async () => {
+      for (const feed of own) {
+        const partitions = await kafka.use((admin) => readConsumerLag(admin, feed.topic, feed.groupId));
+        feed.looks = [...feed.looks, { atMs: performance.now(), partitions }].slice(-LOOKS_UNTIL_BEHIND);
+        await feed.consumer.check();
+      }
+      await parts.checkTemporal();
+      if (!own.some(({ looks }) => isTopicBehind(looks))) await recordHeartbeat(parts.pool, venue);
+    });
+  }
+}
