@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { AT_VENUE, IN_BOOKS, measureCancelAll } from './busy-moments';
 import { printRounds, RATE, runRounds, steadyRound, type Round } from './cases';
 import { CLOSE_OUT, measureCloseOut } from './close-outs';
+import { CLOSES, measureCloses, measureSingleCloses } from './closes';
 import {
   measureBurst,
   measureGap,
@@ -62,6 +63,7 @@ const PARTS: Readonly<Record<string, (day: Day) => Promise<Aim[]>>> = {
   twaps,
   burst,
   'close-out': closeOut,
+  closes,
   // It leaves the market far from the entries of the others.
   trailing,
 };
@@ -296,6 +298,27 @@ async function closeOut(day: Day): Promise<Aim[]> {
     ),
     always(groups, `${title}: ${CLOSE_OUT.once}`, ofPhase(measured, 'closed', CLOSE_OUT.once)),
     always(groups, `${title}: ${CLOSE_OUT.orders}`, ofPhase(measured, 'closed', CLOSE_OUT.orders)),
+  ];
+}
+
+async function closes(day: Day): Promise<Aim[]> {
+  const { rig, other, orders, rounds } = day;
+  const builds = [rig].concat(other ?? []);
+  const singles = builds.map((each) => ({ name: each.id, run: () => measureSingleCloses(each) }));
+  await runRounds('one close on an idle system, until the position is flat', singles, rounds);
+  const title = `${orders} clients with a stop close at once`;
+  // The aftermath of a build without admission would slow the next round.
+  const measured = await inPhases({ ...day, other: undefined }, title, () => measureCloses(rig, orders));
+  const valuesOf = (key: string): number[] => ofPhase(measured, 'closes', key);
+  return [
+    always(orders, `${title}: ${CLOSES.flat}`, valuesOf(CLOSES.flat)),
+    always(0, `${title}: ${CLOSES.inVain}`, valuesOf(CLOSES.inVain)),
+    atMost(5, `${title}: ${CLOSES.longestGap}`, [Math.max(...valuesOf(CLOSES.longestGap))]),
+    atMost(
+      3,
+      `${title}: until the last is flat, divided by plain sells`,
+      divide(valuesOf('seconds'), ofPhase(measured, 'plain sells')),
+    ),
   ];
 }
 
