@@ -80,7 +80,7 @@ function rivalsOf(
   return free.filter((column) => isRival(column) && fits(column.values) && !areEqual(column, best));
 }
 
-function areEqual(a: Column, b: Column): boolean {
+export function areEqual(a: Column, b: Column): boolean {
   const plain = (cell = ''): string => readNumber(cell, '.') ?? cell;
   return a.cells.every((cell, row) => plain(cell) === plain(b.cells[row]));
 }

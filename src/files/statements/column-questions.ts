@@ -31,7 +31,7 @@ const WORDS: Readonly<Partial<Record<StatementField, string>>> = {
 const PRICE_IN_TEXT = /\d[^@]{0,200}@ ?\D?([\d.,]*\d)/;
 const FEE_RATE = /rate\b|bps|%|percent|(?:per|\/)[ _]?(?:unit|share|contract|lot)/i;
 
-const wordsFor = (field: StatementField): string => WORDS[field] ?? field;
+export const wordsFor = (field: StatementField): string => WORDS[field] ?? field;
 export const references = (columns: readonly Column[]): string[] => columns.map(({ reference }) => reference);
 
 /** The questions about columns that aren't proved. A table without rows has none. */

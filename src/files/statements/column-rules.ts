@@ -59,6 +59,8 @@ const CONTRACT_TERM =
   /^(?:exp|expir.*|maturity.*|strike.*|(?:contract|delivery)month|putcall|callput|right)$/;
 export const isContractTerm = ({ key, values }: Column): boolean =>
   CONTRACT_TERM.test(key) || values.some((value) => /^(?:call|put)$/i.test(value));
+/** Shorter names of classes, such as `BOND`, are also tickers. */
+const ASSET_CLASS = /^(?:stocks?|shares?|equity|equities|options?|futures?|forex|crypto)$/i;
 export const ORDER_PRICE = /^(?:limit|stop)price$/;
 export const MULTIPLIER = /multiplier|contractsize/;
 /** A column that counts in thousands or millions, as in `Quantity (000s)`. */
@@ -126,7 +128,7 @@ export const RULES: readonly ColumnRule[] = [
     ),
     similar: /symbol|ticker|instrument|contract|produ[ck]t|pair|isin|security|coin|stock|asset/,
     rival: /^(?:contract|localsymbol)$/,
-    fits: most((value) => SYMBOL.test(value)),
+    fits: most((value) => SYMBOL.test(value) && !ASSET_CLASS.test(value)),
   },
   {
     field: 'executedAt',

@@ -1,17 +1,23 @@
-import { NO_COLUMN, type StatementField, type StatementQuestion } from '../../contracts/statements';
+import { NO_COLUMN, type StatementFormat, type StatementQuestion } from '../../contracts/statements';
 import { placeOf } from '../tables/table-rows';
-import { references } from './column-questions';
-import { canHave, isSimilar, type Column } from './column-rules';
-import type { StatementTable } from './statement-tables';
+import { references, wordsFor } from './column-questions';
+import { canHave, PLURAL_FIELDS } from './column-rules';
+import { BARE_REFERENCE, hasRivalry, rivalColumns } from './rival-columns';
+import { FIELDS, MONEY_FIELDS, NEEDED, type StatementTable } from './statement-tables';
 
 /** Names that were believed although another column fits as well. The reading may be right, so these don't stop a script. */
-export function columnWarnings(tables: readonly StatementTable[]): StatementQuestion[] {
+export function columnWarnings(
+  tables: readonly StatementTable[],
+  format: StatementFormat,
+): StatementQuestion[] {
   return tables
-    .filter(({ isTrusted }) => !isTrusted)
-    .flatMap((table) => [...symbolOrFlags(table), ...executionOrOrder(table)]);
+    .filter(({ isTrusted, kind }) => !isTrusted && (kind !== 'cash' || format.compareMoney === true))
+    .flatMap((table) => [
+      ...symbolOrFlags(table),
+      ...executionOrOrder(table),
+      ...unusedRivals(table, format),
+    ]);
 }
-
-const NO_IDS = ['price', 'quantity', 'amount', 'executedAt', 'fee'] as const;
 
 /** Flags have one or two letters, or are a list. Beside a `Code` with other values, `Market` may be the exchange. */
 function symbolOrFlags({ layout, header }: StatementTable): StatementQuestion[] {
@@ -25,26 +31,31 @@ function symbolOrFlags({ layout, header }: StatementTable): StatementQuestion[] 
 
 /** A bare `Reference` doesn't say what it refers to. */
 function executionOrOrder({ kind, layout, header }: StatementTable): StatementQuestion[] {
-  const reference = layout.columns.find(({ key }) => /^ref(?:erence)?$/.test(key));
-  if (kind !== 'trades' || reference === undefined) return [];
-  const orders = layout
-    .free()
-    .filter((column) => column.key.includes('order') && column.values.some((value) => /\d/.test(value)))
-    .filter((column) => !NO_IDS.some((field) => isSimilar(field, column)));
-  if (orders.length === 0) return [];
-  const isOrderId =
-    layout.column('clientOrderId') === reference && layout.proofOf('clientOrderId') === 'name';
-  const ask = (field: StatementField, noun: string, columns: readonly Column[]): StatementQuestion => ({
-    setting: `columns.${field}`,
-    question: `Which column has the ${noun}? (${placeOf(header)}) "${reference.reference}" may be that of the trade or of the order.`,
-    answers: [...references(columns), NO_COLUMN],
+  if (kind !== 'trades' || layout.assigned.has('executionId')) return [];
+  const reference = layout.column('clientOrderId');
+  if (reference === undefined || !BARE_REFERENCE.test(reference.key)) return [];
+  if (!canHave('executionId', reference) || rivalColumns(layout, 'clientOrderId').length === 0) return [];
+  const question = `Which column has the execution id? (${placeOf(header)}) "${reference.reference}" may be that of the trade or of the order.`;
+  return [{ setting: 'columns.executionId', question, answers: [reference.reference, NO_COLUMN] }];
+}
+
+function unusedRivals(
+  { kind, layout, header }: StatementTable,
+  format: StatementFormat,
+): StatementQuestion[] {
+  const fields = FIELDS[kind]
+    .filter((field) => format.compareMoney === true || !MONEY_FIELDS.includes(field))
+    .filter((field) => (format.columns?.[field] ?? format.constants?.[field]) === undefined);
+  return fields.filter(hasRivalry).flatMap((field) => {
+    const [rivals, chosen] = [references(rivalColumns(layout, field)), references(layout.all(field))];
+    if (rivals.length === 0) return [];
+    const current = chosen.length === 0 ? NO_COLUMN : chosen.join('+');
+    const reading = chosen.length === 0 ? 'None is used' : `"${current}" is used`;
+    const others = PLURAL_FIELDS.has(field) ? [[...chosen, ...rivals].join('+')] : rivals;
+    return {
+      setting: `columns.${field}`,
+      question: `Which column has the ${wordsFor(field)}? (${placeOf(header)}) ${reading}, but "${rivals.join('" or "')}" may have it.`,
+      answers: [...new Set([...others, current, ...(NEEDED[kind].includes(field) ? [] : [NO_COLUMN])])],
+    };
   });
-  const mayBeExecutionId =
-    isOrderId && !layout.assigned.has('executionId') && canHave('executionId', reference);
-  return [
-    ...(mayBeExecutionId ? [ask('executionId', 'execution id', [reference])] : []),
-    ...(isOrderId || !layout.assigned.has('clientOrderId')
-      ? [ask('clientOrderId', 'order id', [...orders, reference])]
-      : []),
-  ];
 }

@@ -72,7 +72,7 @@ export function concludeSurvey(
   ];
   const questions = settings.flatMap((setting) => setting.questions);
   const warnings = [
-    ...columnWarnings(tables),
+    ...columnWarnings(tables, format),
     ...survey.orderLog.warnings,
     ...statusQuestions(survey.laterDates.find()),
     ...statusQuestions(survey.unfinished),
