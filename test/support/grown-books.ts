@@ -10,6 +10,7 @@ import { hashExecution } from '../../src/domain/content-hash';
 import { silentLogger } from '../../src/platform/logger';
 import type { PoolOptions } from '../../src/platform/postgres-pool';
 import { findNamedOrders, readOrders, storeReports } from '../../src/venues/kit/journal';
+import { findCollisions } from '../../src/venues/kit/id-collisions';
 import { changeStates, readOwnership, storeCommands } from '../../src/venues/kit/journal-commands';
 import { openJournal } from '../../src/venues/kit/open-journal';
 import { anExecutionOf, anOrderCommand, keyOf } from './orders';
@@ -54,6 +55,7 @@ export function stepsOfOrder({ api, bridge, journal }: OrderPools): Record<strin
     'look for its answer': () => findSubmission(api, order.request),
     'accept it': () => storeOrder(api, order, {}),
     'journal: store its command': async () => {
+      await findCollisions(journal, [command]);
       await readOwnership(journal, [id]);
       await storeCommands(journal, [{ command, state: 'waiting', isForeign: false }]);
       await changeStates(journal, [{ id, from: ['waiting'], to: 'doubtful' }], randomUUID());

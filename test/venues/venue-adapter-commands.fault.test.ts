@@ -266,3 +266,29 @@ test('a pruned order is not acted on again, and a later report about it reaches 
   await stage.awaitPublished({ type: 'SET_ASIDE', executionId: 'late' });
   expect(third.logged.join('')).toContain('set aside for a person');
 });
+
+test('a command whose id at the venue is taken is set aside, and the holder of that id is left alone', async () => {
+  const named = (name: string) => ({ ...order, accountId: 'acme', clientOrderId: name });
+  // With eight digits, the first two orders have one id. The last has that of the third's cancel.
+  const [first, twin, third, last] = [named('o-6277'), named('o-9944'), named('o-10226'), named('o-9578')];
+  const adapter = await stage.start({ ids: { length: 8, alphabet: '0123456789' } });
+  await stage.publish(first, twin, third);
+  await waitFor('two orders', () => adapter.sent.length === 2);
+  await stage.publish({ ...twin, command: 'CANCEL' }, { ...third, command: 'CANCEL' }, first);
+  await adapter.catchUp();
+  await stage.publish(last, twin);
+  await adapter.catchUp();
+
+  expect([first, twin, third, last].map(adapter.sentFor)).toEqual([
+    ['NEW_ORDER'],
+    [],
+    ['NEW_ORDER', 'CANCEL'],
+    [],
+  ]);
+  expect(stage.published({ clientOrderId: first.clientOrderId })).toMatchObject([{ type: 'NEW' }]);
+  const fault = expect.stringContaining('a NEW_ORDER was not sent') as string;
+  expect(stage.published({ type: 'SET_ASIDE' })).toMatchObject([
+    { clientOrderId: twin.clientOrderId, fault },
+    { clientOrderId: last.clientOrderId, fault },
+  ]);
+});

@@ -2,6 +2,7 @@ import type { Logger } from '../../platform/logger';
 import type { VenueAdapterOptions } from './adapter-options';
 import type { ReceivedCommand } from './command-consumer';
 import { isLate, type CommandSender } from './command-sender';
+import { findCollisions } from './id-collisions';
 import type { Progress } from './journal';
 import {
   readOwnership,
@@ -78,8 +79,14 @@ export class CommandIntake {
     if (this.#opened === undefined) throw new Error('the adapter takes no commands yet');
     if (received.length === 0) return [];
     const { progress, predecessors } = this.#opened;
-    const { lock, options } = this.#parts;
-    const arrivals = received.map((each) => ({ ...each, command: identify(each, options.ids) }));
+    const { lock, writer, options } = this.#parts;
+    const identified = received.map((each) => ({ ...each, command: identify(each, options.ids) }));
+    const collisions = await findCollisions(
+      lock,
+      identified.map(({ command }) => command),
+    );
+    if (collisions.size > 0) await writer.writeCollisions(collisions);
+    const arrivals = identified.filter(({ command }) => !collisions.has(command));
     const owners = await readOwnership(
       lock,
       arrivals.map(({ command }) => command.orderId),

@@ -9,6 +9,7 @@ import { answerOf } from './check-answers';
 import type { CommandSender } from './command-sender';
 import { ASK_AFTER_MS, pursueDisputes } from './disputes';
 import { storedMovement } from './fees';
+import { collisionNotice } from './id-collisions';
 import {
   deleteReports,
   findByVenueOrderId,
@@ -23,6 +24,7 @@ import {
   type OrderRecord,
   type Queue,
 } from './journal';
+import type { IdentifiedCommand } from './journal-commands';
 import type { AnsweredCheck, OpenChecks } from './open-checks';
 import { ReportBatch } from './report-batch';
 import { readReport, type StoredReport, type VenueMovement, type VenueReport } from './venue-report';
@@ -112,6 +114,13 @@ export class ReportWriter {
         receivedAt: origin.receivedAt,
       });
     return this.write([]);
+  }
+
+  /** Sets commands aside for an operator, each with the id that it can't have. */
+  writeCollisions(collisions: ReadonlyMap<IdentifiedCommand, string>): Promise<void> {
+    const { source } = this.#parts.declared;
+    const notices = Array.from(collisions, ([command, id]) => collisionNotice(command, id, source));
+    return this.#inTurn(() => this.#save(notices, []));
   }
 
   /** Processes the reports that arrived before the journal knew these orders, as happens after a restore from a backup. */
