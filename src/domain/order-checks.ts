@@ -56,7 +56,7 @@ export interface CheckTurn {
 }
 
 /** In multiples of the interval. */
-const WAITS = {
+export const WAITS = {
   /** For reports that are on their way. */
   reports: 0.5,
   /** For the answer to the status request, and its booking. */

@@ -114,7 +114,7 @@ export function mergeReports(a: VenueReports, b: VenueReports): VenueReports {
   };
 }
 
-/** Of two equal totals, the later one counts. */
+/** Returns the larger total, or the later one if they are equal. */
 function largerTotal(a: VenueReports, b: VenueReports): VenueReports {
   if (a.filledQuantity === undefined) return totalOf(b);
   if (b.filledQuantity === undefined) return totalOf(a);

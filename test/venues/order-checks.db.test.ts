@@ -244,16 +244,21 @@ test('a lost fill outlasts the end of its order, until an operator has seen it',
   expect((await query('select from order_checks')).rowCount).toBe(0);
 });
 
-test('a total that a booked bust may explain is asked about once, and calls nobody', async () => {
-  const { book, answer, outcome } = await setup();
-  await book('FILL', { quantity: '40', executionId: 'busted' });
-  await book('BUST', { refExecutionId: 'busted' });
-  for (let round = 0; round < 4; round += 1) {
-    await answer('LIVE', '40');
-    await pass(3);
-  }
-  expect(await outcome()).toEqual([1]);
-});
+test.each(['40', '30'])(
+  'a total that the bust of a fill of %s may explain is asked about once, and calls nobody',
+  async (quantity) => {
+    const { book, answer, outcome } = await setup();
+    await book('FILL', { quantity, executionId: `busted-${quantity}` });
+    const named = { refExecutionId: `busted-${quantity}` };
+    if (quantity !== '40') await book('CORRECT', { ...named, quantity: '40', price: '1' });
+    await book('BUST', named);
+    for (let round = 0; round < 4; round += 1) {
+      await answer('LIVE', '40');
+      await pass(3);
+    }
+    expect(await outcome()).toEqual([1]);
+  },
+);
 
 test('an order that the venue denies twice stays open, with attention until it is confirmed', async () => {
   const { answer, outcome } = await setup();

@@ -109,7 +109,9 @@ function lockAnswered(connection: PoolClient, venue: string): Promise<AnsweredOr
              o.cancel_requested_at is not null or r.is_open is true or r.is_recent is true as "isCrossed",
              o.${IS_OPEN} and r.is_open is true as "isReplacing", ${isMarketClosed('c.asked_at')} as "wasMarketClosed"
       from ${WITH_ORDER},
-           lateral (select sum(greatest(quantity - effective_quantity, 0)) as taken from fills
+           lateral (select sum(greatest(quantity, corrected) - effective_quantity) as taken
+                    from fills, lateral (select max(a.quantity) as corrected from fill_amendments a
+                                         where a.source = fills.source and a.root_execution_id = fills.execution_id and ${ofOrder}) a
                     where c.difference is not null and ${ofOrder}) f,
            lateral (select bool_or(status in ('PENDING', 'UNANSWERED')) as is_open,
                            bool_or(status = 'REPLACED' and updated_at >= c.asked_at) as is_recent
