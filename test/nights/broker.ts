@@ -99,12 +99,17 @@ export class Broker {
     return importSwaps(this.pool, { rates, reason: 'a test', ...change }, 'ann', this.calendar);
   }
 
-  /** Stores what the sampler would, and opens the nights up to that day. */
-  async endDay(day: string, prices: Record<string, string> = {}, pricedAt = at(day, '15:59')): Promise<void> {
+  /** Stores what the sampler would. */
+  async sample(day: string, prices: Record<string, string>, pricedAt = at(day, '15:59')): Promise<void> {
     await this.pool.query(
       `insert into day_prices select $1, key, value::numeric, 'feed', $3 from json_each_text($2)`,
       [day, prices, pricedAt],
     );
+  }
+
+  /** Samples the prices, and opens the nights up to that day. */
+  async endDay(day: string, prices: Record<string, string> = {}, pricedAt?: string): Promise<void> {
+    await this.sample(day, prices, pricedAt);
     this.calendar = { tradingDayEnd, nowMs: startOfTradingDay(nextDay(day), tradingDayEnd) };
     await openNights(this.pool, this.calendar);
   }

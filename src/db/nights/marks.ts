@@ -2,6 +2,7 @@ import { FIRM_SOURCE, TRADE_KINDS } from '../../domain/money';
 import { REVISED_NIGHTS, type Wait } from '../../domain/nights/night';
 import { ARE_BOOKS_COMPLETE, THIS_DATABASE } from '../books';
 import { allRows, type PoolClient, type Queryable } from '../pool';
+import { NIGHT_PRICES } from './doubtful-prices';
 import type { Progress } from './revisions';
 
 /** An account's mark says what its last booking has seen, and so which nights have changed since. */
@@ -77,7 +78,7 @@ const BOUNDS = `
 
 /** True if the price of the wait `w` has come. */
 export const HAS_ITS_PRICE = `exists (
-  select from night_symbols n where (n.day, n.symbol) = (w.day, w.symbol) and (n.price > 0 or n.source = 'operator') offset 0)`;
+  select from ${NIGHT_PRICES} n where (n.day, n.symbol) = (w.day, w.symbol) and (n.price > 0 or n.source = 'operator') offset 0)`;
 
 // Each of these gives the first night that is due for one reason, or null.
 const DUE_FOR_CHANGE = `case when since.is_unknown or changed.day < oldest then oldest else changed.day end`;

@@ -5,6 +5,7 @@ import { REVISED_NIGHTS } from '../../domain/nights/night';
 import { valuesOf } from '../known-names';
 import { listUnconverted } from '../plans/decimals';
 import { firstRow, rfc3339, type Queryable } from '../pool';
+import { listDoubtfulPrices } from './doubtful-prices';
 import { HAS_ITS_PRICE } from './marks';
 import { endOf, listUnopenedDays, readNights, requireNight, type Calendar } from './nights';
 import { findProgress } from './revisions';
@@ -89,6 +90,7 @@ export async function findNight(queryable: Queryable, day: string): Promise<Nigh
   );
   assert(night !== undefined && lists !== undefined, 'both return one row');
   const unconverted = await listUnconverted(queryable, end.endsAt, night.decimals);
+  const doubtfulPrices = await listDoubtfulPrices(queryable, day);
   const prices = [...night.symbols.values()].map(({ symbol, price, source, pricedAt, converts }) => ({
     symbol,
     price,
@@ -102,5 +104,6 @@ export async function findNight(queryable: Queryable, day: string): Promise<Nigh
     rates: await listSwapRates(queryable, { from: day, to: day }),
     ...lists,
     ...(unconverted.length > 0 && { unconverted }),
+    ...(doubtfulPrices.length > 0 && { doubtfulPrices }),
   };
 }

@@ -15,6 +15,7 @@ import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../
 import { noteReplacedChanges } from '../replaced-changes';
 import { atomically, type Database } from '../transaction';
 import { SYMBOLS_IN_USE } from '../valuation/prices';
+import { checkSampledPrices, NIGHT_AUTHOR, NIGHT_PRICES, SAMPLED_PRICES } from './doubtful-prices';
 import { refuseRows, refuseUnknownSymbols } from './refusals';
 import { lockNights, reviseNightsFrom } from './revisions';
 
@@ -57,9 +58,9 @@ export function openNights(database: Database, calendar: Calendar): Promise<stri
   return atomically(database, async (connection) => {
     if ((await findBooksState(connection)) !== 'complete') return [];
     await lockNights(connection);
-    const by = 'tekil night';
+    const by = NIGHT_AUTHOR;
     for (const night of await listEnds(connection, nextDay(todayOf(calendar), -REVISED_NIGHTS))) {
-      const symbols = await listNewSymbols(connection, night.day);
+      const symbols = await takeNewSymbols(connection, night.day);
       const action = {
         action: 'set closing prices',
         by,
@@ -69,7 +70,7 @@ export function openNights(database: Database, calendar: Calendar): Promise<stri
     }
     const days = await listUnopenedDays(connection, calendar);
     for (const day of days) {
-      const symbols = await listNewSymbols(connection, day);
+      const symbols = await takeNewSymbols(connection, day);
       const decimals = await findDecimals(connection);
       const action = { action: 'open night', by, reason: 'the trading day has ended' } as const;
       await changeNight(
@@ -94,12 +95,19 @@ const symbolsWithPrices = (table: string): string => `
              and array[o.terms ->> 'baseCurrency', o.terms ->> 'quoteCurrency'] @> array[c.base_currency, c.quote_currency])) as "converts"
   from instruments i full join instrument_terms t using (symbol) left join currency_pairs c using (symbol)
   full join (select * from night_symbols where day = $1::date) n using (symbol)
-  left join (select * from ${table} where day = $1::date) p using (symbol)`;
+  left join (select * from ${table} k where day = $1::date) p using (symbol)`;
+
+/** Lists what a night lacks, without the prices that turn out to be doubtful. */
+async function takeNewSymbols(queryable: Queryable, day: string): Promise<NightSymbol[]> {
+  if ((await listNewSymbols(queryable, day)).length === 0) return [];
+  await checkSampledPrices(queryable, day);
+  return listNewSymbols(queryable, day);
+}
 
 /** A pair without a price only gets into a new night, or a new instrument would make the earlier ones wait. */
 function listNewSymbols(queryable: Queryable, day: string): Promise<NightSymbol[]> {
   return allRows(queryable, {
-    text: `${symbolsWithPrices('day_prices')}
+    text: `${symbolsWithPrices(SAMPLED_PRICES)}
       where n.price is null and p.price is not null or n.symbol is null and (
         (select true from swap_rates r where r.symbol = t.symbol and r.from_day <= $1::date limit 1)
         or c.symbol is not null and not exists (select from nights where day = $1::date))
@@ -113,7 +121,7 @@ export async function isNightReady(queryable: Queryable, accountId: string, day:
   const row = await firstRow(queryable, {
     text: `
       select from nights where day = $2::date and not exists (
-        select from day_prices p left join night_symbols n using (day, symbol)
+        select from ${SAMPLED_PRICES} p left join night_symbols n using (day, symbol)
         where day = $2::date and n.price is null
           and symbol = any (array(select symbol from positions where account_id = $1::text union select symbol from currency_pairs)))`,
     values: [accountId, day],
@@ -154,7 +162,7 @@ export function setClosingPrices(
 
 /** SQL for the price of a symbol that is nearest to a day, to compare a given one with. */
 export const knownPrice = (symbol: string, day: string): string => `trim_scale(coalesce(
-  (select k.price from generate_series(0, 7) back join night_symbols k on k.day = ${day} - back and k.symbol = ${symbol}
+  (select k.price from generate_series(0, 7) back join ${NIGHT_PRICES} k on k.day = ${day} - back and k.symbol = ${symbol}
    where k.price is not null order by back limit 1),
   (select k.price from margin_prices k where k.symbol = ${symbol})))::text`;
 
@@ -180,7 +188,7 @@ async function checkPrices(
       with ${SYMBOLS_IN_USE}
       select to_json(s) as "stored", ${knownPrice('s.symbol', '$1::date')} as "known",
              coalesce(s."pricedAt", ${rfc3339(LAST_OPEN)}) as "pricedAt", s.symbol in (select symbol from converting) as "isInUse"
-      from (${symbolsWithPrices('night_symbols')} where symbol = any ($2::text[])) s`,
+      from (${symbolsWithPrices(NIGHT_PRICES)} where symbol = any ($2::text[])) s`,
     values: [day, prices.map(({ symbol }) => symbol)],
   });
   const found = new Map(rows.map((row) => [row.stored.symbol, row]));
@@ -268,8 +276,8 @@ export async function readNights(
   const rows = await allRows<NightSymbol & { day: string }>(queryable, {
     text: `
       select day::text as "day", symbol as "symbol", terms as "terms", converts as "converts", ${PRICE_COLUMNS}
-      from (select * from night_symbols where day = any ($1::date[]) and converts
-            union all select * from night_symbols where day = any ($1::date[]) and not converts
+      from (select * from ${NIGHT_PRICES} k where day = any ($1::date[]) and converts
+            union all select * from ${NIGHT_PRICES} k where day = any ($1::date[]) and not converts
               and symbol = any (coalesce($2::text[], array(select symbol from night_symbols where day = any ($1::date[]))))) p
       order by symbol`,
     values: [ends.map(({ day }) => day), symbols],

@@ -12,6 +12,7 @@ import { recordAction, subjectOfScope } from '../audit-log';
 import { requireCheckedBooks } from '../books';
 import { noteOtherSpellings, type FindQuotedSymbols, type Names, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
+import { doubtNightsByHalt } from '../nights/doubtful-prices';
 import { Once } from '../once';
 import { draftOf, judgeRule } from '../valuation/change-checks';
 import { noteHalt, noteRule } from '../valuation/change-notes';
@@ -129,10 +130,11 @@ export async function changeTradingRule(
   const { rule, change, notes } = await once.runSteps(pool, {
     isUrgent: request.state === 'HALTED',
     prepare: () => judgeRequest(pool, request, findQuoted),
-    change: async (connection, judged) => ({
-      ...judged,
-      rule: await applyWithPlan(connection, request, changedBy),
-    }),
+    change: async (connection, judged) => {
+      const ofNights = request.state === 'HALTED' ? await doubtNightsByHalt(connection, request) : [];
+      const applied = await applyWithPlan(connection, request, changedBy);
+      return { ...judged, rule: applied, notes: [...judged.notes, ...ofNights] };
+    },
   });
   if (restricts(change)) notes.push(...(await noteOtherSpellings(pool, change)));
   if (change.reservePercent != null && rule.funds === undefined)

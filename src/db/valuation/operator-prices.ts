@@ -4,6 +4,7 @@ import { decimal, ZERO } from '../../domain/decimal';
 import { withOperatorPrice } from '../../domain/margin/readings';
 import { isRecorded, lockSubject, recordAction } from '../audit-log';
 import { didYouMean, FieldRefusedError, listKnown, UnknownNameError, type Noted } from '../known-names';
+import { doubtNightsByPrice } from '../nights/doubtful-prices';
 import { allRows, rfc3339, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { judgePrice } from './change-checks';
@@ -94,6 +95,7 @@ export function setPrice(
       notes.push(
         `${price} is far from the last price, ${before.price}. Clients can withdraw a gain that it gives them`,
       );
+    notes.push(...(await doubtNightsByPrice(connection, symbol, { price, replaced: before.price })));
     return { ...after, notes };
   });
 }

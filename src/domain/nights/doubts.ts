@@ -7,6 +7,8 @@ const USUAL_PERCENT_A_YEAR = ['0.25', '100'] as const;
 const USUAL_TICKS_A_NIGHT = ['0.25', '500'] as const;
 const MAX_RATE_FACTOR = '50';
 const MAX_PRICE_FACTOR = '5';
+/** A market rarely moves by more than this factor in a day. */
+const USUAL_DAY_FACTOR = '1.2';
 
 export interface KnownOfSymbol {
   readonly price: string | null;
@@ -39,6 +41,20 @@ export function doubtOfRate(
 
 export function isFarPrice(price: string, known: string): boolean {
   return differsBy(MAX_PRICE_FACTOR, decimal(price).abs(), decimal(known).abs());
+}
+
+/** An operator's price, and the one that it replaces. */
+export interface PriceCorrection {
+  readonly price: string;
+  readonly replaced: string | null;
+}
+
+/** Returns true if a closing price is far from an operator's price, or within half of the correction from the replaced one. */
+export function contradicts({ price, replaced }: PriceCorrection, closing: string): boolean {
+  if (differsBy(USUAL_DAY_FACTOR, decimal(closing).abs(), decimal(price).abs())) return true;
+  if (replaced === null) return false;
+  const correction = decimal(price).minus(replaced).abs();
+  return decimal(closing).minus(replaced).abs().times('2').lt(correction);
 }
 
 function sidesOf({ long, short, pointSize = '1' }: SwapTerms): Decimal[] {

@@ -144,7 +144,7 @@ function balancesOf(
 }
 
 function conversionsOf(
-  { night, conversion: into, positions }: DayEnd,
+  { night, conversion: into, positions, booked }: DayEnd,
   balances: readonly Unspent[],
   missing: Set<string>,
 ): NightAmount[] {
@@ -154,13 +154,15 @@ function conversionsOf(
     if (pair === undefined || positions.some(({ coin }) => coin === held)) return [];
     if (balance === '0') return [];
     const proceeds = convertedBy(pair, balance, into);
+    const prefix = `conversion:${night.day}:${held}:`;
     if (proceeds === undefined) {
       missing.add(pair.symbol);
-      return [];
+      // What was booked before the price became doubtful stays until the new amount is known.
+      return booked.filter(({ reference }) => reference.startsWith(prefix));
     }
     const fee = roundedQuotient(decimal(proceeds).abs().times(into.feePercent), '-100', into.decimals);
     const part = (name: string, kind: NightAmount['kind'], currency: string, amount: string): NightAmount => {
-      const reference = `conversion:${night.day}:${held}:${name}`;
+      const reference = prefix + name;
       return { day: night.day, reference, kind, symbol: pair.symbol, currency, amount };
     };
     return [
