@@ -3,6 +3,7 @@ import { createReadStream, statSync } from 'node:fs';
 import { Option, type Command } from 'commander';
 import { databaseFault } from '../db/errors';
 import { KeyReusedError, Once } from '../db/once';
+import { isLiftedNote, NOT_IN_FORCE } from '../domain/lifted-states';
 import { withDryRun } from './dry-runs';
 import { printNotes } from './shared';
 
@@ -36,6 +37,11 @@ export function keyed(action: (...given: never[]) => Promise<void>): (this: Comm
       printNotes(once.notes);
     }
   };
+}
+
+/** Marks the line of a halt's first result, if that halt has been lifted. */
+export function markLifted(line: string, notes: readonly string[]): string {
+  return notes.some(isLiftedNote) ? `${NOT_IN_FORCE} ${line}` : line;
 }
 
 /** Prints the key if the command ends without knowing its outcome. */

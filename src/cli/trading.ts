@@ -16,7 +16,7 @@ import { readQuotes } from '../services/shared/gate-board';
 import { addMassCancelCommands, cancelAll } from './cancels';
 import { dryRunOption } from './dry-runs';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
-import { keyed, keyOption } from './retries';
+import { keyed, keyOption, markLifted } from './retries';
 import {
   accountOption,
   allowCloseOutOption,
@@ -176,7 +176,7 @@ async function setRule(
     (await readQuotes({ QUOTE_GATE_URL: gateUrl }, filter)).symbols.map(({ symbol }) => symbol);
   await withPool('trading', databaseUrl, async (pool) => {
     const { notes, ...changed } = await changeTradingRule(pool, change, by, findQuotedSymbols, once);
-    printOne({ json }, changed, (rule) => [describeRule(rule), ...rule.otherRules.map(describeOther)]);
+    printOne({ json }, changed, (rule) => [markLifted(describeRule(rule), notes), ...rule.otherRules.map(describeOther)]);
     printNotes(notes);
   });
 }

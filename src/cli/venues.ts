@@ -7,7 +7,7 @@ import { changeVenue, listVenues } from '../db/venues/venues';
 import { TRADING_STATES } from '../domain/trading-rules';
 import { dryRunOption } from './dry-runs';
 import { jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
-import { keyed, keyOption } from './retries';
+import { keyed, keyOption, markLifted } from './retries';
 import {
   allowCloseOutOption,
   databaseUrlOption,
@@ -62,7 +62,7 @@ async function setVenue(
   await withPool('venues', databaseUrl, async (pool) => {
     try {
       const { notes, ...changed } = await changeVenue(pool, venue, change, by, once);
-      printOne({ json }, changed, describeVenue);
+      printOne({ json }, changed, () => markLifted(describeVenue(changed), notes));
       printNotes(notes);
       if (changed.state !== 'HALTED') printNotes(await noteMassCancels(pool, { venue }));
     } catch (error) {

@@ -2,6 +2,7 @@ import { call } from '../client/call';
 import type { Connection, Message } from '../client/connection';
 import type { RequestOptions } from '../client/operations';
 import type { Answered } from '../client/outcome';
+import { isLiftedNote } from '../domain/lifted-states';
 
 /** The idempotency keys of the changes without an answer, by their requests. */
 const unanswered = new Map<string, string | undefined>();
@@ -20,11 +21,18 @@ export async function sendChange<T>(
   const request = JSON.stringify(message);
   const unansweredKey = isKillSwitch(message) ? undefined : unanswered.get(request);
   unanswered.set(request, unansweredKey);
-  const outcome = await call<T>(connection, message, { ...options, unansweredKey });
+  const lifted: string[] = [];
+  const onNotes = (notes: readonly string[]): void => {
+    lifted.push(...notes.filter(isLiftedNote));
+    if (lifted.length === 0) options.onNotes?.(notes);
+  };
+  const outcome = await call<T>(connection, message, { ...options, onNotes, unansweredKey });
   if (unanswered.has(request)) unanswered.set(request, outcome.idempotencyKey);
   const answer = outcome.result();
   // A refusal such as RATE_LIMITED says nothing about an earlier attempt.
   if (answer.refusal === undefined || unansweredKey === undefined) unanswered.delete(request);
+  // The dialog stays open with this text, so the operator can halt again.
+  if (lifted.length > 0) throw new Error(lifted[0]);
   return answer;
 }
 

@@ -1,4 +1,5 @@
 import { OutcomeUnknownError, Tekil } from '../../src/client/tekil';
+import { sendChange } from '../../src/console/retries';
 import { listApiKeys } from '../../src/db/operators/api-keys';
 import { findRule } from '../../src/db/trading/trading-rules';
 import { requirePrice } from '../../src/db/valuation/operator-prices';
@@ -130,6 +131,41 @@ describe('a halt', () => {
       await change({ accountId, state, reason });
       expect((await ruleOf(accountId)).state).toBe(state);
     }
+  });
+
+  test.each([
+    [RULES, 'HALTED', 'ACTIVE'],
+    [RULES, 'REDUCE_ONLY', 'ACTIVE'],
+    ['/v1/operator/venues/main', 'HALTED', 'REDUCE_ONLY'],
+  ])('says in its retry that it was lifted: %s from %s to %s', async (path, state, lifted) => {
+    const halt = () => call('PATCH', path, state, { state, reason });
+    const { body } = await halt();
+    expect((await halt()).headers['tekil-notes']).not.toContain('NOT IN FORCE');
+    await call('PATCH', path, '', { state: lifted, reason });
+    const retry = await halt();
+    expect(retry).toMatchObject({ status: 200, body });
+    expect(retry.headers['tekil-notes']).toMatch(new RegExp(`NOT IN FORCE: ${state} was lifted.* now ${lifted}`));
+  });
+
+  test.each(['trading set', 'venues set main'])('that was lifted is marked by the retry of %s', async (command) => {
+    const set = (state: string) =>
+      runTekil(registerAll, `${command} --state ${state} --reason test --idempotency-key ${state}`.split(' '));
+    const first = await set('HALTED');
+    await set('ACTIVE');
+    const { out, err } = await set('HALTED');
+    expect(out).toBe(`NOT IN FORCE: ${first.out}`);
+    expect(err).toContain('the state is now ACTIVE');
+  });
+
+  test('that was lifted before its answer came fails in the console, and the next press halts', async () => {
+    const body = { accountId: await anAccount(), state: 'HALTED', reason };
+    const headers = { authorization: `Bearer ${operator.key}` };
+    const connection = { url: `http://127.0.0.1:${desk.api.port}`, headers };
+    const press = () => sendChange(connection, { method: 'PATCH', path: RULES, body }, { timeoutMs: 60_000 });
+    const resume = () => desk.run('changeTradingRule', { ...body, state: 'ACTIVE' });
+    await expect(losingAnswer(press, resume)).rejects.toThrow('NOT IN FORCE');
+    await press();
+    expect((await ruleOf(body.accountId)).state).toBe('HALTED');
   });
 
   test.each(['used', 'ü€\n', 'long'.repeat(500)].map((key, index) => [index, key] as const))(

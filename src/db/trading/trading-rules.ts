@@ -5,6 +5,7 @@ import {
   type TradingRuleChange,
 } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
+import { noteLiftedState } from '../../domain/lifted-states';
 import { followsPlan, membershipOf, TERM_NAMES, termsIn } from '../../domain/plans';
 import { findRivals, type RuleMember } from '../../domain/rule-precedence';
 import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
@@ -139,7 +140,9 @@ export async function changeTradingRule(
   if (restricts(change)) notes.push(...(await noteOtherSpellings(pool, change)));
   if (change.reservePercent != null && rule.funds === undefined)
     notes.push('the reserve has no effect until funds is "cash"');
-  if (change.state !== undefined && once.replayed === undefined)
+  if (once.replayed !== undefined)
+    notes.unshift(...noteLiftedState(change.state, (await findRule(pool, change))?.state));
+  else if (change.state !== undefined)
     notes.push(...(await (change.state === 'HALTED' ? noteHalt : noteMassCancels)(pool, change)));
   const otherRules: ChangedTradingRule['otherRules'] = [];
   for (const member of membersOf(change)) otherRules.push(...(await listRivals(pool, rule, member)));

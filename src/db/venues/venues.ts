@@ -1,5 +1,6 @@
 import type { Venue, VenueChange } from '../../contracts/venues';
 import { assert } from '../../domain/assert';
+import { noteLiftedState } from '../../domain/lifted-states';
 import type { OrderKey } from '../../domain/order';
 import { MAIN_VENUE } from '../../domain/venue';
 import { recordAction } from '../audit-log';
@@ -93,7 +94,8 @@ export async function changeVenue(
   });
   const changed = (await listVenues(pool)).find(({ name }) => name === venue);
   assert(changed !== undefined, 'the venue was changed before');
-  return { ...changed, ...terms };
+  const lifted = once.replayed === undefined ? [] : noteLiftedState(change.state, changed.state);
+  return { ...changed, ...terms, notes: [...lifted, ...terms.notes] };
 }
 
 export async function applyVenueChange(

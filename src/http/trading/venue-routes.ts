@@ -39,7 +39,8 @@ export const VENUE_OPERATIONS = {
     answer: { description: 'The venue', schema: venueBody, example: EXAMPLE_VENUE },
     async handle({ pool }, { params, body, response, once }) {
       const { notes, ...venue } = await changeVenue(pool, params.venue, body, operatorOf(response), once);
-      if (venue.state !== 'HALTED') setNotes(response, [...notes, ...(await noteMassCancels(pool, params))]);
+      if (venue.state !== 'HALTED') notes.push(...(await noteMassCancels(pool, params)));
+      setNotes(response, notes);
       return venue;
     },
   }),
