@@ -106,6 +106,26 @@ test('two operators adopt a trade into the order that the statement does not nam
   expect(await decide('bob')).toMatchObject({ adopted: { key: { accountId, clientOrderId } } });
 });
 
+test('a trade whose order id was cut is adopted into the order on which two operators agree', async () => {
+  const order = await anAcceptedOrder(database.pool, { clientOrderId: 'order-0001' });
+  const { accountId } = order.request;
+  await anAcceptedOrder(database.pool, { accountId, clientOrderId: 'order-0002' });
+  const trade = tradeOf(anExecutionOf(order, 'FILL', { source: 'CUT', quantity: '4' }));
+  await statement('CUT', [{ ...trade, accountId, clientOrderId: 'order-000' }]);
+  const listOpen = () => listDifferences(database.pool, { source: 'CUT', closed: false, limit: 2 });
+  const command = { id: (await listOpen())[0]!.id, decision: 'adopt', reason: 'a test' } as const;
+  const decide = (by: string, clientOrderId: string) =>
+    decideDifference(database.pool, { ...command, by, order: { accountId, clientOrderId } });
+  await expect(decide('ann', 'order-000')).rejects.toThrow('has no order order-000');
+  await decide('ann', 'order-0002');
+  expect(await decide('bob', 'order-0001')).not.toHaveProperty('adopted');
+  const { adopted } = await decide('ann', 'order-0001');
+  await applyTo(database.pool, order, ...adopted!.executions);
+  expect(await positionOf(accountId)).toEqual(['4']);
+  await recheckDifferences(database.pool);
+  expect(await listOpen()).toMatchObject([{ kind: 'DIFFERENT', clientOrderId: 'order-0001' }]);
+});
+
 test('the log names both operators, and keeps a proposal that another one has replaced', async () => {
   const { decide } = await aMissingFill('LOGGED');
   await decide({ by: 'ann', decision: 'accept' });

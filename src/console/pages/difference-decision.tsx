@@ -84,7 +84,7 @@ function Adopt({ difference }: { readonly difference: Difference }): ReactElemen
         })
       }
     >
-      {lacksOrder(difference) ? <OrderFields /> : null}
+      {lacksOrder(difference) ? <OrderFields /> : <OtherOrder {...difference} />}
       {kind === 'POSITION' && proposal?.decision !== 'adopt' ? <PositionFields /> : null}
     </Action>
   );
@@ -96,6 +96,17 @@ function OrderFields(): ReactElement {
       <AccountField required />
       <Text label="Client order id" name="clientOrderId" required />
     </div>
+  );
+}
+
+/** A statement may have cut the id of a missing trade's order. */
+function OtherOrder({ kind, executionId, accountId, clientOrderId }: Difference): ReactElement | null {
+  if (kind !== 'MISSING_HERE' || executionId === null) return null;
+  return (
+    <>
+      <input type="hidden" name="accountId" value={accountId ?? ''} />
+      <Text label="Client order id" name="clientOrderId" hint={clientOrderId ?? ''} />
+    </>
   );
 }
 

@@ -44,7 +44,7 @@ export async function findBookingFault(
 }
 
 function describeMissingOrder({ accountId, clientOrderId }: OrderKey): string {
-  return `${accountId} has no order ${clientOrderId}. ${BROKERS_TRADE_ADVICE}`;
+  return `${accountId} has no order ${clientOrderId}. If the trade is of another order, name that one. ${BROKERS_TRADE_ADVICE}`;
 }
 
 async function batchOf(connection: PoolClient, difference: DifferenceBody): Promise<ExecutionBatch> {
@@ -164,6 +164,13 @@ function whyUnmatched(fill: UnmatchedFill, trade: Execution & OrderFill): string
 
 function refuse(message: string): never {
   throw new DifferenceRefusedError('impossible', message);
+}
+
+/** Returns true if an operator names another order for a missing trade that is still undecided. */
+export async function replacesOrder(queryable: Queryable, difference: DifferenceBody, order: OrderKey): Promise<boolean> {
+  if (difference.kind !== 'MISSING_HERE' || difference.decision !== null) return false;
+  const known = [difference, await findNamedOrder(queryable, difference)].map((each) => each?.clientOrderId);
+  return difference.accountId === null || !known.includes(order.clientOrderId);
 }
 
 /** A broker may name an order by its own id. */

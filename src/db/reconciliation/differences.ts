@@ -20,7 +20,7 @@ import { atomically, type Database } from '../transaction';
 import { AdjustmentRefusedError } from '../positions/book-adjustment';
 import { adoptMoney } from './adopt-money';
 import { adoptPosition, type AdoptedPosition } from './adopt-position';
-import { adoptedTrade, adoptProvisional, findBookingFault } from './adopt-trade';
+import { adoptedTrade, adoptProvisional, findBookingFault, replacesOrder } from './adopt-trade';
 import { compareDifference, lockSource } from './compare-statements';
 import { DifferenceRefusedError } from './difference-refused';
 
@@ -137,7 +137,7 @@ export async function decideDifference(
     if (isRepeat(locked, command)) return { difference: locked, ...(await undelivered(connection, locked)) };
     const open = await dropFailedAdoption(connection, locked, decision);
     refuseClosed(open, decision);
-    const found = await nameOrder(connection, open, command.order);
+    const found = await nameOrder(connection, open, command);
     if (decision === 'adopt') {
       refuseImpossibleAdoption(found, command);
       const fault = await findBookingFault(connection, found);
@@ -229,19 +229,23 @@ function valuesOf({ proposal, decision, clientOrderId, ours, theirs }: Differenc
 }
 
 /**
- * Gives a trade the order that the statement doesn't name. The second operator sees it.
+ * Gives a trade the order that the statement doesn't name, or names wrongly. A proposal to adopt it into another order ends, so two
+ * operators agree on this one.
  * @throws {DifferenceRefusedError} if the account has no such order in this symbol
  */
 async function nameOrder(
   connection: PoolClient,
   found: DifferenceBody,
-  order: OrderKey | undefined,
+  { order, decision }: DifferenceCommand,
 ): Promise<DifferenceBody> {
-  if (order === undefined || found.executionId === null || found.clientOrderId !== null) return found;
+  if (order === undefined || found.executionId === null) return found;
+  const replaces = decision === 'adopt' && (await replacesOrder(connection, found, order));
+  if (found.clientOrderId !== null && !replaces) return found;
   const { accountId, clientOrderId } = order;
   const named = await firstRow<DifferenceBody>(connection, {
     text: `
-      update statement_differences d set account_id = $2::text, client_order_id = $3::text
+      update statement_differences d set account_id = $2::text, client_order_id = $3::text,
+        proposal = case when proposal ->> 'decision' <> 'adopt' then proposal end
       where d.id = $1::bigint and coalesce(d.account_id, $2::text) = $2::text
         and exists (select from orders o
                     where o.account_id = $2::text and o.client_order_id = $3::text and o.symbol = d.symbol)
