@@ -31,7 +31,16 @@ test('an import says whose swaps it leaves as they are', async () => {
   expect((await findNight(database.pool, MON)).withoutRate).toEqual(['GBPUSD']);
   expect(await notesOf([rate])).toBe("a plan's own rate still counts for GBPUSD in retail");
   expect(await notesOf([free], ofPlan)).toContain('retail is not swap-free: its own rates for GBPUSD');
-  expect(await notesOf([free, { ...rate, ...free }], ofPlan)).toBe('');
+  expect(await notesOf([free, { ...rate, ...free }], ofPlan)).not.toContain('still count');
+});
+
+test('an import says whose swaps it ends or sets to zero', async () => {
+  const free = { long: '0', short: '0' };
+  expect(await notesOf([{ ...EURUSD, short: '0' }, { symbol: 'US500', ...free }, RATES[3]!])).toBe(
+    'this sets the swaps of all accounts to zero for EURUSD (short), US500',
+  );
+  expect(await notesOf([{ symbol: 'ACME', ...free }], { plan: 'retail' })).toBe('this sets the swaps of the plan retail to zero for ACME');
+  expect(await notesOf([free], { plan: 'retail' })).toContain('ends the swaps of the plan retail in all symbols');
 });
 
 test('an import says how long another triple day makes the week', async () => {

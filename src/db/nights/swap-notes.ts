@@ -6,7 +6,7 @@ import { namesOf } from '../valuation/guard';
 import { IS_HELD } from '../valuation/prices';
 import { planAt } from './day-ends';
 
-/** Says whose swaps an import leaves as they are, and when it changes the length of a week. */
+/** Says whose swaps an import ends or leaves as they are, and when it changes the length of a week. */
 
 const MAX_NAMED = 10;
 export const WEEK_DAYS = 7;
@@ -54,6 +54,24 @@ export async function noteSwaps(
     ),
     ...noteOf(listOtherWeeks(change, stored), (list) => `this changes the triple day of ${list}`),
   ];
+}
+
+/** Names each rate of zero, and each side that becomes zero. @param before the rates of its symbols before the change */
+export function noteEndedSwaps({ plan, from, rates }: SwapChange, before: readonly SwapRate[]): string[] {
+  const rateOf = rateFinder(before);
+  const whose = plan === undefined ? 'all accounts' : `the plan ${plan}`;
+  const zeroed = rates.flatMap((rate) => {
+    if (rate.symbol === undefined) return [];
+    if (isFree(rate)) return rate.symbol;
+    const earlier = rateOf(from, plan, rate.symbol) ?? rate;
+    return (['long', 'short'] as const)
+      .filter((side) => rate[side] === '0' && earlier[side] !== '0')
+      .map((side) => `${rate.symbol} (${side})`);
+  });
+  const notes = noteOf(zeroed, (list) => `this sets the swaps of ${whose} to zero for ${list}`);
+  if (rates.some(({ symbol }) => symbol === undefined))
+    notes.push(`the row without a symbol ends the swaps of ${whose} in all symbols for which it has no rate of its own`);
+  return notes;
 }
 
 function listStillCharged({ plan, from, rates }: SwapChange, stored: readonly SwapRate[]): string[] {

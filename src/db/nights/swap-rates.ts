@@ -13,7 +13,7 @@ import { atomically, type Database } from '../transaction';
 import { knownPrice, openNights, todayOf, type Calendar } from './nights';
 import { refuseRows, refuseUnknownSymbols } from './refusals';
 import { lockNights, reviseNightsFrom } from './revisions';
-import { noteSwaps, WEEK_DAYS } from './swap-notes';
+import { noteEndedSwaps, noteSwaps, WEEK_DAYS } from './swap-notes';
 
 /** Lists the rates that are in force on any day of a span. Default: all symbols, and no last day. */
 export async function listSwapRates(
@@ -59,6 +59,7 @@ export function importSwaps(
     const ofDay = textsOf(own.filter((rate) => rate.from === from));
     const changed = rates.filter((rate) => ofDay[nameOf(rate)] !== textOf(rate));
     const notes = await checkRates(connection, { ...request, from, rates: changed }, stored);
+    notes.push(...noteEndedSwaps({ plan, from, rates }, stored));
     const later = [...new Set(own.filter((rate) => rate.from > from).map(nameOf))];
     if (later.length > 0) notes.push(`the rates of later days stay for ${subjectOfAll(later, 'symbols')}`);
     if (changed.length > 0) {

@@ -36,6 +36,16 @@ export async function noteDecimals(
   ];
 }
 
+/** Names the plans whose conversions an import of instruments has stopped. @param before from `findDecimals` */
+export async function noteStoppedConversions(queryable: Queryable, before: Readonly<Record<string, number>>): Promise<string[]> {
+  const raised = Object.entries(await findDecimals(queryable)).filter(([currency, needed]) => needed > (before[currency] ?? 0));
+  const stopped = await listUnconverted(queryable, 'infinity', Object.fromEntries(raised));
+  return stopped.map(
+    ({ plan, neededDecimals }) =>
+      `the plan ${plan} converts nothing from now on, because its currency now has ${neededDecimals} decimals. Run "tekil plan set ${plan} --decimals ${neededDecimals}"`,
+  );
+}
+
 /** Lists the plans that have too few decimals for a night, and so convert nothing in it. */
 export async function listUnconverted(
   queryable: Queryable,

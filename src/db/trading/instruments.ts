@@ -9,6 +9,7 @@ import { findRates, importRates } from './rates';
 import { importTerms } from '../positions/change-terms';
 import { findTerms, markSampleTerms } from '../money/terms';
 import { IS_OPEN } from '../order-status';
+import { findDecimals, noteStoppedConversions } from '../plans/decimals';
 import { allRows, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { withServerTimeZones } from './time-zones';
@@ -41,6 +42,7 @@ export function importInstruments(
       const values = await changeList(connection, INSTRUMENTS, () =>
         storeInstruments(connection, instruments),
       );
+      const decimals = await findDecimals(connection);
       await importTerms(connection, instruments, author, restate);
       const ofRates = await importRates(connection, instruments, author);
       const input = {
@@ -49,7 +51,7 @@ export function importInstruments(
         ...(allowCloseOut ? { allowCloseOut } : {}),
       };
       await recordAction(connection, { ...author, action: 'import instruments', subject, ...values, input });
-      return ofRates;
+      return [...ofRates, ...(await noteStoppedConversions(connection, decimals))];
     });
     const preferred = isJudged ? await preferPairs(connection, symbols, author) : [];
     return [...result, ...preferred, ...(await notePairs(connection, symbols)), ...notes];
