@@ -126,29 +126,7 @@ export function registerNight(program: Command): void {
     .addOption(dayOption('--day <date>', 'trading day, e.g. 2026-03-14').makeOptionMandatory())
     .option('--allow-far', 'accept prices that are far from the known ones')
     .addOption(keyOption())
-    .action(
-      keyed(
-        (
-          file: string,
-          { databaseUrl, json, answer, by, day, ...options }: ListFileOptions & { day: string },
-          once: Once,
-        ) =>
-          withPool('night', databaseUrl, async (pool) => {
-            const read = await readListFile(file, closingPriceList(day), answer);
-            if (once.isDryRun) printDoubts(read);
-            const notes = await fromFile(closingPricesBody, { ...options, prices: read.items }, (request) =>
-              once.run(pool, async (connection) =>
-                setJudgedPrices(connection, { ...request, day }, by, await calendar(connection)),
-              ),
-            );
-            printImported({ json }, read, 'prices');
-            printNotes([
-              ...notes,
-              'the schedule books them within five minutes, and "tekil night run" at once',
-            ]);
-          }),
-      ),
-    );
+    .action(keyed(importPriceFile));
   add(group, 'run', 'book what is due now; safe to repeat. Exits with 1 if something waits')
     .addOption(accountOption('only this account'))
     .action(({ databaseUrl, json, account }: ReadOptions & { readonly account?: string }) =>
@@ -158,6 +136,25 @@ export function registerNight(program: Command): void {
         if ((run.waitingSince ?? run.obstacle) !== null) process.exitCode = 1;
       }),
     );
+}
+
+function importPriceFile(
+  file: string,
+  { databaseUrl, json, answer, by, day, ...options }: ListFileOptions & { day: string },
+  once: Once,
+): Promise<void> {
+  return withPool('night', databaseUrl, async (pool) => {
+    const read = await readListFile(file, closingPriceList(day), answer);
+    if (once.isDryRun) printDoubts(read);
+    const prices = read.items.map(({ symbol, price }) => ({ symbol, price }));
+    const notes = await fromFile(closingPricesBody, { ...options, prices }, (request) =>
+      once.run(pool, async (connection) =>
+        setJudgedPrices(connection, { ...request, day, prices: read.items }, by, await calendar(connection)),
+      ),
+    );
+    printImported({ json }, read, 'prices');
+    printNotes([...notes, 'the schedule books them within five minutes, and "tekil night run" at once']);
+  });
 }
 
 /** Applies a request whose rows are from a file, and so have no flag that a refusal could name. */

@@ -1,13 +1,17 @@
 import { z } from 'zod';
-import { closingPriceBody, swapTermsBody, type ClosingPrices } from '../contracts/nights';
+import { closingPriceBody, swapTermsBody } from '../contracts/nights';
 import type { SwapTerms } from '../domain/nights/swap';
 import { SWAP_UNITS, type QuotedInstrument } from '../domain/nights/swap-units';
 import { nextDay } from '../domain/trading-day';
-import { swapTermsOf, type Cells, type Refuse, type RowOptions } from './swap-row';
+import { hasUnusedUnit, swapTermsOf, type Cells, type Refuse, type RowOptions } from './swap-row';
 import type { ListKind } from './tables/read-list';
+import { columnKey } from './tables/table-columns';
 import { readTime } from './tables/written-times';
 
-/** The files of swap rates and closing prices. A row is refused if its plan, day or unit contradicts what would be stored. */
+/**
+ * The files of swap rates and closing prices. A row is refused if its plan, day or unit contradicts what would be stored. An earlier day
+ * contradicts nothing, because a rate and a last close stay in force.
+ */
 
 const SYMBOL_NAMES = [
   'instrument',
@@ -42,10 +46,11 @@ function lineOf<T>(schema: z.ZodType<T>, read: (cells: Cells, refuse: Refuse) =>
   );
 }
 
-/** Returns true if a cell has a date, and no reading of it is one of the days. */
-function namesOtherDay(text: string, days: readonly string[]): boolean {
-  const { dates = [] } = readTime(text) ?? {};
-  return dates.length > 0 && !dates.some(({ date }) => days.includes(date));
+/** The day in a cell, or else the expected one. Of several readings, the nearest counts. */
+function dayIn(text: string, expected: string): string {
+  const distance = (day: string): number => Math.abs(Date.parse(day) - Date.parse(expected));
+  const days = readTime(text)?.dates.map(({ date }) => date) ?? [];
+  return days.toSorted((one, other) => distance(one) - distance(other))[0] ?? expected;
 }
 
 function checkScope({ plan = '', from = '' }: Cells, options: SwapFileOptions, refuse: Refuse): void {
@@ -54,11 +59,19 @@ function checkScope({ plan = '', from = '' }: Cells, options: SwapFileOptions, r
       'plan',
       `is ${plan}, but the import is for ${options.plan ?? 'all plans'}. Import it with --plan ${plan}`,
     );
-  if (namesOtherDay(from, [options.from]))
+  if (dayIn(from, options.from) > options.from)
     refuse(
       'from',
       `is ${from}, but the import applies from ${options.from}. Give that day with --from, or remove the column`,
     );
+}
+
+function doubtOfSwapRow(cells: Cells, options: SwapFileOptions): string | undefined {
+  const { from = '', unit } = cells;
+  const doubts: string[] = [];
+  if (dayIn(from, options.from) < options.from) doubts.push(`from is ${from}, but the rate is imported from ${options.from} on`);
+  if (hasUnusedUnit(cells)) doubts.push(`the unit "${unit}" is not used, because it is no unit of swaps`);
+  return doubts.length === 0 ? undefined : doubts.join('; ');
 }
 
 function sideNames(side: string): string[] {
@@ -90,13 +103,14 @@ export function swapList(
       checkScope(cells, options, refuse);
       return swapTermsOf(cells, find(cells['symbol']), options, refuse);
     }),
+    doubtOf: (_, cells) => doubtOfSwapRow(cells, options),
     skips: ({ symbol }) => options.skipUnknown === true && symbol !== '' && find(symbol) === undefined,
   };
 }
 
 const SWAP_SHAPE: Omit<ListKind<SwapTerms>, 'line'> = {
   fields: [...SWAP_COLUMNS, 'unit', 'plan', 'from'],
-  headings: ['long', 'short', 'pointSize'],
+  headings: ['long', 'short', 'pointSize', 'unit'],
   needed: ['symbol', 'long', 'short'],
   identifying: ['symbol', 'long', 'short'],
   numbers: ['long', 'short', 'pointSize', 'daysPerYear'],
@@ -121,7 +135,9 @@ const SWAP_SHAPE: Omit<ListKind<SwapTerms>, 'line'> = {
   repeatsOf: ({ symbol = 'a row without a symbol' }) => [`${symbol} occurs twice`],
 };
 
-type ClosingPrice = ClosingPrices['prices'][number];
+const datedPrice = closingPriceBody.extend({ earlierDay: z.string().optional() });
+
+type ClosingPrice = z.output<typeof datedPrice>;
 
 export function closingPriceList(night: string): ListKind<ClosingPrice> {
   // The nights of a weekend have Friday's close.
@@ -130,19 +146,23 @@ export function closingPriceList(night: string): ListKind<ClosingPrice> {
   );
   return {
     ...CLOSING_PRICE_SHAPE,
-    line: lineOf(closingPriceBody, ({ day = '', ...price }, refuse) => {
-      if (namesOtherDay(day, [night, ...fridays]))
+    line: lineOf(datedPrice, ({ day = '', dayHeading = '', ...price }, refuse) => {
+      const stated = dayIn(day, night);
+      // A bare "Date" may be that of the export.
+      if (stated > night && columnKey(dayHeading) !== 'date')
         refuse(
           'day',
           `is ${day}, but --day is ${night}. If the price is right for that night, remove the column`,
         );
-      return price;
+      return stated < night ? { ...price, earlierDay: stated } : price;
     }),
+    doubtOf: (_, { day = '' }) => [night, ...fridays].includes(dayIn(day, night)) ? undefined : `day is ${day}, but --day is ${night}`,
   };
 }
 
 const CLOSING_PRICE_SHAPE: Omit<ListKind<ClosingPrice>, 'line'> = {
   fields: [...CLOSING_PRICE_COLUMNS, 'day'],
+  headings: ['day'],
   needed: ['symbol', 'price'],
   identifying: ['symbol', 'price'],
   numbers: ['price'],

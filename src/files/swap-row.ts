@@ -8,6 +8,7 @@ import {
   type QuotedInstrument,
   type SwapUnit,
 } from '../domain/nights/swap-units';
+import { columnKey } from './tables/table-columns';
 
 /** Reads the unit and the triple day of a row of swap rates, from its cells, its headings and the options. */
 
@@ -46,6 +47,16 @@ function isScaledMoney(text: string, cells: Cells, instrument: QuotedInstrument 
   const isScaled = cells['pointSize'] !== undefined && /size/i.test(cells['pointSizeHeading'] ?? '');
   const currency = text.match(CODES)?.find(isNationalCurrency) ?? (text.includes('$') ? 'USD' : '');
   return isScaled && unitIn(text) === 'other' && currency === instrument?.quoteCurrency;
+}
+
+/** The size of a contract, such as `100000 EUR` or `$10 per point`. */
+const CONTRACT_SIZE = /^(?:[A-Z]{3}|\p{Sc})? ?\d(?!.*(?:[Pp]ip|%))/u;
+const SWAP_UNIT = /point|\bpts\b|pip|%|percent|interest|money|per lot|currency_|deposit|reopen|disabled/i;
+
+/** Returns true if a row has its own scale, and a bare column `Unit` that names no unit of swaps. */
+export function hasUnusedUnit({ unit = '', unitHeading = '', pointSize = '', daysPerYear = '' }: Cells): boolean {
+  if (columnKey(unitHeading) !== 'unit' || unit === '' || pointSize + daysPerYear === '') return false;
+  return CONTRACT_SIZE.test(unit) || !SWAP_UNIT.test(unit);
 }
 
 /** All that name a row's unit must agree. */
@@ -142,7 +153,7 @@ export function swapTermsOf(
     symbol: instrument?.symbol ?? symbol,
     long: long.replace('%', ''),
     short: short.replace('%', ''),
-    ...scaleOf(filled, instrument, options, refuse),
+    ...scaleOf(hasUnusedUnit(cells) ? { ...filled, unit: '' } : filled, instrument, options, refuse),
     tripleDay:
       TRIPLE_DAYS.find((day) => new RegExp(`^${day}[a-z]*\\.?$`, 'i').test(tripleDay ?? '')) ?? tripleDay,
   };

@@ -90,7 +90,19 @@ describe('a table of swap rates', () => {
     expect((await read(text, options)).items).toEqual(rates);
   });
 
+  test.each([
+    ['Effective Date', '2026-02-23'],
+    ...['100000 EUR', 'EUR', '5', '$10 per point', '100 oz per lot'].map((cell) => ['Unit', cell]),
+  ])('is imported with a warning if its %s is %s', async (name, cell) => {
+    const text = `${name},${HEADER}${cell},EURUSD,-7.2,2.1,0.00001,,Wed\n${cell},US500,-7.5,1.5,,360,`;
+    const { items, warnings } = await read(text, {});
+    expect(items).toEqual([POINTS, PERCENT]);
+    expect(warnings[0]).toContain(cell);
+  });
+
   test.each<Case<string>>([
+    [withColumn('unit', 'EUR per lot'), {}, 'unit must be'],
+    [withColumn('swap unit', 'EUR'), {}, 'unit must be'],
     [withColumn('plan', 'fx'), {}, 'plan is fx, but the import is for all plans'],
     [withColumn('plan', 'fx'), { plan: 'pro' }, 'the import is for pro'],
     [withColumn('Valid from', '9.3.2026'), {}, 'applies from 2026-03-02'],
@@ -110,10 +122,21 @@ describe('a table of swap rates', () => {
   });
 });
 
-test("a Saturday takes Friday's closing price, but that of no other day", async () => {
-  const read = (day: string) => readList(bytes(`date,symbol,close\n${day},US500,5000`), CLOSING_PRICE_LIST);
-  expect((await read('2026-03-06')).items).toEqual([{ symbol: 'US500', price: '5000' }]);
-  await expect(read('2026-03-05')).rejects.toThrow('--day is 2026-03-07');
+test.each([
+  ['2026-03-07', undefined, 0],
+  ['2026-03-06', '2026-03-06', 0],
+  ['2026-03-05', '2026-03-05', 1],
+  ['05/03/2026', '2026-03-05', 1],
+  ['2026-03-09', undefined, 1],
+])('a Saturday takes a closing price with the date %s', async (day, earlierDay, warnings) => {
+  const read = await readList(bytes(`Date,symbol,close\n${day},US500,5000`), CLOSING_PRICE_LIST);
+  expect(read.items).toEqual([{ symbol: 'US500', price: '5000', earlierDay }]);
+  expect(read.warnings).toHaveLength(warnings);
+});
+
+test('the closing price of a later trading day is refused', async () => {
+  const file = bytes('Trade Date,symbol,close\n2026-03-09,US500,5000');
+  await expect(readList(file, CLOSING_PRICE_LIST)).rejects.toThrow('--day is 2026-03-07');
 });
 
 test('a closing price that is empty or can be read in two ways is not guessed', async () => {

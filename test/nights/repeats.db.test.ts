@@ -1,3 +1,4 @@
+import { findNight } from '../../src/db/nights/night-state';
 import { nextDay, tradingDayOf } from '../../src/domain/trading-day';
 import { openDesk, type Desk, type Fields } from '../operators/desk';
 import { Broker, RATES, tradingDayEnd } from './broker';
@@ -39,3 +40,13 @@ test.each(CHANGES)(
     expect(await send(2, 'another reason')).toBeUndefined();
   },
 );
+
+test("an earlier day's close is imported and corrected, but replaces no later price", async () => {
+  const load = (rows: string) => desk.run('night prices', { day, content: `Symbol,Close,Date\n${rows}`, reason: 'a holiday' });
+  const earlier = nextDay(day, -1);
+  await load(`UK100,8000,${earlier}\nUS500,5000,${day}`);
+  const { notes } = await load(`UK100,8001,${earlier}\nUS500,4900,${earlier}`);
+  expect(notes).toContain('the closing price of US500 stays');
+  const { prices } = await findNight(desk.api.pool, day);
+  expect(Object.fromEntries(prices.map(({ symbol, price }) => [symbol, price]))).toMatchObject({ UK100: '8001', US500: '5000' });
+});

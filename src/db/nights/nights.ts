@@ -6,14 +6,16 @@ import type { Night, NightSymbol } from '../../domain/nights/closing-prices';
 import { isFarPrice } from '../../domain/nights/doubts';
 import { REVISED_NIGHTS } from '../../domain/nights/night';
 import { isCurrencyPair } from '../../domain/nights/swap-units';
+import { unixMsOf } from '../../domain/time-zone';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
 import { recordAction, type Action } from '../audit-log';
 import { findBooksState, requireCheckedBooks } from '../books';
-import { FieldRefusedError } from '../known-names';
+import { FieldRefusedError, type Noted } from '../known-names';
 import { findDecimals } from '../plans/decimals';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { noteReplacedChanges } from '../replaced-changes';
 import { atomically, type Database } from '../transaction';
+import { namesOf } from '../valuation/guard';
 import { SYMBOLS_IN_USE } from '../valuation/prices';
 import { checkSampledPrices, NIGHT_AUTHOR, NIGHT_PRICES, SAMPLED_PRICES } from './doubtful-prices';
 import { refuseRows, refuseUnknownSymbols } from './refusals';
@@ -129,10 +131,16 @@ export async function isNightReady(queryable: Queryable, accountId: string, day:
   return row !== undefined;
 }
 
+interface GivenPrices extends Omit<ClosingPrices, 'prices'> {
+  readonly day: string;
+  /** A file can have the last close of a market from an `earlierDay`. */
+  readonly prices: readonly { symbol: string; price: string; earlierDay?: string | undefined }[];
+}
+
 /** Supplies or corrects closing prices, and returns notes. @throws {FieldRefusedError} */
 export function setClosingPrices(
   database: Database,
-  request: ClosingPrices & { readonly day: string },
+  request: GivenPrices,
   by: string,
   calendar: Calendar,
 ): Promise<string[]> {
@@ -142,8 +150,8 @@ export function setClosingPrices(
     await lockNights(connection);
     await openNights(connection, calendar);
     const night = await requireNight(connection, day);
-    const changes = await checkPrices(connection, request, day < nextDay(todayOf(calendar), -REVISED_NIGHTS));
-    if (changes.length === 0) return [];
+    const { changes, notes } = await checkPrices(connection, request, calendar);
+    if (changes.length === 0) return notes;
     const symbols = changes.map(({ stored, price, pricedAt }) => ({
       ...stored,
       price,
@@ -154,7 +162,7 @@ export function setClosingPrices(
       Object.fromEntries(rows.map(({ symbol, price }) => [symbol, price])),
     );
     const action = { action: 'set closing prices', by, reason, before, after } as const;
-    const notes = await noteReplacedChanges(connection, { ...action, input: { day } });
+    notes.push(...(await noteReplacedChanges(connection, { ...action, input: { day } })));
     await changeNight(connection, { ...night, symbols }, action);
     return notes;
   });
@@ -172,12 +180,19 @@ const LAST_OPEN = `(
                    where not exists (select from closed_hours(s.symbol, moment) offset 0) limit 1), ends_at)
   from nights where day = $1::date)`;
 
-/** Returns the prices that differ from the stored ones. */
+/** The last moment at which a day's close can be taken. A market may close after the end of the trading day. */
+function latestCloseMs(day: string, calendar: Calendar): number {
+  const midnightMs = unixMsOf(Date.parse(nextDay(day)), calendar.tradingDayEnd.timeZone) ?? 0;
+  return Math.max(endOf(day, calendar).getTime(), midnightMs) - 1;
+}
+
+/** Returns the prices that differ from the stored ones, and aren't older. */
 async function checkPrices(
   queryable: Queryable,
-  { day, prices, allowFar }: ClosingPrices & { readonly day: string },
-  isOld: boolean,
-): Promise<{ stored: NightSymbol; price: string; pricedAt: string }[]> {
+  { day, prices, allowFar }: GivenPrices,
+  calendar: Calendar,
+): Promise<Noted<{ changes: { stored: NightSymbol; price: string; pricedAt: string }[] }>> {
+  const isOld = day < nextDay(todayOf(calendar), -REVISED_NIGHTS);
   const rows = await allRows<{
     stored: NightSymbol;
     known: string | null;
@@ -193,9 +208,15 @@ async function checkPrices(
   });
   const found = new Map(rows.map((row) => [row.stored.symbol, row]));
   await refuseUnknownSymbols(queryable, 'prices', prices, found);
-  const changes = prices.flatMap(({ symbol, price }) => {
+  const kept: string[] = [];
+  const changes = prices.flatMap(({ symbol, price, earlierDay }) => {
     const row = found.get(symbol);
-    return row === undefined || row.stored.price === price ? [] : { ...row, symbol, price };
+    if (row === undefined || row.stored.price === price) return [];
+    const latestMs = earlierDay === undefined ? Infinity : latestCloseMs(earlierDay, calendar);
+    if (Date.parse(row.pricedAt) <= latestMs) return { ...row, symbol, price };
+    if (row.stored.price === null) return { ...row, symbol, price, pricedAt: new Date(latestMs).toISOString() };
+    kept.push(symbol);
+    return [];
   });
   refuseRows('prices', 'cannot be used', changes, ({ stored, price, isInUse }) => {
     // Oil is the pair of a base currency that nobody holds, and its price can be negative.
@@ -209,7 +230,8 @@ async function checkPrices(
     refuseRows('allowFar', 'is needed if these prices are right', changes, ({ known, price }) =>
       known !== null && isFarPrice(price, known) ? `${price} is far from ${known}` : undefined,
     );
-  return changes;
+  const note = `the closing price of ${namesOf(kept)} stays, because it was taken after the day in the file. To replace it, remove that day`;
+  return { changes, notes: kept.length === 0 ? [] : [note] };
 }
 
 async function changeNight(

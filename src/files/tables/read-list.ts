@@ -39,7 +39,7 @@ export interface ListKind<T> extends ListColumns {
   /** One message for each part of an item that must be unique. Two items with the same message are a mistake. */
   readonly repeatsOf: (item: T) => readonly string[];
   /** A warning about an item that is imported all the same. */
-  readonly doubtOf?: (item: T) => string | undefined;
+  readonly doubtOf?: (item: T, cells: Record<string, string>) => string | undefined;
 }
 
 export interface ReadList<T> {
@@ -112,7 +112,7 @@ function readItems<T>(rows: readonly ListRow[], kind: ListKind<T>) {
     if ('item' in read) items.push(read.item);
     else if ('faults' in read) mistakes.push(...read.faults.map((fault) => `${placeOf(row)}: ${fault}`));
     else notes.push(placeOf(row));
-    const doubt = 'item' in read ? kind.doubtOf?.(read.item) : undefined;
+    const doubt = 'item' in read ? kind.doubtOf?.(read.item, { ...row.values, ...headingsOf(row.header, kind) }) : undefined;
     if (doubt !== undefined) doubts.push(`${placeOf(row)}: ${doubt}`);
   }
   if (mistakes.length > 0) throw new TableError(mistakes.slice(0, MAX_MISTAKES).join('\n'));
