@@ -192,7 +192,9 @@ function describeNight({
     'closing prices': prices.map(
       ({ symbol, price, source }) => `${symbol}  ${price === null ? 'none' : `${price} (${source})`}`,
     ),
-    'doubtful after a halt, a "price set" or a far move': doubtfulPrices.map(({ symbol, price }) => `${symbol}  ${price}`),
+    'doubtful after a halt, a "price set" or a far move': doubtfulPrices.map(
+      ({ symbol, price }) => `${symbol}  ${price}`,
+    ),
     'swap rates, long/short': rates.map(describeRate),
     'held without a swap rate': withoutRate,
     'the firm has received': totals.map(

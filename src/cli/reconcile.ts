@@ -65,7 +65,10 @@ export function registerReconcile(program: Command): void {
       )
       .option('--also-booked-as <source>', 'adopt the trade although one like it is booked under this source')
       .option('--account <accountId>', 'the account of --order')
-      .option('--order <clientOrderId>', 'the order of a trade for which the statement names none, or a wrong one')
+      .option(
+        '--order <clientOrderId>',
+        'the order of a trade for which the statement names none, or a wrong one',
+      )
       .addOption(jsonOption())
       .addOption(keyOption())
       .addOption(dryRunOption())

@@ -176,7 +176,10 @@ async function setRule(
     (await readQuotes({ QUOTE_GATE_URL: gateUrl }, filter)).symbols.map(({ symbol }) => symbol);
   await withPool('trading', databaseUrl, async (pool) => {
     const { notes, ...changed } = await changeTradingRule(pool, change, by, findQuotedSymbols, once);
-    printOne({ json }, changed, (rule) => [markLifted(describeRule(rule), notes), ...rule.otherRules.map(describeOther)]);
+    printOne({ json }, changed, (rule) => [
+      markLifted(describeRule(rule), notes),
+      ...rule.otherRules.map(describeOther),
+    ]);
     printNotes(notes);
   });
 }

@@ -193,7 +193,10 @@ export const differenceDecisionBody = z
     order: z
       .strictObject({ accountId: accountIdField, clientOrderId: clientOrderIdField })
       .optional()
-      .meta({ description: 'To adopt a trade whose order the statement does not name, or names wrongly: that order.' }),
+      .meta({
+        description:
+          'To adopt a trade whose order the statement does not name, or names wrongly: that order.',
+      }),
     alsoBookedAs: foreignIdField.optional().meta({
       description:
         'Needed to adopt a trade that is booked under another source: its name. It confirms that these are two trades.',

@@ -180,9 +180,13 @@ export const nightBody = z
     day: dayField,
     endsAt: utcField,
     prices: z.array(z.strictObject(priceFields).meta({ id: 'ClosingPrice' })),
-    doubtfulPrices: z.array(z.strictObject({ symbol: symbolField, price: amountField })).optional().meta({
-      description: "The closing prices that don't count, because they were put in doubt after the day's end.",
-    }),
+    doubtfulPrices: z
+      .array(z.strictObject({ symbol: symbolField, price: amountField }))
+      .optional()
+      .meta({
+        description:
+          "The closing prices that don't count, because they were put in doubt after the day's end.",
+      }),
     rates: swapRatesField,
     totals: z
       .array(

@@ -6,7 +6,10 @@ import { TRADING_STATES, type TradingState } from './trading-rules';
 export const NOT_IN_FORCE = 'NOT IN FORCE:';
 
 /** Returns the note for a retry whose state is stricter than the present one. */
-export function noteLiftedState(requested: TradingState = 'ACTIVE', present: TradingState = 'ACTIVE'): string[] {
+export function noteLiftedState(
+  requested: TradingState = 'ACTIVE',
+  present: TradingState = 'ACTIVE',
+): string[] {
   if (TRADING_STATES.indexOf(present) >= TRADING_STATES.indexOf(requested)) return [];
   return [
     `${NOT_IN_FORCE} ${requested} was lifted after the first attempt of this request, and the state is now ${present}. To set it again, send a new request`,

@@ -69,7 +69,8 @@ function checkScope({ plan = '', from = '' }: Cells, options: SwapFileOptions, r
 function doubtOfSwapRow(cells: Cells, options: SwapFileOptions): string | undefined {
   const { from = '', unit } = cells;
   const doubts: string[] = [];
-  if (dayIn(from, options.from) < options.from) doubts.push(`from is ${from}, but the rate is imported from ${options.from} on`);
+  if (dayIn(from, options.from) < options.from)
+    doubts.push(`from is ${from}, but the rate is imported from ${options.from} on`);
   if (hasUnusedUnit(cells)) doubts.push(`the unit "${unit}" is not used, because it is no unit of swaps`);
   return doubts.length === 0 ? undefined : doubts.join('; ');
 }
@@ -156,7 +157,8 @@ export function closingPriceList(night: string): ListKind<ClosingPrice> {
         );
       return stated < night ? { ...price, earlierDay: stated } : price;
     }),
-    doubtOf: (_, { day = '' }) => [night, ...fridays].includes(dayIn(day, night)) ? undefined : `day is ${day}, but --day is ${night}`,
+    doubtOf: (_, { day = '' }) =>
+      [night, ...fridays].includes(dayIn(day, night)) ? undefined : `day is ${day}, but --day is ${night}`,
   };
 }
 

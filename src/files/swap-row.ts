@@ -54,7 +54,12 @@ const CONTRACT_SIZE = /^(?:[A-Z]{3}|\p{Sc})? ?\d(?!.*(?:[Pp]ip|%))/u;
 const SWAP_UNIT = /point|\bpts\b|pip|%|percent|interest|money|per lot|currency_|deposit|reopen|disabled/i;
 
 /** Returns true if a row has its own scale, and a bare column `Unit` that names no unit of swaps. */
-export function hasUnusedUnit({ unit = '', unitHeading = '', pointSize = '', daysPerYear = '' }: Cells): boolean {
+export function hasUnusedUnit({
+  unit = '',
+  unitHeading = '',
+  pointSize = '',
+  daysPerYear = '',
+}: Cells): boolean {
   if (columnKey(unitHeading) !== 'unit' || unit === '' || pointSize + daysPerYear === '') return false;
   return CONTRACT_SIZE.test(unit) || !SWAP_UNIT.test(unit);
 }

@@ -164,13 +164,17 @@ describe('rounding loses less than the smallest unit', () => {
   test('an import of instruments names the plan whose conversions it stops', async () => {
     const notesOf = async (symbol: string, moneyDecimals: string) => {
       const instrument = anInstrument(symbol, { ...FULL, quoteCurrency: 'USDT', moneyDecimals });
-      return (await importInstruments(database.pool, [instrument], TESTER)).filter((note) => note.includes('plan'));
+      return (await importInstruments(database.pool, [instrument], TESTER)).filter((note) =>
+        note.includes('plan'),
+      );
     };
     await notesOf('ETH', '2');
     await aPlan('tether', { margin: 'USDT' });
     await aPlan('fine', { margin: 'USDT', decimals: 8 });
     expect(await notesOf('SOL', '2')).toEqual([]);
-    expect(await notesOf('ADA', '8')).toEqual([expect.stringContaining('tekil plan set tether --decimals 8')]);
+    expect(await notesOf('ADA', '8')).toEqual([
+      expect.stringContaining('tekil plan set tether --decimals 8'),
+    ]);
   });
 
   test('a night of 0.7.0 is revised with its own terms, and a restored one has them again', async () => {

@@ -39,8 +39,12 @@ test('an import says whose swaps it ends or sets to zero', async () => {
   expect(await notesOf([{ ...EURUSD, short: '0' }, { symbol: 'US500', ...free }, RATES[3]!])).toBe(
     'this sets the swaps of all accounts to zero for EURUSD (short), US500',
   );
-  expect(await notesOf([{ symbol: 'ACME', ...free }], { plan: 'retail' })).toBe('this sets the swaps of the plan retail to zero for ACME');
-  expect(await notesOf([free], { plan: 'retail' })).toContain('ends the swaps of the plan retail in all symbols');
+  expect(await notesOf([{ symbol: 'ACME', ...free }], { plan: 'retail' })).toBe(
+    'this sets the swaps of the plan retail to zero for ACME',
+  );
+  expect(await notesOf([free], { plan: 'retail' })).toContain(
+    'ends the swaps of the plan retail in all symbols',
+  );
 });
 
 test('an import says how long another triple day makes the week', async () => {

@@ -42,11 +42,15 @@ test.each(CHANGES)(
 );
 
 test("an earlier day's close is imported and corrected, but replaces no later price", async () => {
-  const load = (rows: string) => desk.run('night prices', { day, content: `Symbol,Close,Date\n${rows}`, reason: 'a holiday' });
+  const load = (rows: string) =>
+    desk.run('night prices', { day, content: `Symbol,Close,Date\n${rows}`, reason: 'a holiday' });
   const earlier = nextDay(day, -1);
   await load(`UK100,8000,${earlier}\nUS500,5000,${day}`);
   const { notes } = await load(`UK100,8001,${earlier}\nUS500,4900,${earlier}`);
   expect(notes).toContain('the closing price of US500 stays');
   const { prices } = await findNight(desk.api.pool, day);
-  expect(Object.fromEntries(prices.map(({ symbol, price }) => [symbol, price]))).toMatchObject({ UK100: '8001', US500: '5000' });
+  expect(Object.fromEntries(prices.map(({ symbol, price }) => [symbol, price]))).toMatchObject({
+    UK100: '8001',
+    US500: '5000',
+  });
 });

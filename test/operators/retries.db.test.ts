@@ -139,23 +139,31 @@ describe('a halt', () => {
     ['/v1/operator/venues/main', 'HALTED', 'REDUCE_ONLY'],
   ])('says in its retry that it was lifted: %s from %s to %s', async (path, state, lifted) => {
     const halt = () => call('PATCH', path, state, { state, reason });
-    const { body } = await halt();
+    const { json } = await halt();
     expect((await halt()).headers['tekil-notes']).not.toContain('NOT IN FORCE');
     await call('PATCH', path, '', { state: lifted, reason });
     const retry = await halt();
-    expect(retry).toMatchObject({ status: 200, body });
-    expect(retry.headers['tekil-notes']).toMatch(new RegExp(`NOT IN FORCE: ${state} was lifted.* now ${lifted}`));
+    expect([retry.status, retry.json]).toEqual([200, json]);
+    expect(retry.headers['tekil-notes']).toMatch(
+      new RegExp(`NOT IN FORCE: ${state} was lifted.* now ${lifted}`),
+    );
   });
 
-  test.each(['trading set', 'venues set main'])('that was lifted is marked by the retry of %s', async (command) => {
-    const set = (state: string) =>
-      runTekil(registerAll, `${command} --state ${state} --reason test --idempotency-key ${state}`.split(' '));
-    const first = await set('HALTED');
-    await set('ACTIVE');
-    const { out, err } = await set('HALTED');
-    expect(out).toBe(`NOT IN FORCE: ${first.out}`);
-    expect(err).toContain('the state is now ACTIVE');
-  });
+  test.each(['trading set', 'venues set main'])(
+    'that was lifted is marked by the retry of %s',
+    async (command) => {
+      const set = (state: string) =>
+        runTekil(
+          registerAll,
+          `${command} --state ${state} --reason test --idempotency-key ${state}`.split(' '),
+        );
+      const first = await set('HALTED');
+      await set('ACTIVE');
+      const { out, err } = await set('HALTED');
+      expect(out).toBe(`NOT IN FORCE: ${first.out}`);
+      expect(err).toContain('the state is now ACTIVE');
+    },
+  );
 
   test('that was lifted before its answer came fails in the console, and the next press halts', async () => {
     const body = { accountId: await anAccount(), state: 'HALTED', reason };

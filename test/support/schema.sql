@@ -253,9 +253,11 @@ create table day_prices (
   price numeric not null,
   source text not null,
   priced_at timestamp with time zone not null,
+  is_doubtful boolean not null default false,
   constraint day_prices_pkey PRIMARY KEY (day, symbol)
 );
 comment on table day_prices is 'The price of a symbol at the end of a trading day. One that had none has no row';
+comment on column day_prices.is_doubtful is 'True if it was put in doubt after the end of its day. Its night then waits for an operator''s price';
 
 create table day_reports (
   account_id text not null,

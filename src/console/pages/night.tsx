@@ -62,7 +62,7 @@ function Night({ day }: { readonly day: string }): ReactElement {
 
   return (
     <Data of={night}>
-      {({ prices, totals, withoutRate, financedTwice, unrevised, unconverted = [] }) => (
+      {({ prices, totals, withoutRate, financedTwice, unrevised, unconverted = [], doubtfulPrices = [] }) => (
         <>
           <Card title={`Closing prices of ${day}`} size={7}>
             <DataTable
@@ -103,6 +103,7 @@ function Night({ day }: { readonly day: string }): ReactElement {
             />
             {Object.entries({
               'Held without a swap rate': withoutRate.map((symbol) => ({ symbol })),
+              'Doubtful closing prices': doubtfulPrices,
               'Financed by a venue as well': financedTwice,
               'Changed too late to be revised': unrevised,
               'Plans that convert nothing': unconverted.map(({ plan, neededDecimals }) => ({

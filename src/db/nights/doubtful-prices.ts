@@ -104,10 +104,15 @@ function listRecentPrices(queryable: Queryable, symbol: string): Promise<RecentP
  * Puts the feed's open closing prices in doubt, if a symbol is halted for all accounts. A halt doesn't say since when the price is wrong,
  * so it names the last booked night, unless a later one is still open. Returns notes.
  */
-export async function doubtNightsByHalt(queryable: Queryable, { accountId, symbol }: Names): Promise<string[]> {
+export async function doubtNightsByHalt(
+  queryable: Queryable,
+  { accountId, symbol }: Names,
+): Promise<string[]> {
   if (symbol === undefined || accountId !== undefined) return [];
   const recent = await listRecentPrices(queryable, symbol);
-  const doubted = recent.filter(({ isOpen, source }, index) => source !== 'operator' && (isOpen || index === 0));
+  const doubted = recent.filter(
+    ({ isOpen, source }, index) => source !== 'operator' && (isOpen || index === 0),
+  );
   return doubt(queryable, symbol, doubted);
 }
 
@@ -125,7 +130,11 @@ export async function doubtNightsByPrice(
   return doubt(queryable, symbol, [...open, ...(right < 0 ? booked : booked.slice(0, right))]);
 }
 
-async function doubt(queryable: Queryable, symbol: string, prices: readonly RecentPrice[]): Promise<string[]> {
+async function doubt(
+  queryable: Queryable,
+  symbol: string,
+  prices: readonly RecentPrice[],
+): Promise<string[]> {
   const days = prices.filter(({ isOpen }) => isOpen).map(({ day }) => day);
   if (days.length > 0) await markDoubtful(queryable, symbol, days);
   return prices.slice(0, MAX_NAMED_NIGHTS).map(({ day, price, isOpen }) => {
@@ -137,7 +146,10 @@ async function doubt(queryable: Queryable, symbol: string, prices: readonly Rece
 }
 
 /** Lists the doubtful prices of a night that no operator has replaced. */
-export function listDoubtfulPrices(queryable: Queryable, day: string): Promise<Record<'symbol' | 'price', string>[]> {
+export function listDoubtfulPrices(
+  queryable: Queryable,
+  day: string,
+): Promise<Record<'symbol' | 'price', string>[]> {
   return allRows(queryable, {
     text: `
       select symbol as "symbol", trim_scale(p.price)::text as "price" from day_prices p left join ${NIGHT_PRICES} n using (day, symbol)

@@ -214,7 +214,8 @@ async function checkPrices(
     if (row === undefined || row.stored.price === price) return [];
     const latestMs = earlierDay === undefined ? Infinity : latestCloseMs(earlierDay, calendar);
     if (Date.parse(row.pricedAt) <= latestMs) return { ...row, symbol, price };
-    if (row.stored.price === null) return { ...row, symbol, price, pricedAt: new Date(latestMs).toISOString() };
+    if (row.stored.price === null)
+      return { ...row, symbol, price, pricedAt: new Date(latestMs).toISOString() };
     kept.push(symbol);
     return [];
   });

@@ -70,7 +70,9 @@ export function noteEndedSwaps({ plan, from, rates }: SwapChange, before: readon
   });
   const notes = noteOf(zeroed, (list) => `this sets the swaps of ${whose} to zero for ${list}`);
   if (rates.some(({ symbol }) => symbol === undefined))
-    notes.push(`the row without a symbol ends the swaps of ${whose} in all symbols for which it has no rate of its own`);
+    notes.push(
+      `the row without a symbol ends the swaps of ${whose} in all symbols for which it has no rate of its own`,
+    );
   return notes;
 }
 

@@ -37,8 +37,13 @@ export async function noteDecimals(
 }
 
 /** Names the plans whose conversions an import of instruments has stopped. @param before from `findDecimals` */
-export async function noteStoppedConversions(queryable: Queryable, before: Readonly<Record<string, number>>): Promise<string[]> {
-  const raised = Object.entries(await findDecimals(queryable)).filter(([currency, needed]) => needed > (before[currency] ?? 0));
+export async function noteStoppedConversions(
+  queryable: Queryable,
+  before: Readonly<Record<string, number>>,
+): Promise<string[]> {
+  const raised = Object.entries(await findDecimals(queryable)).filter(
+    ([currency, needed]) => needed > (before[currency] ?? 0),
+  );
   const stopped = await listUnconverted(queryable, 'infinity', Object.fromEntries(raised));
   return stopped.map(
     ({ plan, neededDecimals }) =>

@@ -167,7 +167,11 @@ function refuse(message: string): never {
 }
 
 /** Returns true if an operator names another order for a missing trade that is still undecided. */
-export async function replacesOrder(queryable: Queryable, difference: DifferenceBody, order: OrderKey): Promise<boolean> {
+export async function replacesOrder(
+  queryable: Queryable,
+  difference: DifferenceBody,
+  order: OrderKey,
+): Promise<boolean> {
   if (difference.kind !== 'MISSING_HERE' || difference.decision !== null) return false;
   const known = [difference, await findNamedOrder(queryable, difference)].map((each) => each?.clientOrderId);
   return difference.accountId === null || !known.includes(order.clientOrderId);

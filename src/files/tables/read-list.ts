@@ -112,7 +112,10 @@ function readItems<T>(rows: readonly ListRow[], kind: ListKind<T>) {
     if ('item' in read) items.push(read.item);
     else if ('faults' in read) mistakes.push(...read.faults.map((fault) => `${placeOf(row)}: ${fault}`));
     else notes.push(placeOf(row));
-    const doubt = 'item' in read ? kind.doubtOf?.(read.item, { ...row.values, ...headingsOf(row.header, kind) }) : undefined;
+    const doubt =
+      'item' in read
+        ? kind.doubtOf?.(read.item, { ...row.values, ...headingsOf(row.header, kind) })
+        : undefined;
     if (doubt !== undefined) doubts.push(`${placeOf(row)}: ${doubt}`);
   }
   if (mistakes.length > 0) throw new TableError(mistakes.slice(0, MAX_MISTAKES).join('\n'));
