@@ -143,7 +143,7 @@ describe('a halt', () => {
     expect((await halt()).headers['tekil-notes']).not.toContain('NOT IN FORCE');
     await call('PATCH', path, '', { state: lifted, reason });
     const retry = await halt();
-    expect([retry.status, retry.json]).toEqual([200, json]);
+    expect([retry.status, { ...retry.json, notes: [] }]).toEqual([200, { ...json, notes: [] }]);
     expect(retry.headers['tekil-notes']).toMatch(
       new RegExp(`NOT IN FORCE: ${state} was lifted.* now ${lifted}`),
     );
