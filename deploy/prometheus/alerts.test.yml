@@ -1415,6 +1415,28 @@ tests:
         eval_time: 10m
         exp_samples: []
 
+  - name: LogLinesDropped fires after one dropped line
+    interval: 1m
+    input_series:
+      - series: 'tekil_log_lines_dropped_total{instance="a"}'
+        values: '0x4 1x15'
+    promql_expr_test:
+      - expr: ALERTS{alertname="LogLinesDropped", alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="LogLinesDropped", alertstate="firing", instance="a", severity="ticket"}'
+            value: 1
+
+  - name: LogLinesDropped is quiet while no further line is dropped
+    interval: 1m
+    input_series:
+      - series: 'tekil_log_lines_dropped_total{instance="a"}'
+        values: '7x20'
+    promql_expr_test:
+      - expr: ALERTS{alertname="LogLinesDropped", alertstate="firing"}
+        eval_time: 10m
+        exp_samples: []
+
   - name: VenueDown fires if the health checks keep failing
     interval: 1m
     input_series:

@@ -70,6 +70,15 @@ groups:
           action: Find the error in the log of order-worker or fill-bridge; until it is fixed, alerts based on this sample will not fire.
           runbook: docs/operations.md#a-measurement-is-old
 
+      - alert: LogLinesDropped
+        expr: increase(tekil_log_lines_dropped_total[1h]) > 0
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: '{{ $labels.instance }} has dropped lines of its log'
+          action: Make room on the disk of the log, or repair the program that reads it.
+          runbook: docs/operations.md#a-log-cannot-be-written
+
       - alert: SignOnProviderFails
         expr: sum(increase(tekil_sign_on_checks_total{outcome="failed"}[2m])) > 0
         for: 5m

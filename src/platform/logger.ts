@@ -1,8 +1,23 @@
 import pino, { type Logger } from 'pino';
+import { LogOutput } from './log-output';
 
 export type { Logger };
 
 let destination: pino.DestinationStream | undefined;
+let standardOutput: LogOutput | undefined;
+
+function openStandardOutput(): pino.DestinationStream {
+  // A supervisor such as pm2 may collect the output by replacing this method.
+  if (Object.hasOwn(process.stdout, 'write')) return process.stdout;
+  if (standardOutput === undefined) process.on('exit', () => standardOutput?.flushSync());
+  standardOutput ??= new LogOutput(1);
+  return standardOutput;
+}
+
+/** The number of lines that this process could not write. */
+export function countDroppedLines(): number {
+  return standardOutput?.droppedLines ?? 0;
+}
 
 /** Sends the lines of all later loggers to standard error. */
 export function logToStandardError(): void {
@@ -21,7 +36,7 @@ export function createLogger(service: string, level: string): Logger {
         censor: '[redacted]',
       },
     },
-    destination,
+    destination ?? openStandardOutput(),
   );
 }
 

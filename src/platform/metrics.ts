@@ -1,7 +1,8 @@
-import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { Registry, type Counter, type Gauge, type Histogram } from 'prom-client';
 import { CHECK_METRICS } from './check-metrics';
+import { countDroppedLines } from './logger';
 import { ProcessRegistry } from './process-registry';
-import { counter, histogram, sampled, tallied, type Declared, type Kind } from './metric-kinds';
+import { counter, create, histogram, sampled, tallied, type Declared } from './metric-kinds';
 import { RELAY_METRICS } from './relay-metrics';
 
 /** Every metric of Tekil. docs/metrics.md explains them; a test checks that it lists exactly these. */
@@ -298,6 +299,9 @@ const METRICS = {
     'sample',
   ),
 
+  // The log
+  logLinesDropped: tallied('tekil_log_lines_dropped_total', 'Lines that could not be written to the log'),
+
   // Activities
   activityRetries: counter(
     'tekil_activity_retries_total',
@@ -356,8 +360,6 @@ export type Metrics = { readonly [N in keyof typeof METRICS]: MetricOf<(typeof M
   readonly beforeQuotesAreRead: (addCounts: () => void) => void;
 };
 
-const LATENCY_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
-
 /** Creates all metrics in a new registry. `processMetrics` adds the memory, CPU and event loop metrics of Node.js. */
 export function createMetrics(options: { readonly processMetrics?: boolean } = {}): Metrics {
   const registry = options.processMetrics === true ? new ProcessRegistry() : new Registry();
@@ -369,31 +371,14 @@ export function createMetrics(options: { readonly processMetrics?: boolean } = {
     key,
     create(declared, registry, collect),
   ]);
-  return {
+  const metrics: Metrics = {
     ...(Object.fromEntries(created) as { [N in keyof typeof METRICS]: MetricOf<(typeof METRICS)[N]> }),
     registry,
     beforeQuotesAreRead: (addCounts) => void tallies.push(addCounts),
   };
-}
-
-function create(
-  { kind, name, help, labelNames }: Declared<Kind, string>,
-  registry: Registry,
-  collect: () => void,
-): Counter | Gauge | Histogram {
-  const shape = { name, help, labelNames: [...labelNames], registers: [registry] };
-  switch (kind) {
-    case 'counter':
-      return new Counter(shape);
-    case 'tallied':
-      return new Counter({ ...shape, collect });
-    case 'histogram':
-      return new Histogram({ ...shape, buckets: LATENCY_SECONDS });
-    case 'sampled': {
-      const gauge = new Gauge(shape);
-      // prom-client starts a gauge without labels at 0, which would look like a measured value.
-      if (labelNames.length === 0) gauge.remove();
-      return gauge;
-    }
-  }
+  tallies.push(() => {
+    metrics.logLinesDropped.reset();
+    metrics.logLinesDropped.inc(countDroppedLines());
+  });
+  return metrics;
 }
