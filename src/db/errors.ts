@@ -1,4 +1,5 @@
 import { types } from 'node:util';
+import { isConnectionFailure } from '../platform/connection-failures';
 
 /** SQLSTATE codes after which the same transaction may succeed on a retry. */
 const RETRYABLE: Readonly<Record<string, string>> = {
@@ -11,6 +12,7 @@ const RETRYABLE: Readonly<Record<string, string>> = {
   '53200': 'out_of_memory',
   '53300': 'too_many_connections',
   '25P03': 'idle_in_transaction_session_timeout',
+  '25P04': 'transaction_timeout',
 };
 
 /** Those that mean the server lacks disk space, connections or another resource. */
@@ -30,6 +32,7 @@ const UNREACHABLE: Readonly<Record<string, string>> = {
   '57P01': 'admin_shutdown',
   '57P02': 'crash_shutdown',
   '57P03': 'cannot_connect_now',
+  '57P05': 'idle_session_timeout',
   ECONNREFUSED: 'connection refused',
   ECONNRESET: 'connection reset',
   EPIPE: 'broken pipe',
@@ -37,6 +40,7 @@ const UNREACHABLE: Readonly<Record<string, string>> = {
   ENOTFOUND: 'host not found',
   EAI_AGAIN: 'host name not resolved',
   EHOSTUNREACH: 'host unreachable',
+  ENETUNREACH: 'network unreachable',
 };
 
 /** Messages of the errors that pg throws without a code when a connection is lost or not available in time. */
@@ -57,7 +61,7 @@ export function databaseFault(error: unknown): DatabaseFault {
   if (!types.isNativeError(error)) return 'permanent';
   const code = 'code' in error && typeof error.code === 'string' ? error.code : '';
   if (code in RETRYABLE) return 'retryable';
-  if (code in UNREACHABLE || allowsNoConnections(error, code)) return 'unreachable';
+  if (isUnreachable(error, code)) return 'unreachable';
   if ('errors' in error && Array.isArray(error.errors)) return databaseFault(error.errors[0]);
   if (UNREACHABLE_MESSAGES.some((message) => error.message.includes(message))) return 'unreachable';
   return 'permanent';
@@ -68,6 +72,12 @@ export function isDatabaseOutage(error: unknown): boolean {
   const fault = databaseFault(error);
   if (fault !== 'retryable') return fault === 'unreachable';
   return EXHAUSTED.has((error as { readonly code?: unknown }).code);
+}
+
+function isUnreachable(error: Error, code: string): boolean {
+  // PgBouncer gives all its errors this code. Those of PostgreSQL itself name a routine.
+  const isOfPooler = code === '08P01' && (error as { readonly routine?: unknown }).routine === undefined;
+  return code in UNREACHABLE || isOfPooler || isConnectionFailure(error) || allowsNoConnections(error, code);
 }
 
 /** A database is closed while it is copied. Statements fail with this code for other reasons, and the message may be translated. */

@@ -1,17 +1,34 @@
 import { Client, type ClientConfig } from 'pg';
+import { noteConnectionAttempt } from './connection-failures';
 
 /**
  * A connection whose `query_timeout` counts from the previous answer. pg counts from the sending, so the statements of a pipeline
  * would share one limit, and a server that answers each in time would seem unreachable.
  */
-export class PipelinedClient extends Client {
+class PipelinedClient extends Client {
   readonly #timeoutMs: number | undefined;
+  readonly #address: string | undefined;
+  readonly #failure: Error | undefined;
   #unanswered = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(config: ClientConfig = {}) {
-    super({ ...config, query_timeout: 0 });
+  /** @param failure the error with which `connect` fails instead of connecting */
+  constructor(config: ClientConfig, failure?: Error) {
+    super(failure === undefined ? { ...config, query_timeout: 0 } : {});
     this.#timeoutMs = config.query_timeout;
+    this.#address = config.connectionString;
+    this.#failure = failure;
+  }
+
+  /** Only the pool calls this, with a callback. */
+  override connect(callback?: unknown): never {
+    const settle = (error?: Error | null): void => {
+      noteConnectionAttempt(this.#address, error ?? undefined);
+      (callback as typeof settle)(error);
+    };
+    if (this.#failure === undefined) super.connect(settle);
+    else setImmediate(settle, this.#failure);
+    return undefined as never;
   }
 
   /** The pool passes a callback, and other callers take the promise. Only `never` fits all overloads of pg. */
@@ -44,3 +61,15 @@ export class PipelinedClient extends Client {
     );
   }
 }
+
+/**
+ * The constructor for a pool's connections. pg reads the files of TLS in its own, which the pool also calls where nobody can catch
+ * an error.
+ */
+export const PoolConnection = function (config: ClientConfig): Client {
+  try {
+    return new PipelinedClient(config);
+  } catch (error) {
+    return new PipelinedClient(config, error as Error);
+  }
+} as unknown as new () => Client;

@@ -1,6 +1,6 @@
 import { escapeIdentifier, Pool, type PoolClient } from 'pg';
 import type { Logger } from './logger';
-import { PipelinedClient } from './pipelined-client';
+import { PoolConnection } from './pipelined-client';
 
 export interface PoolOptions {
   readonly connectionString: string;
@@ -69,7 +69,7 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
     keepAlive: true,
     // A statement is sent without waiting for the answers to earlier ones, so several can share a round trip.
     pipeline: true,
-    Client: PipelinedClient,
+    Client: PoolConnection,
     // eslint-disable-next-line typescript/no-misused-promises -- the pool waits for it, although its type says otherwise
     onConnect: async (connection) => {
       await connection.query(sessionSettings(options));

@@ -17,8 +17,11 @@ export interface PgBouncer {
 }
 
 /** Starts PgBouncer with its default settings in front of the test server. */
-export async function startPgBouncer(poolMode: 'session' | 'transaction'): Promise<PgBouncer> {
-  const { hostname, port, username, password } = new URL(serverAddress('DATABASE_URL'));
+export async function startPgBouncer(
+  poolMode: 'session' | 'transaction',
+  serverUrl = serverAddress('DATABASE_URL'),
+): Promise<PgBouncer> {
+  const { hostname, port, username, password } = new URL(serverUrl);
   const folder = mkdtempSync(join(tmpdir(), 'tekil-pgbouncer-'));
   chmodSync(folder, 0o755);
   const ownPort = await freeTestPort();

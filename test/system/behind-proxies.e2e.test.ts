@@ -1,3 +1,4 @@
+import { databaseFault } from '../../src/db/errors';
 import { migrate } from '../../src/db/migrations';
 import { createPool } from '../../src/db/pool';
 import { requireSessionPooling } from '../../src/db/session-pooling';
@@ -6,6 +7,7 @@ import { serverAddress } from '../support/environment';
 import { anEvent } from '../support/execution-events';
 import { startPgBouncer, type PgBouncer } from '../support/pgbouncer';
 import { aBody, startSystem, SYMBOL, type TestSystem } from '../support/system';
+import { startTcpRelay } from '../support/tcp-relay';
 import { createEmptyDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 import { describeWith, testWith } from '../support/outside';
@@ -74,3 +76,25 @@ testWith('pgbouncer')(
     await pooler.stop();
   },
 );
+
+testWith('pgbouncer')('a server that goes away behind PgBouncer is an outage', async () => {
+  const url = new URL(serverAddress('DATABASE_URL'));
+  const relay = await startTcpRelay(Number(url.port));
+  url.port = String(relay.port);
+  const pooler = await startPgBouncer('session', url.href);
+  const limits = { size: 1, statementTimeoutMs: 20_000, connectTimeoutMs: 20_000 };
+  const pool = createPool(
+    { connectionString: pooler.through(url.href), applicationName: 'test', ...limits },
+    silentLogger(),
+  );
+  try {
+    const connection = await pool.connect();
+    const failing = connection.query('select pg_sleep(10)').catch((error: unknown) => error);
+    relay.turn('off');
+    const error = await failing;
+    connection.release(true);
+    expect([error, databaseFault(error)]).toMatchObject([{ code: '08P01' }, 'unreachable']);
+  } finally {
+    await Promise.all([pool.end(), pooler.stop(), relay.stop()]);
+  }
+});

@@ -88,3 +88,16 @@ export async function checkRecovery(queryable: Queryable): Promise<CheckBody> {
         detail: `unfinished: it has left ${left} ${nounFor(left, 'task')} for a person`,
       };
 }
+
+/** A recovery stops trading until it ends, so one that can't end must not begin. @throws {Error} */
+export async function requireRecoveryRights(queryable: Queryable): Promise<void> {
+  const lacking = await firstRow<{ user: string; owner: string }>(queryable, {
+    text: `
+      select current_user as "user", relowner::regrole::text as "owner" from pg_class
+      where oid = 'forgotten_events'::regclass and not has_table_privilege(oid, 'delete')`,
+  });
+  if (lacking === undefined) return;
+  throw new Error(
+    `DATABASE_URL must name the owner of the tables, ${lacking.owner}, and not ${lacking.user}; nothing was changed`,
+  );
+}

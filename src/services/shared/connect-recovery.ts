@@ -1,5 +1,6 @@
 import type { Config } from '../../config/config';
 import { lockRecovery } from '../../db/books';
+import { requireRecoveryRights } from '../../db/recovery/recovery-runs';
 import { createPool, type PoolClient } from '../../db/pool';
 import { requireAllVenues } from '../../db/venues/register-venues';
 import { ensureTopics } from '../../kafka/topics';
@@ -63,6 +64,7 @@ export async function connectRecovery<T>(
 }
 
 async function prepare(config: Config, logger: Logger, lock: PoolClient): Promise<void> {
+  await requireRecoveryRights(lock);
   if (!(await lockRecovery(lock))) throw new Error('another "tekil recover" is running');
   await ensureSearchAttributes(temporalServer(config));
   await ensureTopics(topicOptions(config), logger);
