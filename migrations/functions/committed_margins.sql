@@ -2,8 +2,8 @@
 --
 -- `quantity` is the part that adds margin: it lets the position grow beyond its present size, long or short, together with what counts
 -- before it on its side. Fills on their way count first, then stops, then the other orders, the oldest first.
--- In the case `price`, it is margined at the price. In the others, it is margined where it would trade, but its initial margin is never
--- below that at the price.
+-- In the cases `price` and `prudent`, it is margined at the price. In the others, it is margined where it would trade, but its initial
+-- margin is never below that at the price. price_range can demand more.
 create or replace function committed_margins(account text, takes_higher boolean, other_order text, valued text, prices jsonb)
 returns table (order_id bigint, is_open boolean, symbol text, side text, quantity numeric, currency text, initial numeric,
                maintenance numeric, spread numeric, notional numeric, missing text, commission numeric, commission_currency text)
@@ -23,11 +23,11 @@ begin
   loop
     if (c.symbol, c.side) is distinct from (symbol, side) then
       select t.*, m.price, m.ask - m.bid as spread, case c.side when 'buy' then m.ask else m.bid end as quote_price,
-             coalesce(p.quantity, 0) as held, case when takes_higher then abs(p.average_price) end as lowest_price,
+             coalesce(p.quantity, 0) as held, greatest(case when takes_higher then abs(p.average_price) end, m.order_price) as lowest_price,
              valued <> 'best' or (not m.is_doubtful and t.rate is not null) is true as has_margin
       into own
       from (select) always left join positions p on p.account_id = account and p.symbol = c.symbol
-      left join margin_rates(account, c.symbol) t on true left join symbol_price(c.symbol, prices) m on true;
+      left join margin_rates(account, c.symbol) t on true left join price_range(c.symbol, valued, prices) m on true;
       free := abs(own.held) + case c.side when 'buy' then -own.held else own.held end;
       symbol := c.symbol;
       side := c.side;
@@ -42,8 +42,8 @@ begin
     free := greatest(free - c.quantity, 0);
     if quantity > 0 and own.has_margin then
       -- No single quote counts against an account in its best case.
-      trades_at := case when valued in ('price', 'best') then own.price else own.quote_price end;
-      awaited := case when c.is_open and valued <> 'price' then awaited_price(side, c.limit_price, c.stop_price, trades_at) end;
+      trades_at := case when valued in ('price', 'prudent', 'best') then own.price else own.quote_price end;
+      awaited := case when c.is_open and valued not in ('price', 'prudent') then awaited_price(side, c.limit_price, c.stop_price, trades_at) end;
       trades_at := coalesce(awaited, trades_at);
       initial := quantity * unit_margin(own.price, greatest(abs(trades_at), own.lowest_price), own.initial, own.min_initial);
       maintenance := quantity * unit_margin(trades_at, own.lowest_price, own.maintenance, own.min_maintenance);

@@ -39,10 +39,10 @@ begin
   -- Until the venue has answered a replacement, the larger quantity counts.
   pending := case when new_quantity is not null then greatest(new_quantity - filled, old_quantity) end;
   if terms is not null then
-    select nullif(converted(1, x.price, x.divides), 'NaN'),
+    select nullif(-exchanged(-1, 'prudent', x.divides, x.low, x.high, null), 'NaN'),
            coalesce('a good price of ' || x.symbol, format('an instrument that pairs %s with %s', terms ->> 'currency', rule.currency))
     into exchange, missing
-    from (select) always left join exchange_rate(terms ->> 'currency', rule.currency) x on true;
+    from (select) always left join exchange_rate(terms ->> 'currency', rule.currency, null, 'prudent') x on true;
     commission := pending_commission(terms, filled, pending, new_cost) * exchange;
   end if;
   -- Most orders have their initial margin even in the worst case and if nothing offsets them. They pass both tests with one valuation.

@@ -1,12 +1,13 @@
--- The two tests of a new order: at the price, and in the case `second_test` of value_account. Each unit costs `spread`, and each after
--- the first `free` ones also `unit`. A figure that isn't known is null. `offsetting` is the quantity that adds no margin.
+-- The two tests of a new order: `price`, in the case `prudent` of value_account, and the case `second_test`. Each unit costs `spread`, and
+-- each after the first `free` ones also `unit`. A figure that isn't known is null. `offsetting` is the quantity that adds no margin.
 create or replace function margin_tests(
   account text, traded text, traded_side text, other_order text, trades_at numeric, quoted_spread numeric, offsetting numeric,
   second_test text
 ) returns table (valued text, currency text, available numeric, unit numeric, spread numeric, free numeric, missing text)
 language sql stable as $body$
-  select 'price', v.currency, v.equity - v.used_margin, nullif(o.unit, 'NaN'), 0, o.free, coalesce(o.missing, v.missing)
-  from value_account(account, true, other_order) v, order_margin(account, traded, traded_side, other_order) o
+  select 'price', v.currency, v.equity - v.used_margin, nullif(n.initial, 'NaN'), 0, o.free, coalesce(o.missing, v.missing)
+  from value_account(account, true, other_order, 'prudent') v, order_margin(account, traded, traded_side, other_order) o,
+       order_needs(account, traded, null, null, 'prudent') n
   union all
   select second_test, v.currency, v.equity - case when is_strict then v.used_margin else v.used_maintenance end, unit, o.spread,
          -- The buys and the sells of a symbol share their margin.

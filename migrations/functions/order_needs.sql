@@ -11,11 +11,12 @@ language sql stable as $body$
          r.margin_price is not null, -exchanged(-1, valued, divides, x.low, x.high, null)
   from (
     select r.*, case when r.margin_price is not null then (
-             select abs(p.average_price) from positions p where p.account_id = account and p.symbol = traded) end as lowest_price
+             select abs(p.average_price) from positions p where p.account_id = account and p.symbol = traded) end as average_price
     from trading_rules r where r.account_id = account and r.symbol = '' and r.margin_currency is not null
     offset 0
   ) r
-  cross join margin_rates(account, traded) t left join symbol_price(traded) m on true
+  cross join margin_rates(account, traded) t left join price_range(traded, valued, null) m on true
+  cross join lateral (select greatest(r.average_price, m.order_price) as lowest_price) least_counted
   left join lateral exchange_rate(t.currency, r.margin_currency, null, valued) x on true
   where t.rate is not null
 $body$;

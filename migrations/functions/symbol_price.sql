@@ -1,6 +1,7 @@
 -- The price of a symbol, with its band. `price` is null unless it is good. A symbol in `prices`, a result of price_snapshot, is read there.
 -- `drift` is the share by which a doubtful price may have moved: its margin rate for each day begun.
--- `is_suspect`: it is doubtful for another reason than its age. `recent_low` and `recent_high` then span the prices before the doubt.
+-- `is_suspect`: it is doubtful for another reason than its age.
+-- `recent_low` and `recent_high` span the prices before and during a doubt. They are null without one, or without earlier prices.
 -- `is_kept`: it is not from present trading.
 create or replace function symbol_price(traded text, prices jsonb default null)
 returns table (price numeric, last_price numeric, low numeric, high numeric, low_mid numeric, high_mid numeric, bid numeric, ask numeric,
@@ -13,11 +14,13 @@ language sql stable as $body$
            least(m.price, case when has_band then m.low end), greatest(m.price, case when has_band then m.high end),
            least(m.price, case when has_band then m.low_mid end), greatest(m.price, case when has_band then m.high_mid end),
            case when has_band then m.bid else m.price end, case when has_band then m.ask else m.price end,
-           (is_good and has_band and not is_suspect) is not true,
+           has_doubt,
            coalesce((select t.margin_rate from instrument_terms t where t.symbol = traded), 0.2)
              * (1 + floor(abs(extract(epoch from statement_timestamp() - read_at)) / 86400)),
-           is_suspect, case when is_suspect then (m.history -> 'recent' ->> 'low')::numeric end,
-           case when is_suspect then (m.history -> 'recent' ->> 'high')::numeric end, read_at, m.kept_from is not null
+           is_suspect,
+           case when has_doubt then least((m.history -> 'recent' ->> 'low')::numeric, (m.history -> 'doubted' ->> 'low')::numeric) end,
+           case when has_doubt then greatest((m.history -> 'recent' ->> 'high')::numeric, (m.history -> 'doubted' ->> 'high')::numeric) end,
+           read_at, m.kept_from is not null
     from (
       select m.*,
              -- A statement that has waited for a lock sees samples from after its start.
@@ -29,7 +32,7 @@ language sql stable as $body$
              coalesce(case when m.price is null then m.unsplit_at end, m.priced_at, m.kept_from, m.sampled_at) as read_at
       from margin_prices m where m.symbol = traded and prices -> traded is null
       offset 0
-    ) m
+    ) m, lateral (select (is_good and has_band and not is_suspect) is not true as has_doubt) doubt
     union all
     select (p ->> 'price')::numeric, (p ->> 'lastPrice')::numeric, (p ->> 'low')::numeric, (p ->> 'high')::numeric,
            (p ->> 'lowMid')::numeric, (p ->> 'highMid')::numeric, (p ->> 'bid')::numeric, (p ->> 'ask')::numeric,

@@ -1,7 +1,8 @@
 -- Values an account. The order check, withdrawals, the margin call and the close-out all use it. `valued` is the case:
 -- - `price`: the figures that people see;
+-- - `prudent`: the same, but a suspect price counts as in `worst`. It is the first test of what a client may do;
 -- - `best`: each position and currency at the end of its band that favours the account. It decides what is done against a client;
--- - `worst`: at the worse mid of the last two readings, and `strict`: at the worse end of the band. They decide what a client may do.
+-- - `worst`: at the worse mid of the last two readings, and `strict`: at the worse end of the band. One is the second test.
 -- price_range says how far a price counts in each.
 -- `prices` replaces stored prices, see price_snapshot. `closed` lists {symbol, quantity, price} that count as closed, at that price if
 -- it is better. `draft` replaces a stored rule for the positions, see margin_rules.

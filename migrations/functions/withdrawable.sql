@@ -17,7 +17,7 @@ begin
            when available >= 0 then 'Infinity'
            when available < 0 then 0 end,
          coalesce(v.missing, 'a good price of ' || x.symbol)
-  from unnest(array['price', second_test]) valued cross join value_account(account, true, null, valued) v
+  from unnest(array['price', 'prudent', second_test]) valued cross join value_account(account, true, null, valued) v
   left join lateral exchange_rate(v.currency, unit, null, valued) x on true,
   lateral (select v.equity - case valued when 'worst' then v.used_maintenance else v.used_margin end as available) test
   -- Without positions and orders, nothing can be closed out. But no doubtful price may cover a debt.

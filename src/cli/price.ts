@@ -41,7 +41,7 @@ export function registerPrice(program: Command): void {
         printNotes(await noteUnknownNames(pool, { symbol }));
       }),
     );
-  addChange('set', 'set the price of a symbol that is closed or halted, or has no good price')
+  addChange('set', 'set the price of a symbol that is closed, halted or doubtful')
     .argument('<price>')
     .addOption(keyOption())
     .action(

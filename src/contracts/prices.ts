@@ -31,7 +31,8 @@ export const priceBody = z
       .nullable()
       .meta({ description: 'The currencies that it converts, such as `GBP/USD`.' }),
     jumpedAt: utcField.optional().meta({
-      description: 'Only for some minutes after a step beyond `MARGIN_MAX_JUMP_PERCENT`: its time.',
+      description:
+        'The time of a step beyond `MARGIN_MAX_JUMP_PERCENT`: for five minutes, and while it is in doubt.',
     }),
   })
   .meta({ id: 'ValuationPrice' });

@@ -50,15 +50,17 @@ describe('the best case', () => {
   });
 
   test.each([
-    ['1', '10', 0, '-1998'],
-    ['-1', '10', 0, '-1998'],
-    ['1', '10', 2, '-1994'],
-    ['1', '1', 0, '-2000'],
-    ['-1', '100', 0, '-2000'],
+    ['1', '10', '10', 0, '-1998'],
+    ['-1', '10', '10', 0, '-1998'],
+    ['1', '10', '10', 2, '-1994'],
+    ['1', '1', '1', 0, '-2000'],
+    ['-1', '100', '100', 0, '-2000'],
+    ['1', '10', '1', 0, '-1998'],
+    ['-1', '10', '100', 0, '-1998'],
   ])(
-    'of %s unquoted from 10, last at %s, %i days ago, has no loss or margin',
-    async (held, last, days, equity) => {
-      await market.hold({ CFD: '10' });
+    'of %s unquoted from 10, at %s and last at %s, %i days ago, has no loss or margin',
+    async (held, recent, last, days, equity) => {
+      await market.hold({ CFD: recent });
       const account = await holding('');
       await account.trade('CFD', held, '10');
       await market.hold({ CFD: last });

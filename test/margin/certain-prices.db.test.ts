@@ -8,7 +8,6 @@ import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { requirePrice, setPrice } from '../../src/db/valuation/operator-prices';
 import { countJumpedPrices } from '../../src/db/valuation/prices';
-import { samplePage } from '../../src/services/tasks/margin-prices';
 import { anInstrument, PROFIT } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -106,8 +105,8 @@ describe('a position', () => {
     await account.trade('SHARE', '100', '10');
     await market.hold({ SHARE: '100' });
     await halt('SHARE');
-    expect(await withdrawable(account)).toBe('900');
-    expect(await account.refused({ quantity: '100000' })).toMatchObject({ allowedQuantity: '40000' });
+    expect(await withdrawable(account)).toBe('800');
+    expect(await account.refused({ quantity: '100000' })).toMatchObject({ allowedQuantity: '18000' });
     await give('100');
     expect(await withdrawable(account)).toBe('8000');
   });
@@ -150,14 +149,14 @@ describe('a foreign balance', () => {
     expect(await withdrawable(account)).toBe('5600');
     await market.hold({ GBPUSD: '12.5' });
     await halt('GBPUSD');
-    expect(await withdrawable(account)).toBe('5600');
+    expect(await withdrawable(account)).toBe('1200');
   });
 
   test('counts for nothing at the first reading of its pair', async () => {
     const account = await inPounds();
     await market.pool.query(`delete from margin_prices where symbol = 'GBPUSD'`);
     await market.read({ GBPUSD: '12.5' });
-    expect(await withdrawable(account)).toBe('-4400');
+    expect(await withdrawable(account)).toBe('-8800');
   });
 
   test('that is owed does not shrink at a halted price, also without positions', async () => {
@@ -316,8 +315,10 @@ describe('an account that only a doubt saves is shown, and counts for the alert:
     await market.hold();
     await market.hold({ EURUSD: worse });
     expect(await shown(account)).toEqual(['it is saved only by the doubtful price of EURUSD', true]);
-    await market.hold({ EURUSD: halted });
     await market.hold({ EURUSD: better });
+    expect(await shown(account)).toEqual(['it is saved only by the doubtful price of EURUSD', true]);
+    await setState(market, { symbol: 'EURUSD' }, 'ACTIVE');
+    await market.hold();
     expect(await shown(account)).toEqual([undefined, false]);
   });
 
@@ -333,13 +334,9 @@ describe('an account that only a doubt saves is shown, and counts for the alert:
 });
 
 describe('with a largest jump', () => {
-  /** Each call is a process of its own. The quote is old enough to be read twice. */
   async function hold(symbol: string, price: string): Promise<void> {
-    market.quote({ [symbol]: price });
-    const quotes = new Map([[symbol, { ...market.verdict(symbol), sourceAgeMs: 2_500 }]]);
-    const options = { ...SAMPLING, maxJump: { percent: '5', doubtMs: 1_200_000 } };
-    for (let count = 0; count < 2; count += 1)
-      await samplePage(market.pool, [symbol], () => Promise.resolve(quotes), options);
+    market.maxJump = { percent: '5', doubtMs: 1_200_000 };
+    await market.hold({ [symbol]: price }, 3);
   }
 
   test('a gap is reported, and closes out only when its time has passed', async () => {
@@ -357,7 +354,7 @@ describe('with a largest jump', () => {
   test('a jump pays out no gain, and is still reported after it has returned', async () => {
     const account = await market.accountA();
     await hold('EURUSD', '11');
-    expect(await withdrawable(account)).toBe('5600');
+    expect(await withdrawable(account)).toBe('1200');
     await hold('EURUSD', '1.1');
     expect(await countJumpedPrices(market.pool)).toBe(1);
   });

@@ -7,7 +7,7 @@ import { Once } from '../../src/db/once';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { applyRuleChange } from '../../src/db/trading/trading-rules';
 import { inTransaction } from '../../src/db/transaction';
-import { readLastKnown } from '../../src/db/valuation/change-checks';
+import { readLastKnown } from '../../src/db/valuation/price-views';
 import { judge, storeGuardSetting } from '../../src/db/valuation/guard';
 import { nextDay } from '../../src/domain/trading-day';
 import { anInstrument, PROFIT } from '../money/funded-account';

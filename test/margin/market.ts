@@ -10,6 +10,7 @@ import type { GroupParts } from '../../src/db/order-groups/advance-group';
 import type { Pool } from '../../src/db/pool';
 import { importInstruments } from '../../src/db/trading/instruments';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
+import type { JumpLimit } from '../../src/domain/margin/jumps';
 import type { GateVerdict } from '../../src/domain/quote-gate';
 import { samplePage } from '../../src/services/tasks/margin-prices';
 import { planCloseOuts } from '../../src/services/tasks/order-groups';
@@ -46,6 +47,7 @@ export class Market {
   readonly pool: Pool;
   /** Without it, a task that fails for one account fails the test. */
   allowsFailures = false;
+  maxJump: JumpLimit | undefined;
   #prices: Prices = { EURUSD: '1.1', GBPUSD: '1.25', USDJPY: '150', ES: '5000', UK100: '8000' };
   /** The gate's clock, on which samples are a second apart. */
   #gateMs = Date.now();
@@ -90,7 +92,10 @@ export class Market {
   async read(change: Prices = {}): Promise<void> {
     this.quote(change);
     this.#gateMs += 1_000;
-    await samplePage(this.pool, Object.keys(this.#prices), this.quotesOf, SAMPLING);
+    await samplePage(this.pool, Object.keys(this.#prices), this.quotesOf, {
+      ...SAMPLING,
+      maxJump: this.maxJump,
+    });
   }
 
   /** Takes one reading, and judges the levels. */

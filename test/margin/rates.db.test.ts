@@ -240,9 +240,8 @@ describe('an import', () => {
       () => run('changeTradingRule', { symbol: 'ES', state: 'HALTED' }),
     );
     expect(await ratesOf()).toEqual(['0.06', '0.03']);
-    expect((await listActions(desk.api.pool, 4)).map(({ action }) => action).toSorted()).toEqual([
-      'change trading rule',
-      'change trading rule',
+    expect((await listActions(desk.api.pool, 6)).map(({ action }) => action).toSorted()).toEqual([
+      ...Array<string>(4).fill('change trading rule'),
       'import instruments',
       'set margin rates',
     ]);

@@ -276,14 +276,32 @@ describe('with a largest jump of 5 % and a doubt of a minute', () => {
     expect(limited().read(...quotes).price).toMatchObject(price);
   });
 
-  test.each(['90', '50', '100', null])('the minute runs from the first jump, also if %s follows', (next) => {
-    const tape = jumped().read(next, next).wait(55).read('80', '80');
+  test.each(['90', '50', null])('the minute runs from the first jump, also if %s follows', (next) => {
+    const tape = jumped().read(next, next).wait(55).read('80', '80', '80', '80');
     expect(tape.price).toMatchObject(DOUBTFUL);
     expect(tape.read('80').price).toMatchObject({ ...CERTAIN, high: '80' });
   });
 
+  test('a jump after a return has a minute of its own', () => {
+    const tape = jumped().read('100', '100').wait(50).read('80', '80');
+    expect(tape.wait(58).read('80', '80', '80').price).toMatchObject(DOUBTFUL);
+    expect(tape.read('80').price).toMatchObject(CERTAIN);
+  });
+
+  test('a quote that only gets older ends no doubt, but any three fresh ones do', () => {
+    const tape = jumped();
+    for (let ageMs = 1_000; ageMs < 90_000; ageMs += 1_000) tape.aged('90', ageMs);
+    expect(tape.read('80', '70').price).toMatchObject(DOUBTFUL);
+    expect(tape.read('60').price).toMatchObject({ ...CERTAIN, price: '70' });
+  });
+
+  test('a day does not end at a jump whose feed has stopped', () => {
+    const { symbol } = jumped().read(null).wait(75).read(null, null, null);
+    expect(priceAtDayEnd(symbol, symbol.nowMs + 1)).toBeUndefined();
+  });
+
   test('a market that keeps falling is certain for a minute before the next doubt', () => {
-    const tape = jumped().wait(600).read('90');
+    const tape = jumped().wait(600).read('90', '90', '90');
     expect(tape.read('70', '70').price).toMatchObject(CERTAIN);
     expect(tape.wait(60).read('50', '50').price).toMatchObject(DOUBTFUL);
   });
@@ -293,7 +311,7 @@ describe('with a largest jump of 5 % and a doubt of a minute', () => {
     (next) => {
       const tape = jumped().set(HALTED).wait(600).read('90');
       expect(tape.price).toMatchObject({ ...DOUBTFUL, high: '100' });
-      expect(tape.wait(600).set({ isHalted: false }).read(next, next).price).toMatchObject({
+      expect(tape.wait(600).set({ isHalted: false }).read(next, next, next).price).toMatchObject({
         ...CERTAIN,
         price: next,
       });
@@ -310,11 +328,17 @@ describe('with a largest jump of 5 % and a doubt of a minute', () => {
     expect(limited(new Tape()).read('100', '10', '10').price).toMatchObject({ ...CERTAIN, price: '10' });
   });
 
-  test('a close neither ends nor extends the doubt, and the next open can be a jump', () => {
+  test('a close keeps the doubt until the next open has three readings', () => {
     const tape = jumped().read(...Array<string>(8).fill('90'));
     expect(tape.set(CLOSED).read(null).price).toMatchObject({ ...DOUBTFUL, price: '90' });
-    expect(tape.wait(60).read(null).price).toMatchObject(CERTAIN);
+    expect(tape.wait(60).read('90', '90', '90').price).toMatchObject(DOUBTFUL);
     expect(tape.wait(50_000).set({ isClosed: false }).read('9', '9').price).toMatchObject(DOUBTFUL);
+    expect(tape.read('9').price).toMatchObject(CERTAIN);
+  });
+
+  test('an open can be a jump', () => {
+    const tape = limited().set(CLOSED).read(null).wait(50_000).set({ isClosed: false });
+    expect(tape.read('9', '9', '9').price).toMatchObject(DOUBTFUL);
   });
 
   test('a day does not end at a jump, also if the price has only just returned', () => {

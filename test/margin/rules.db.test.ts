@@ -184,7 +184,8 @@ describe('a change of a rule that would close out accounts', () => {
         /out many2000, many2001, many2200$/,
       );
     });
-    expect(pages.map(({ length }) => length)).toEqual([1000, 100, 3, 3]);
+    // Those who fail are also valued at the close-out's own prices.
+    expect(pages.map(({ length }) => length)).toEqual([1000, 2, 100, 1, 3, 3, 3]);
   });
 
   test('is not known without a price, which a note says', async () => {

@@ -7,7 +7,6 @@ import { isOpen, OWN_REPLACEMENT, type Child } from '../../domain/order-groups/c
 import { isExit, type GroupKey } from '../../domain/order-groups/group';
 import { planGroup } from '../../domain/order-groups/plan';
 import { earliest, type Placement, type Plan, type Step } from '../../domain/order-groups/situation';
-import { quoteOf } from '../../domain/quote-gate';
 import { findBooksState } from '../books';
 import { isClaimed } from './claims';
 import { recordCancels } from '../orders/cancels';
@@ -21,6 +20,7 @@ import {
   storeCommands,
   type PlannedCommand,
 } from '../orders/planned-commands';
+import { findSteadyQuotes } from '../valuation/steady-quotes';
 import { lockGroup, type GroupRow } from './groups';
 import { checkedDecision, placeExit, placeSlice } from './place-child';
 import { deliveriesOf, roundOf } from './round';
@@ -125,7 +125,7 @@ async function carryOut(
   const { connection } = planning;
   const commands: PlannedCommand[] = [];
   let situation = before;
-  let plan = planWithQuote(planning, situation);
+  let plan = await planWithQuote(planning, situation);
   if (plan.steps.length > 0 || isNews(group, plan)) await lockChildren(connection, situation);
   for (let count = 1; plan.steps.length > 0 && count < MAX_PLANS; count += 1) {
     if (!(await storeSteps(planning, group, situation, plan.steps, commands))) break;
@@ -168,11 +168,13 @@ async function findStrays(connection: PoolClient, children: readonly StoredChild
 }
 
 /** The gate is only asked about a trailing stop while nothing else is to be done, so that it never holds up an exit. */
-function planWithQuote({ verdictOf }: Planning, situation: StoredSituation): Plan {
+async function planWithQuote({ connection, verdictOf }: Planning, situation: StoredSituation): Promise<Plan> {
   const plan = planGroup(situation);
   const isIdle = plan.steps.length === 0 && !situation.children.some(isUnanswered);
   if (plan.wakePrice === undefined || !isIdle || !situation.isTrading) return plan;
-  return planGroup({ ...situation, quote: quoteOf(verdictOf(situation.request.symbol)) });
+  const { symbol } = situation.request;
+  const quotes = await findSteadyQuotes(connection, new Map([[symbol, verdictOf(symbol)]]));
+  return planGroup({ ...situation, quote: quotes.get(symbol) });
 }
 
 /** Locks the orders that a plan can change, always in the same sequence. */

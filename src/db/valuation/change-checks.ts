@@ -1,11 +1,11 @@
 import type { TradingRule, TradingRuleChange } from '../../contracts/trading';
-import type { PriceSnapshot, SymbolPrice } from '../../domain/margin/valuation';
 import { SAMPLES_AUTHOR } from '../audit-log';
 import type { Noted } from '../known-names';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, inTransaction, setSavepoint, withoutDeferring, type Database } from '../transaction';
 import { IS_OPEN_ORDER, PAGE_SIZE, PLAN_FOR_PAGES, type Assumed } from './dangers';
 import { judge, valuePages, type Comparison, type Consent } from './guard';
+import { certain, readLastKnown, withPrices } from './price-views';
 
 /**
  * Brings each kind of change to the guard. The accounts that it touches are valued with and without it, at one snapshot of the last known
@@ -97,25 +97,18 @@ export function judgePrice(
 ): Promise<string[]> {
   const { symbol, price } = change;
   return atomically(database, async (connection) => {
-    const stored = await readPrices(connection);
-    const prices = lastKnown(stored);
+    const prices = await readLastKnown(connection);
+    const own = prices.present[symbol];
     const pair = (await readSymbols(connection)).get(symbol)?.pair;
     const accounts = await listTouched(connection, [symbol], [pair]);
-    const doubtful = Object.entries(stored).filter(([, own]) => own.isDoubtful);
-    // An account that fails at another doubtful price may be sound, so it is also judged with all doubts.
-    if (change.allowCloseOut !== true && doubtful.some(([other]) => other !== symbol)) {
-      const doubted = { ...prices, ...Object.fromEntries(doubtful) };
-      await judge(connection, accounts, refusing(change), {
-        before: valuing(connection, { prices: doubted }),
-        after: { prices: { ...doubted, [symbol]: certain(price) } },
-      });
-    }
+    const text = `select from trading_rules where account_id = '' and symbol = $1::text and state = 'HALTED'`;
     return judge(connection, accounts, refusing(change), {
       // A doubtful price closes nobody out, so even its confirmation is a change.
       before: valuing(connection, {
-        prices: stored[symbol]?.isDoubtful === true ? { ...prices, [symbol]: stored[symbol] } : prices,
+        prices: withPrices(prices, own?.isDoubtful === true ? { [symbol]: own } : {}),
       }),
-      after: { prices: { ...prices, [symbol]: certain(price) } },
+      after: { prices: withPrices(prices, { [symbol]: certain(price) }) },
+      releases: (await firstRow(connection, { text, values: [symbol] })) !== undefined,
     });
   });
 }
@@ -221,29 +214,6 @@ async function readSymbols(queryable: Queryable): Promise<Map<string, ValuedSymb
       from instruments i full join instrument_terms t using (symbol)`,
   });
   return new Map(rows.map((row) => [row.symbol, row]));
-}
-
-async function readPrices(queryable: Queryable): Promise<PriceSnapshot> {
-  const text = 'select price_snapshot(array(select symbol from margin_prices)) as "prices"';
-  return (await firstRow<{ prices: PriceSnapshot }>(queryable, { text }))?.prices ?? {};
-}
-
-export async function readLastKnown(queryable: Queryable): Promise<PriceSnapshot> {
-  return lastKnown(await readPrices(queryable));
-}
-
-function lastKnown(prices: PriceSnapshot): PriceSnapshot {
-  return Object.fromEntries(
-    Object.entries(prices).map(([symbol, own]) => [
-      symbol,
-      own.lastPrice === null ? own : certain(own.lastPrice),
-    ]),
-  );
-}
-
-export function certain(price: string): SymbolPrice {
-  const band = { low: price, high: price, lowMid: price, highMid: price, bid: price, ask: price };
-  return { price, lastPrice: price, ...band, isDoubtful: false, drift: '0' };
 }
 
 /** By default, the sample of a new installation doesn't count until an operator has changed its rule. */

@@ -3,6 +3,7 @@ import type { MoneyEntry } from '../../domain/money';
 import { planByKey } from '../../platform/postgres-pool';
 import { IS_OPEN } from '../order-status';
 import { allRows, type PoolClient } from '../pool';
+import type { PriceViews } from './price-views';
 
 /** Values accounts as a change would leave them. It takes no lock. */
 
@@ -16,8 +17,8 @@ export const IS_OPEN_ORDER = `o.${IS_OPEN}`;
 export type DueAmount = Pick<MoneyEntry, 'accountId' | 'currency' | 'amount'>;
 
 /** What a valuation takes in the place of what is stored. */
-export interface Assumed {
-  readonly prices: PriceSnapshot;
+export interface Assumed<Prices = PriceViews> {
+  readonly prices: Prices;
   readonly draft?: object | undefined;
   /** Instead of `draft`: the plan and the terms of each account. */
   readonly changes?: ReadonlyMap<string, object>;
@@ -80,7 +81,7 @@ const WITH_OWN_DRAFTS = { name: 'value-with-own-drafts', text: valuationOf(OWN_D
 export async function listTroubled(
   connection: PoolClient,
   ids: readonly string[],
-  { prices, draft, changes, findDue }: Assumed,
+  { prices, draft, changes, findDue }: Assumed<PriceSnapshot>,
 ): Promise<Troubled[]> {
   const drafts = changes === undefined ? draft : JSON.stringify(ids.map((id) => changes.get(id)));
   await connection.query(PLAN_FOR_PAGES);

@@ -1,9 +1,11 @@
+import type { PriceSnapshot } from '../../domain/margin/valuation';
 import { isInDryRun } from '../dry-run';
 import { isDataException } from '../errors';
 import { FieldRefusedError } from '../known-names';
 import { firstRow, type PoolClient, type Queryable } from '../pool';
 import { atomically } from '../transaction';
 import { listTroubled, PAGE_SIZE, type Assumed, type Troubled } from './dangers';
+import type { PriceViews } from './price-views';
 
 /** The guard behind `allowCloseOut`. It names the accounts that a change endangers, in a refusal or else in notes. */
 
@@ -25,10 +27,19 @@ interface Policy extends Consent {
   readonly halts?: boolean;
 }
 
+/** An account's troubles in one view. A change is blamed for what is new in any of them. */
+interface Viewed extends Troubled {
+  readonly view: keyof PriceViews;
+}
+
+const keyOf = ({ view, accountId }: Viewed): string => `${view} ${accountId}`;
+
 export interface Comparison {
   readonly after: Assumed;
   /** Lists the troubles that some of the accounts have without the change. */
-  readonly before: (accountIds: readonly string[]) => Promise<readonly Troubled[]>;
+  readonly before: (accountIds: readonly string[]) => Promise<readonly Viewed[]>;
+  /** True if the change can release close-outs that were due before. They are noted, but refuse nothing. */
+  readonly releases?: boolean;
   readonly pageSize?: number;
 }
 
@@ -70,7 +81,7 @@ export async function judge(
   connection: PoolClient,
   accounts: readonly string[],
   policy: Policy,
-  { before, after, pageSize = PAGE_SIZE }: Comparison,
+  { before, after, releases, pageSize = PAGE_SIZE }: Comparison,
 ): Promise<string[]> {
   if (accounts.length === 0) return [];
   const refused = await findRefused(connection, policy);
@@ -79,10 +90,10 @@ export async function judge(
   const dangers = [CLOSE_OUT, CANCELS, ...refused];
   const suspects = troubled.filter((each) => dangers.some(({ has }) => has(each)));
   const earlier = new Map(
-    (suspects.length === 0 ? [] : await before(idsOf(suspects))).map((each) => [each.accountId, each]),
+    (suspects.length === 0 ? [] : await before(idsOf(suspects))).map((each) => [keyOf(each), each]),
   );
-  const isNew = ({ has }: Danger, account: Troubled): boolean => {
-    const was = earlier.get(account.accountId);
+  const isNew = ({ has }: Danger, account: Viewed): boolean => {
+    const was = earlier.get(keyOf(account));
     return has(account) && (was === undefined || !has(was));
   };
   const blamed = suspects.filter((each) => dangers.some((danger) => isNew(danger, each)));
@@ -93,9 +104,10 @@ export async function judge(
       : (await valuePages(connection, idsOf(blamed), after, { pageSize })).troubled;
   const victimsOf = (danger: Danger): Troubled[] => confirmed.filter((each) => isNew(danger, each));
   refuse(refused, victimsOf);
+  const released = troubled.filter(({ view, fails }) => releases === true && view === 'present' && fails);
   return [
     ...noteOf(
-      victimsOf(CLOSE_OUT),
+      [...victimsOf(CLOSE_OUT), ...released],
       (names) => `with this change, a close-out is due for ${names}. A halt of the account stops it`,
     ),
     ...noteOf(
@@ -123,28 +135,49 @@ export async function valuePages(
   accounts: readonly string[],
   assumed: Assumed,
   { pageSize = PAGE_SIZE, untilMs = Infinity } = {},
-): Promise<{ troubled: Troubled[]; left: number }> {
-  const troubled: Troubled[] = [];
+): Promise<{ troubled: Viewed[]; left: number }> {
+  const troubled: Viewed[] = [];
   for (let start = 0; start < accounts.length; start += pageSize) {
     if (start > 0 && performance.now() > untilMs) return { troubled, left: accounts.length - start };
-    troubled.push(...(await valuePage(connection, accounts.slice(start, start + pageSize), assumed)));
+    troubled.push(...(await viewPage(connection, accounts.slice(start, start + pageSize), assumed)));
   }
   return { troubled, left: 0 };
+}
+
+async function viewPage(
+  connection: PoolClient,
+  accounts: readonly string[],
+  assumed: Assumed,
+): Promise<Viewed[]> {
+  const valueIn = async (view: Viewed['view'], ids: readonly string[]): Promise<Viewed[]> => {
+    const prices = assumed.prices[view];
+    if (prices === undefined || ids.length === 0) return [];
+    const troubled = await valuePage(connection, ids, { ...assumed, prices });
+    // A doubt that leaves an equity unknown is not the fault of a change.
+    return troubled.map((each) => ({ ...each, view, missing: view === 'confirmed' ? each.missing : null }));
+  };
+  const confirmed = await valueIn('confirmed', accounts);
+  // Bands and doubts only improve the best case.
+  const endangered = idsOf(confirmed.filter(({ fails, losesOrders }) => fails || losesOrders));
+  return [...confirmed, ...(await valueIn('present', endangered)), ...(await valueIn('returned', accounts))];
 }
 
 /** An account whose valuation fails counts as unknown. Otherwise it would prevent a change for all others, and its own repair. */
 async function valuePage(
   connection: PoolClient,
   accounts: readonly string[],
-  assumed: Assumed,
+  assumed: Assumed<PriceSnapshot>,
 ): Promise<Troubled[]> {
   try {
     return await atomically(connection, () => listTroubled(connection, accounts, assumed));
   } catch (error) {
     if (!isDataException(error)) throw error;
-    if (accounts.length > 1)
-      return (await valuePages(connection, accounts, assumed, { pageSize: Math.ceil(accounts.length / 2) }))
-        .troubled;
+    const half = Math.floor(accounts.length / 2);
+    if (half > 0)
+      return [
+        ...(await valuePage(connection, accounts.slice(0, half), assumed)),
+        ...(await valuePage(connection, accounts.slice(half), assumed)),
+      ];
     const missing = `a valuation (${error.message})`;
     return accounts.map((accountId) => ({
       accountId,
@@ -175,7 +208,7 @@ function noteUnknown(troubled: readonly Troubled[]): string[] {
 }
 
 function idsOf(accounts: readonly Troubled[]): string[] {
-  return accounts.map(({ accountId }) => accountId);
+  return [...new Set(accounts.map(({ accountId }) => accountId))];
 }
 
 function noteOf(accounts: readonly Troubled[], say: (names: string) => string): string[] {

@@ -4,9 +4,10 @@ import { midOf } from '../../domain/margin/certainty';
 import type { PriceSnapshot } from '../../domain/margin/valuation';
 import { allRows, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
-import { certain, draftOf, listTouched, readLastKnown, valuing } from './change-checks';
+import { draftOf, listTouched, valuing } from './change-checks';
 import { IS_OPEN_ORDER, PLAN_FOR_PAGES } from './dangers';
 import { judge, namesOf, type Consent } from './guard';
+import { certain, readLastKnown, withoutSuspects, withPrices, type PriceViews } from './price-views';
 import { beginSample } from './prices';
 
 /** A halt stops close-outs, so lifting it can start them. */
@@ -26,10 +27,11 @@ export async function judgeLiftedHalt(
   return inTransaction(pool, async (connection) => {
     const touched = accountId === undefined ? await listExposed(connection, symbol) : [accountId];
     if (touched.length === 0) return [];
-    const prices = await readLastKnown(connection);
+    const known = await readLastKnown(connection);
+    const prices = withoutSuspects(known);
     const notes = await judge(connection, await listReleased(connection, touched, change), change, {
       after: {
-        prices: { ...prices, ...(await findQuoted(connection, change)) },
+        prices: withPrices(prices, await findQuoted(connection, change, known)),
         draft: draftOf(current, change),
       },
       before: async (ids) =>
@@ -54,7 +56,7 @@ export function judgeResumedVenue(pool: Pool, venue: string, consent: Consent): 
       values: [await listExposed(connection), venue],
     });
     if (holders.length === 0) return [];
-    const after = { prices: await readLastKnown(connection) };
+    const after = { prices: withoutSuspects(await readLastKnown(connection)) };
     const released = await listReleased(
       connection,
       holders.map(({ id }) => id),
@@ -94,15 +96,17 @@ async function findPairs(queryable: Queryable, symbol: string | undefined): Prom
   return rows.map(({ pair }) => pair);
 }
 
-/** The price that a symbol gets from the feed once its own halt has ended. */
+/** The price that a symbol gets from the feed once its own halt has ended. Without a quote, that may be its last one. */
 async function findQuoted(
   queryable: Queryable,
   { accountId, symbol }: TradingRuleChange,
+  { confirmed }: PriceViews,
 ): Promise<PriceSnapshot> {
   if (symbol === undefined || accountId !== undefined) return {};
   const [stored] = await beginSample(queryable, [symbol]);
   const quote = stored?.isClosed === false ? stored.history.haltedQuote : undefined;
-  return quote === undefined ? {} : { [symbol]: certain(decimalText(midOf(quote))) };
+  const price = quote === undefined ? confirmed[symbol] : certain(decimalText(midOf(quote)));
+  return price === undefined ? {} : { [symbol]: price };
 }
 
 /** Leaves out the accounts that another halt certainly protects: one without an exception, and without an operator's price. */

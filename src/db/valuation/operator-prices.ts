@@ -33,7 +33,7 @@ export async function listPrices(
   const rows = await allRows<Omit<PriceBody, 'jumpedAt'> & { jumpedAt: string | null }>(queryable, {
     text: `
       with ${SYMBOLS_IN_USE}
-      select symbol as "symbol", trim_scale(p.last_price)::text as "price", p.price is not null as "isGood",
+      select symbol as "symbol", trim_scale(m.price)::text as "price", p.price is not null as "isGood",
              p.is_doubtful is not false as "isDoubtful", trim_scale(p.low)::text as "low", trim_scale(p.high)::text as "high",
              case when m.price is not null then coalesce(m.source, 'feed') end as "source",
              case when m.price is not null then ${rfc3339('coalesce(m.priced_at, m.kept_from, m.sampled_at)')} end as "pricedAt",
@@ -41,7 +41,8 @@ export async function listPrices(
              ${rfc3339(`(${JUMPED_AT})`)} as "jumpedAt"
       from (select symbol from (select symbol from sampled union select symbol from instruments where symbol = $1::text) known
             where ($1::text is null or symbol = $1::text) and symbol > $2::text order by symbol limit $3::integer) page
-      left join margin_prices m using (symbol) left join currency_pairs c using (symbol) left join lateral symbol_price(symbol) p on true
+      left join margin_prices m using (symbol) left join currency_pairs c using (symbol)
+      left join lateral price_range(symbol, 'best', null) p on true
       order by symbol`,
     values: [symbol, after, limit],
   });
@@ -61,7 +62,7 @@ export async function requirePrice(queryable: Queryable, symbol: string): Promis
 const RETRY_WINDOW = '12 hours';
 const SET_AGAIN = 'To set the price again, give another reason or an idempotency key';
 
-/** Sets the price of a symbol that is closed or halted, or that has no good price from the feed. @throws {FieldRefusedError} */
+/** Sets the price of a symbol that is closed, halted or doubtful. @throws {FieldRefusedError} */
 export function setPrice(
   database: Database,
   request: PriceRequest,
@@ -128,7 +129,7 @@ async function requireSettable(
   const before = await requirePrice(queryable, symbol);
   const [stored] = await beginSample(queryable, [symbol]);
   assert(stored !== undefined, 'without a pause, each symbol is due');
-  if (before.isGood && before.source !== 'operator' && !stored.isClosed && !stored.isHalted)
+  if (!before.isDoubtful && before.source !== 'operator' && !stored.isClosed && !stored.isHalted)
     throw new FieldRefusedError(
       'symbol',
       `trades, and has the good price ${before.price}. If that is wrong, halt ${symbol} first`,

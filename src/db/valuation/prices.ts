@@ -79,7 +79,7 @@ const historyTime = (name: keyof PriceHistory): string => timeOf(`(m.history ->>
 
 /** SQL for the time of the last jump of the row `m`, while it is in doubt and for at least five minutes. So an alert sees a short one, too. */
 export const JUMPED_AT = `case
-  when greatest(${historyTime('jumpedMs')}, case when m.is_doubtful then ${historyTime('doubtEndsMs')} end) > now() - interval '5 minutes'
+  when m.history -> 'hasJumped' is not null or ${historyTime('jumpedMs')} > now() - interval '5 minutes'
   then ${historyTime('jumpedMs')} end`;
 
 export async function countJumpedPrices(queryable: Queryable): Promise<number> {

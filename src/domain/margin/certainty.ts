@@ -23,6 +23,8 @@ interface RecentPrices extends Readonly<Record<'low' | 'high' | 'dayLow' | 'dayH
 
 export interface Certainties {
   readonly recent?: RecentPrices | undefined;
+  /** Only in a doubt that follows recent prices: the extremes of its mids. Any of them may be the true one. */
+  readonly doubted?: Readonly<Record<'low' | 'high', string>> | undefined;
   /** The widest spread that is usual. */
   readonly spreadLimit?: string | undefined;
   /** The last price with a usual spread, and its time. */
@@ -54,6 +56,18 @@ export function remember(
     // A limit of zero would never grow.
     spreadLimit: limit.eq(ZERO) ? undefined : decimalText(limit.prec(LIMIT_DIGITS)),
     ...(spread.lte(limit) && { narrowPrice: decimalText(price), narrowMs: middle.takenMs }),
+  };
+}
+
+/** Adds the mids of a doubtful price to those of its doubt. */
+export function doubtedWith(
+  { recent, doubted }: Certainties,
+  { lowMid, highMid }: Readonly<Record<'lowMid' | 'highMid', string>>,
+): Certainties['doubted'] {
+  if (recent === undefined) return undefined;
+  return {
+    low: decimalText(smallest(decimal(lowMid), decimal(doubted?.low ?? lowMid))),
+    high: decimalText(largest(decimal(highMid), decimal(doubted?.high ?? highMid))),
   };
 }
 

@@ -2,6 +2,7 @@ import { decimal, decimalText, largest, smallest } from '../decimal';
 import { quoteText } from '../price';
 import { quoteOf, type GateVerdict } from '../quote-gate';
 import {
+  doubtedWith,
   hasOnlyWidened,
   midOf,
   possibleMids,
@@ -10,7 +11,7 @@ import {
   type Certainties,
   type Sides,
 } from './certainty';
-import { followJumps, isJumpInDoubt, type JumpLimit, type Jumps } from './jumps';
+import { followJumps, isTooOld, type JumpLimit, type Jumps } from './jumps';
 
 /** No single quote is a price. A symbol's price is the median of its readings, and its band is what else may be true. */
 
@@ -99,16 +100,24 @@ export function takeSample(symbol: SampledSymbol, verdict?: GateVerdict, maxJump
   const before = {
     ...symbol.history,
     sampledMs: nowMs,
+    jumpPercent: maxJump?.percent,
     quotedMs: quote === undefined ? symbol.history.quotedMs : nowMs,
     haltedQuote: undefined,
     ...(isHalted && { haltedMs: nowMs, haltedQuote: lastQuoteInHours(symbol, quote) }),
     countsFromMs: isClosed ? countsFrom(symbol) : undefined,
   };
   const read = isClosed ? readClosedMarket : readOpenMarket;
-  const after = isHalted || awaitsOpen ? before : read(before, quote);
+  const after = isHalted || awaitsOpen ? before : read(before, freshQuote(symbol, quote));
   const history = withJumps({ ...symbol, history: after }, maxJump);
   const price = priceOf({ ...symbol, history }, quote);
   return { history: withCertainties({ ...symbol, history }, price), awaitsOpen, price };
+}
+
+function freshQuote(
+  { history, nowMs }: SampledSymbol,
+  quote: TimedQuote | undefined,
+): TimedQuote | undefined {
+  return quote === undefined || isTooOld(history, quote.ageMs, nowMs) ? undefined : quote;
 }
 
 function withJumps(symbol: SampledSymbol, maxJump: JumpLimit | undefined): PriceHistory {
@@ -116,7 +125,10 @@ function withJumps(symbol: SampledSymbol, maxJump: JumpLimit | undefined): Price
   const { middle } = decidingReadings(symbol);
   if (middle === undefined || !isConfirmed(history.readings) || isKeptByHalt(symbol)) return history;
   const limit = middle.source === 'operator' ? undefined : maxJump;
-  const jumps = followJumps(history, decimalText(midOf(middle)), nowMs, limit);
+  const readMs = history.readings
+    .filter((each) => each.source !== 'close' && followsHalt(history, each))
+    .map(({ takenMs }) => takenMs);
+  const jumps = followJumps(history, { price: decimalText(midOf(middle)), readMs }, nowMs, limit);
   // The readings on the other side of a jump must not become the price of a close.
   const hasEnded = history.hasJumped === true && jumps.hasJumped === undefined && middle.source === 'feed';
   return { ...history, ...jumps, ...(hasEnded && { readings: history.readings.slice(-PRICE_READINGS) }) };
@@ -129,7 +141,8 @@ function withCertainties(symbol: SampledSymbol, price: BandedPrice | undefined):
   const isNew = price.takenMs === nowMs && price.source !== 'operator' && followsHalt(history, middle);
   const known = isNew && !price.isDoubtful ? { ...history, ...remember(history, middle, latest) } : history;
   const sides = price.isDoubtful ? { bid: price.low, ask: price.high } : middle;
-  return { ...known, wideSpread: wideSpreadOf(known, sides) };
+  const doubted = price.isDoubtful ? doubtedWith(known, price) : undefined;
+  return { ...known, doubted, wideSpread: wideSpreadOf(known, sides) };
 }
 
 /** Puts an operator's price in the place of each reading. */
@@ -141,7 +154,8 @@ export function withOperatorPrice(symbol: SampledSymbol, price: string): Sample 
     ...remember({}, reading, []),
     spreadLimit: symbol.history.spreadLimit,
   };
-  return takeSample({ ...symbol, awaitsOpen: false, history: filledWith(history, reading) });
+  const sample = takeSample({ ...symbol, awaitsOpen: false, history: filledWith(history, reading) });
+  return { ...sample, history: { ...sample.history, jumpPercent: history.jumpPercent } };
 }
 
 /** The certain price at the end of a trading day that has ended since the last sample, if there is one. */
@@ -149,7 +163,7 @@ export function priceAtDayEnd(symbol: SampledSymbol, endMs: number): ClosingPric
   const { history } = symbol;
   const isClosed = isClosedAt(symbol, endMs);
   const { price } = takeSample({ ...symbol, nowMs: endMs, isClosed, openMs: null });
-  if (price === undefined || price.isDoubtful || isJumpInDoubt(history, endMs)) return undefined;
+  if (price === undefined || price.isDoubtful || history.hasJumped === true) return undefined;
   // Without samples, it isn't known if an operator's price would have lasted through a session.
   const isWatched = isClosed || endMs - history.sampledMs <= HOUR_MS;
   return isWatched && price.isGood ? keptPrice(history, price) : tradedPrice(history, endMs - HOUR_MS);

@@ -55,7 +55,7 @@ export const PRICE_OPERATIONS = {
     route: 'POST /v1/operator/prices',
     retry: 'key',
     permission: 'operate',
-    summary: 'Set the price of a symbol that is closed or halted, or has no good price',
+    summary: 'Set the price of a symbol that is closed, halted or doubtful',
     description: `${NEEDS_FUNDS} The price counts until the symbol trades again and has two new readings.`,
     body: {
       schema: priceRequestBody,

@@ -5,6 +5,7 @@ import {
   storeSample,
   type SampleTerms,
 } from '../../db/valuation/prices';
+import { listTrailingSymbols } from '../../db/order-groups/wakes';
 import type { Pool } from '../../db/pool';
 import type { JumpLimit } from '../../domain/margin/jumps';
 import { takeSample } from '../../domain/margin/readings';
@@ -39,7 +40,7 @@ export function samplePrices(
     const startMs = monotonicMs();
     if (startMs >= list.untilMs)
       list = {
-        ...(await listSymbols(pool)),
+        ...(await listSymbols(pool, options)),
         untilMs: startMs + (monotonicMs() - startMs) * LIST_KEPT_FACTOR,
       };
     const { symbols, urgent } = list;
@@ -54,8 +55,13 @@ export function samplePrices(
 }
 
 /** The first `urgent` symbols are always sampled. */
-async function listSymbols(pool: Pool): Promise<{ symbols: string[]; urgent: number }> {
-  const symbols = await listValuedSymbols(pool);
+async function listSymbols(
+  pool: Pool,
+  { maxJump }: SamplerOptions,
+): Promise<{ symbols: string[]; urgent: number }> {
+  // A trailing stop needs a steady price, also in a symbol that values no account.
+  const trailing = maxJump === undefined ? [] : await listTrailingSymbols(pool);
+  const symbols = [...new Set([...(await listValuedSymbols(pool)), ...trailing])];
   if (symbols.length <= PAGE_SYMBOLS * PARALLEL_PAGES) return { symbols, urgent: symbols.length };
   const urgent = new Set(await listUrgentSymbols(pool));
   const first = symbols.filter((each) => urgent.has(each));

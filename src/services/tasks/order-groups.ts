@@ -15,7 +15,7 @@ import type { AskGate } from '../../db/order-groups/with-quotes';
 import type { Pool } from '../../db/pool';
 import { createNameFinder } from '../../db/trading/instrument-names';
 import { createTermsFinder } from '../../db/trading/terms-finder';
-import { quoteOf } from '../../domain/quote-gate';
+import { findSteadyQuotes } from '../../db/valuation/steady-quotes';
 import type { Lifecycle } from '../../platform/lifecycle';
 import { createLimiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
@@ -142,9 +142,5 @@ async function watchMarkets(pool: Pool, quotesOf: QuoteReader): Promise<void> {
   await wakeByPositions(pool);
   const symbols = await listTrailingSymbols(pool);
   if (symbols.length === 0) return;
-  const quotes = [...(await quotesOf(symbols))].flatMap(([symbol, verdict]) => {
-    const quote = quoteOf(verdict);
-    return quote === undefined ? [] : [[symbol, quote] as const];
-  });
-  await wakeByQuotes(pool, new Map(quotes));
+  await wakeByQuotes(pool, await findSteadyQuotes(pool, await quotesOf(symbols)));
 }

@@ -1,0 +1,247 @@
+import { randomUUID } from 'node:crypto';
+import { setSchedule } from '../../src/db/money/commission-schedules';
+import { acceptGroup } from '../../src/db/order-groups/accept-group';
+import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
+import { importInstruments } from '../../src/db/trading/instruments';
+import { changeTradingRule } from '../../src/db/trading/trading-rules';
+import { requirePrice, setPrice } from '../../src/db/valuation/operator-prices';
+import { countJumpedPrices } from '../../src/db/valuation/prices';
+import { samplePrices } from '../../src/services/tasks/margin-prices';
+import { anInstrument } from '../money/funded-account';
+import { TESTER } from '../support/author';
+import { createTestDatabase, type TestDatabase } from '../support/test-database';
+import { MarginAccount, Market, SAMPLING } from './market';
+import { ageSamples, setState } from './symbol-states';
+
+/** A doubtful price is one range, and time alone doesn't end it. */
+
+let database: TestDatabase;
+let market: Market;
+beforeAll(async () => {
+  database = await createTestDatabase();
+});
+beforeEach(async () => {
+  market = await Market.open(database.pool);
+});
+afterAll(() => database.drop());
+
+const DOUBT_SECONDS = 600;
+const MAX_JUMP = { percent: '5', doubtMs: DOUBT_SECONDS * 1_000 };
+const SOLD = ['close-out:EURUSD:1 sell 200000'];
+const reason = 'a test';
+
+const halt = (symbol: string) => setState(market, { symbol }, 'HALTED');
+const give = (symbol: string, price: string, allowCloseOut = false) =>
+  setPrice(market.pool, { symbol, price, reason: randomUUID(), allowCloseOut }, 'ann', SAMPLING);
+const setRate = (marginRate: string) =>
+  changeTradingRule(market.pool, { symbol: 'EURUSD', marginRate, reason }, 'ann');
+
+async function jump(symbol: string, price: string): Promise<void> {
+  market.maxJump = MAX_JUMP;
+  await market.hold({ [symbol]: price });
+}
+
+async function haltAt(symbol: string, price: string): Promise<void> {
+  await market.hold({ [symbol]: price });
+  await halt(symbol);
+}
+
+async function payable(account: MarginAccount, currency = 'USD'): Promise<string | undefined> {
+  return (await account.list(`select trim_scale(amount) from withdrawable($1, '${currency}')`))[0];
+}
+
+async function sold(account: MarginAccount): Promise<string[]> {
+  await market.closeOut();
+  return account.closingOrders();
+}
+
+/** It has 8,000 GBP, which are 10,000 USD. */
+async function inPounds(held?: string): Promise<MarginAccount> {
+  const account = await market.account('1');
+  await account.transfer('WITHDRAWAL', '1');
+  await account.transfer('DEPOSIT', '8000', { currency: 'GBP' });
+  if (held !== undefined) await account.trade('EURUSD', held, '1.1');
+  return account;
+}
+
+describe.each([
+  ['is halted', haltAt],
+  ['has jumped', jump],
+])('a wrong price that %s', (_, doubt) => {
+  test.each([
+    ['200000', '1.3', '1.4'],
+    ['-200000', '0.9', '0.8'],
+  ])('hides no loss of %s from %s at %s', async (held, cost, wrong) => {
+    const account = await market.account('50000');
+    await account.trade('EURUSD', held, cost);
+    await doubt('EURUSD', wrong);
+    expect(await payable(account)).toBe('1200');
+  });
+
+  test('keeps the prices of its doubt until that ends', async () => {
+    const account = await market.accountA('30000');
+    await doubt('EURUSD', '11');
+    await market.hold({ EURUSD: '1.04' });
+    await market.hold({ EURUSD: '11' });
+    expect(await payable(account)).toBe('9680');
+    expect(await requirePrice(market.pool, 'EURUSD')).toMatchObject({ low: '1.04', high: '11' });
+    await give('EURUSD', '1.1');
+    await setState(market, { symbol: 'EURUSD' }, 'ACTIVE');
+    await doubt('EURUSD', '11');
+    expect(await payable(account)).toBe('21200');
+  });
+
+  test('gives no order more leverage, and frees no margin of an open one', async () => {
+    const [account, waiting] = [await market.account('10000'), await market.account('10000')];
+    await waiting.accepted({ quantity: '200000' });
+    await doubt('EURUSD', '0.11');
+    await account.setRule({ symbol: 'EURUSD', state: 'ACTIVE', exception: true });
+    for (const terms of [{}, { side: 'sell' }, { type: 'limit', limitPrice: '0.1' }] as const)
+      expect(await account.refused({ quantity: '2000000', ...terms })).toMatchObject({
+        required: '88000',
+        allowedQuantity: '227000',
+      });
+    expect(await payable(waiting)).toBe('1200');
+  });
+
+  test('makes no margin or commission in its currency cheaper', async () => {
+    const account = await market.account('10000');
+    const { accountId } = account;
+    await setSchedule(market.pool, { accountId, minimum: '8', currency: 'GBP', reason }, 'ann');
+    await doubt('GBPUSD', '0.125');
+    expect(await account.refused({ symbol: 'UK100', quantity: '20' })).toMatchObject({ required: '10010' });
+  });
+
+  test('lets an account reduce, and one without positions withdraw everything', async () => {
+    const [account, flat] = [await inPounds('200000'), await inPounds()];
+    await doubt('GBPUSD', '0.125');
+    await account.accepted({ side: 'sell', quantity: '200000' });
+    expect(await payable(flat, 'GBP')).toBe('8000');
+  });
+
+  test.each(['1.1', null])('does not blind the guard while EURUSD is quoted at %s', async (EURUSD) => {
+    const { accountId } = await inPounds('200000');
+    await doubt('GBPUSD', '0.125');
+    await market.read({ EURUSD });
+    await expect(setRate('0.4')).rejects.toThrow(new RegExp(`close out ${accountId}$`));
+    expect((await setRate('0.05')).notes).toEqual([]);
+  });
+
+  test("announces no close-out at the end of an account's halt", async () => {
+    const account = await inPounds('200000');
+    await account.setRule({ state: 'HALTED' });
+    await doubt('GBPUSD', '0.125');
+    expect((await account.setRule({ state: 'ACTIVE' })).notes).toEqual([]);
+  });
+});
+
+test('a wrong price whose feed stops sells nobody, also without a largest jump', async () => {
+  const account = await inPounds('200000');
+  await market.hold({ GBPUSD: '0.125' });
+  await market.hold({ GBPUSD: null });
+  expect(await sold(account)).toEqual([]);
+});
+
+describe('the guard names an account', () => {
+  test('that fails once a jump has returned', async () => {
+    const { accountId } = await market.accountA();
+    await jump('EURUSD', '11');
+    await expect(setRate('0.4')).rejects.toThrow(accountId);
+  });
+
+  test('that only a spread has saved', async () => {
+    const { accountId } = await market.accountA();
+    await market.hold({ EURUSD: '1/1.1' });
+    await expect(setRate('0.4')).rejects.toThrow(accountId);
+  });
+
+  test("whose close-out an operator's price releases", async () => {
+    const { accountId } = await market.accountB();
+    await halt('ES');
+    await market.hold({ EURUSD: '0.9' });
+    expect((await give('ES', '5000')).notes).toEqual([expect.stringContaining(`due for ${accountId}`)]);
+  });
+});
+
+describe('a jump', () => {
+  test('whose feed stops sells nobody and pages, until three fresh readings follow', async () => {
+    const account = await inPounds('200000');
+    await jump('GBPUSD', '0.125');
+    await ageSamples(market, 2 * DOUBT_SECONDS);
+    await market.hold({ GBPUSD: null }, 3);
+    expect([await sold(account), await countJumpedPrices(market.pool)]).toEqual([[], 1]);
+    await market.hold({ GBPUSD: '0.125' });
+    expect(await sold(account)).toEqual([]);
+    await market.sample();
+    expect(await sold(account)).toEqual(SOLD);
+  });
+
+  test('can be confirmed by an operator', async () => {
+    const account = await market.accountA();
+    await jump('EURUSD', '1.04');
+    await expect(give('EURUSD', '1.04')).rejects.toThrow(`close out ${account.accountId}`);
+    await give('EURUSD', '1.04', true);
+    await market.hold();
+    expect(await sold(account)).toEqual(SOLD);
+  });
+});
+
+describe('a trailing stop', () => {
+  /** Returns a function that plans at a quote, and returns the stop price that the venue is asked for. */
+  async function trail(symbol: string, side: 'buy' | 'sell', stopPrice: string) {
+    const account = new MarginAccount(market);
+    const key = { accountId: account.accountId, groupId: 'g' };
+    await account.trade(symbol, side === 'buy' ? '1000' : '-1000', '1.1');
+    const terms = { symbol, side, quantity: '1000', stopLoss: { stopPrice, trailingDistance: '0.01' } };
+    await acceptGroup({ ...market.parts, maxOpenGroups: 10 }, { ...key, ...terms });
+    const [stopId] = await account.list(
+      `select client_order_id from orders where account_id = $1 and group_id = 'g'`,
+    );
+    await account.report(stopId!, 'NEW');
+    return async (quote: string) => {
+      market.quote({ [symbol]: quote });
+      await advanceDueGroup(market.parts, key);
+      return account.list('select trim_scale(stop_price) from order_replacements where account_id = $1');
+    };
+  }
+
+  test.each([
+    ['buy', '1.09', '1.3', '1.29'],
+    ['sell', '1.11', '0.9', '0.91'],
+  ] as const)('of a %s ignores a jump from its first tick to its end', async (side, stop, far, moved) => {
+    market.maxJump = MAX_JUMP;
+    await market.read();
+    const moveAt = await trail('EURUSD', side, stop);
+    expect(await moveAt(far)).toEqual([]);
+    await market.hold();
+    await ageSamples(market, DOUBT_SECONDS);
+    await market.hold();
+    expect(await moveAt(far)).toEqual([]);
+    await market.read();
+    expect(await moveAt(far)).toEqual([moved]);
+  });
+
+  test("ignores a jump from an operator's price, and follows a smaller step at once", async () => {
+    const moveAt = await trail('EURUSD', 'buy', '1.09');
+    await jump('EURUSD', '1.3');
+    await give('EURUSD', '1.1');
+    expect([await moveAt('1.3'), await moveAt('1.155')]).toEqual([[], ['1.145']]);
+  });
+
+  test('follows any quote without a largest jump', async () => {
+    const moveAt = await trail('EURUSD', 'buy', '1.09');
+    expect(await moveAt('1.3')).toEqual(['1.29']);
+  });
+
+  test('ignores a jump of a symbol that values no account', async () => {
+    await importInstruments(market.pool, [anInstrument('COIN', { stopOrders: 'stop' })], TESTER);
+    market.quote({ COIN: '1.1' });
+    const moveAt = await trail('COIN', 'buy', '1.09');
+    await moveAt('1.1');
+    market.maxJump = MAX_JUMP;
+    await samplePrices(market.pool, market.quotesOf, { ...SAMPLING, maxJump: MAX_JUMP })();
+    expect(await moveAt('1.3')).toEqual([]);
+    await market.read({ COIN: '1.1' });
+    expect(await moveAt('1.12')).toEqual(['1.11']);
+  });
+});
