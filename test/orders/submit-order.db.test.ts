@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { createPool } from '../../src/db/pool';
 import { createApp } from '../../src/http/app';
+import { OrderQueue } from '../../src/http/orders/order-queue';
 import { serve } from '../../src/platform/http-server';
 import { silentLogger } from '../../src/platform/logger';
 import { TemporalUnavailableError } from '../../src/temporal/interfaces';
@@ -162,25 +163,40 @@ describe('submitting an order over HTTP', () => {
     expect(acceptBy).toBeLessThanOrEqual((await databaseNow()) + 10_000);
   });
 
-  test('the request stops waiting when the client disconnects, but the order continues', async () => {
-    const order = anOrder();
-    api.workflows.onStart = () => Promise.resolve('here');
-    const body = JSON.stringify(order);
-    // If the request didn't stop early, it would wait longer than this test.
-    const app = createApp({ ...api.deps, answerDeadlineMs: 600_000, requestDeadlineMs: 600_000 });
-    const listening = await serve(createServer(app), { host: '127.0.0.1', port: 0 });
-    const socket = connect(listening.port, '127.0.0.1');
-    socket.write(
-      `POST /v1/orders HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer ${client.key}\r\n` +
-        `Content-Type: application/json\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
-    );
-    await waitFor('the request to wait', () => api.workflows.answers.waiting === 1);
-    socket.destroy();
-    await waitFor('the request to stop waiting', () => api.workflows.answers.waiting === 0);
-    await listening.close();
-    await api.workflows.accept(startsOf(order.clientOrderId)[0]!);
-    expect(await client.submit(order)).toMatchObject({ status: 201 });
-  });
+  test.each(['acceptHere', 'accept'] as const)(
+    'after a hang-up, a retry stops waiting, the order continues, and its answer frees its turn: %s',
+    async (accept) => {
+      const order = anOrder();
+      api.workflows.onStart = () => Promise.resolve('elsewhere');
+      const body = JSON.stringify(order);
+      // No time limit ends a wait or a turn during this test.
+      const orderQueue = new OrderQueue({ maxOrders: 1, acceptWindowMs: 600_000, maxWaitMs: 600_000 });
+      const app = createApp({
+        ...api.deps,
+        orderQueue,
+        answerDeadlineMs: 600_000,
+        requestDeadlineMs: 600_000,
+      });
+      const listening = await serve(createServer(app), { host: '127.0.0.1', port: 0 });
+      for (const attempt of [1, 2]) {
+        const socket = connect(listening.port, '127.0.0.1');
+        socket.write(
+          `POST /v1/orders HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer ${client.key}\r\n` +
+            `Content-Type: application/json\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
+        );
+        await waitFor('the request to wait', () => startsOf(order.clientOrderId).length === attempt);
+        socket.destroy();
+      }
+      await listening.close();
+      await waitFor('the retry to stop waiting', () => api.workflows.answers.waiting < 2);
+      const command = startsOf(order.clientOrderId)[0]!;
+      expect(orderQueue.has(command.request)).toBe(true);
+      await api.workflows[accept](command);
+      await waitFor('the last request to end', () => api.workflows.answers.waiting === 0);
+      expect(await client.submit(order)).toMatchObject({ status: 201 });
+      expect(orderQueue.has(command.request)).toBe(false);
+    },
+  );
 
   describe('an order whose workflow has ended', () => {
     test('is answered with the answer that the workflow stored', async () => {

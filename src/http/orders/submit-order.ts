@@ -61,7 +61,8 @@ export type SubmitOutcome =
 
 /**
  * Returns the stored answer of an idempotency key. For a new key, starts the order's workflow and waits for the answer
- * that its `acceptOrder` activity stores. The wait ends when the client disconnects, but the order continues.
+ * that its `acceptOrder` activity stores. A retry stops waiting when its client disconnects. The request that took the order's turn
+ * goes on, because only the answer frees that turn before the accept window is over.
  * @throws {TemporalUnavailableError} if the key is new and Temporal can't be reached
  */
 export async function submitOrder(
@@ -80,6 +81,7 @@ export async function submitOrder(
   if (await needsRecovery(deps, submission)) return { kind: 'missing' };
   await requireRequestedVenue(deps.pool, request);
 
+  const isRetry = deps.orderQueue.has(request);
   if (!(await deps.orderQueue.begin(request))) return { kind: 'overloaded' };
   // The time that the order has waited for its turn must not shorten its deadlines.
   const databaseTimeMs = Date.parse(submission.databaseTime) + performance.now() - foundMs;
@@ -96,10 +98,7 @@ export async function submitOrder(
     if (earlier !== undefined) return earlier;
     const run = first === 'closed' ? await deps.workflows.start(command, true) : first;
     if (run === 'closed') return { kind: 'pending' };
-    const news = Promise.race([
-      expectation.answer,
-      disconnected.then((): typeof DISCONNECTED => DISCONNECTED),
-    ]);
+    const news = newsOf(expectation.answer, disconnected, isRetry);
     return await awaitOutcome(deps, command, { news, deadlineMs, firstPollMs: FIRST_POLL_MS[run] });
   } finally {
     expectation.release();
@@ -210,11 +209,17 @@ function abandoned(acceptBy: string | undefined, databaseTime: string): Refusal 
 }
 
 interface Wait {
-  /** Resolves when the answer is announced in this process or the client disconnects. */
+  /** Resolves when the answer is announced in this process or the client of a retry disconnects. */
   readonly news: Promise<StoredAnswer | typeof DISCONNECTED>;
   /** Monotonic clock. */
   readonly deadlineMs: number;
   readonly firstPollMs: number;
+}
+
+function newsOf(answer: Promise<StoredAnswer>, disconnected: Promise<void>, isRetry: boolean): Wait['news'] {
+  return isRetry
+    ? Promise.race([answer, disconnected.then((): typeof DISCONNECTED => DISCONNECTED)])
+    : answer;
 }
 
 /** Waits until the answer is announced in this process or found in the database. */
