@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import express, { type Express, type Request, type RequestHandler, type Response } from 'express';
 import { ERROR_PAGE_HEADERS, ERROR_PAGE_PATH, readErrorPage } from '../platform/error-page';
 import { packageRoot } from '../platform/package-root';
+import { whenEnded } from '../platform/request-end';
 import { SUBJECTS } from './api';
 import { authenticate } from './authentication';
 import type { ApiDeps, AppDeps } from './dependencies';
@@ -51,7 +52,7 @@ export function createApi<Deps extends ApiDeps>(
   return app;
 }
 
-/** Sets the request's id and deadline, and records its duration when the response is closed. */
+/** Sets the request's id and deadline, and records its duration when it ends. */
 function beginRequest(deps: ApiDeps): RequestHandler {
   const { requestDeadlineMs: deadlineMs } = deps;
   return (request, response, next) => {
@@ -60,7 +61,7 @@ function beginRequest(deps: ApiDeps): RequestHandler {
       const detail = `the request took longer than ${deadlineMs} ms; it is safe to send it again`;
       sendProblem(response, new ProblemError('DEADLINE_EXCEEDED', detail));
     }, deadlineMs);
-    response.once('close', () => {
+    whenEnded(response, () => {
       clearTimeout(timer);
       recordRequest(deps, request, response);
     });

@@ -7,6 +7,7 @@ import { findKeyHolder, KEY_CACHE_TTL_MS, type KeyHolder } from '../db/operators
 import { operatorOfKey } from '../db/four-eyes';
 import type { Queryable } from '../db/pool';
 import { PERMISSIONS_OF, type Permission } from '../domain/api-key-scopes';
+import { whenEnded } from '../platform/request-end';
 import { ACCOUNT_HEADER, namedAccount, requireClient } from './backend-keys';
 import { invalidRequest } from './parse-request';
 import type { RequestLimits } from './request-limits';
@@ -51,8 +52,7 @@ export function authenticate(queryable: Queryable, limits: RequestLimits): Reque
       request.method === 'POST' && CANCELS.test(request.path) ? 'cancel' : 'other',
     );
     response.locals['end'] = end;
-    if (response.closed) end();
-    else response.once('close', end);
+    whenEnded(response, end);
     next();
   };
 }

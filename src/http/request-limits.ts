@@ -139,11 +139,15 @@ function pause(delayMs: number): Promise<void> {
   return sleep(Math.min(delayMs, MAX_REFUSAL_DELAY_MS));
 }
 
-/** An account uses all of its places for something. */
-export function tooManyAtOnce(what: string, places: number): ProblemError {
-  const detail = `the account has ${places} ${what}, and more are not allowed`;
-  const policy = `"account";q=${places};qu="concurrent-requests"`;
-  const headers = { 'RateLimit-Policy': policy, RateLimit: '"account";r=0' };
+/** An account, or the whole server, uses all of its places for something. */
+export function tooManyAtOnce(
+  what: string,
+  places: number,
+  whose: 'account' | 'server' = 'account',
+): ProblemError {
+  const detail = `the ${whose} has ${places} ${what}, and more are not allowed`;
+  const policy = `"${whose}";q=${places};qu="concurrent-requests"`;
+  const headers = { 'RateLimit-Policy': policy, RateLimit: `"${whose}";r=0` };
   return new ProblemError('RATE_LIMITED', detail, { headers });
 }
 

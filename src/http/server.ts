@@ -71,8 +71,8 @@ export async function startApiServer({
   config,
   ...parts
 }: ApiServerParts): Promise<Listening & { readonly deps: AppDeps }> {
-  const eventStreams = new EventStreams(parts.pool, parts.logger);
-  const quoteStreams = new QuoteStreams(parts.quotesOf);
+  const eventStreams = new EventStreams(parts.pool, parts.logger, parts.metrics);
+  const quoteStreams = new QuoteStreams(parts.quotesOf, parts.metrics);
   const deps = {
     ...parts,
     ...orderSettingsOf(config),

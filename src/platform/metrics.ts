@@ -1,5 +1,6 @@
 import { Registry, type Counter, type Gauge, type Histogram } from 'prom-client';
 import { CHECK_METRICS } from './check-metrics';
+import { HTTP_METRICS } from './http-metrics';
 import { countDroppedLines } from './logger';
 import { ProcessRegistry } from './process-registry';
 import { counter, create, histogram, sampled, tallied, type Declared } from './metric-kinds';
@@ -17,13 +18,7 @@ const METRICS = {
   ),
   duplicateOrders: counter('tekil_duplicate_orders_total', 'Orders with a known idempotency key', 'outcome'),
   orderAnswerSeconds: histogram('tekil_order_answer_seconds', 'Time to answer a new order', 'outcome'),
-  httpRequestSeconds: histogram(
-    'tekil_http_request_seconds',
-    'Duration of HTTP requests',
-    'route',
-    'method',
-    'status',
-  ),
+  ...HTTP_METRICS,
   signOnChecks: counter('tekil_sign_on_checks_total', 'Checks of sessions at the provider', 'outcome'),
   gateRequests: counter('tekil_gate_requests_total', 'Requests to the quote gate', 'verdict', 'code'),
   gateRequestSeconds: histogram('tekil_gate_request_seconds', 'Duration of requests to the quote gate'),

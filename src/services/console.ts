@@ -38,7 +38,7 @@ export async function runConsole(): Promise<void> {
     lifecycle.started('temporal connection', () => temporal.close());
     const stores = storesOf(config, 'tekil-books', { pool, temporal: temporal.client, logger });
     const books = await startBooksGuard(lifecycle, stores);
-    const eventStreams = new EventStreams(pool, logger);
+    const eventStreams = new EventStreams(pool, logger, metrics);
     const app = createConsole({
       ...connectOperatorParts(lifecycle, config, temporal.client, pool, logger),
       ...orderSettingsOf(config),

@@ -153,7 +153,9 @@ test('1,000 clients receive an event, and further ones of the account are refuse
 test('a client that does not read is disconnected and can continue where it was', async () => {
   const debug = jest.fn();
   const logger = Object.assign(silentLogger(), { debug });
-  const slowApi = await startHttpApi({ eventStreams: new EventStreams(api.pool, logger, 500) });
+  const slowApi = await startHttpApi({
+    eventStreams: new EventStreams(api.pool, logger, api.deps.metrics, 500),
+  });
   const { key } = await slowApi.client(client.accountId);
   const order = await anAcceptedOrder(api.pool, { accountId: client.accountId });
   const count = 8_000;

@@ -1,6 +1,7 @@
 import { Tekil, type Schemas } from '../../src/client/tekil';
 import type { GateVerdict } from '../../src/domain/quote-gate';
 import { QuoteStreams } from '../../src/http/trading/quote-streams';
+import { createMetrics } from '../../src/platform/metrics';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { aVerdict } from '../support/quote-source';
 import { waitFor } from '../support/wait-for';
@@ -16,7 +17,7 @@ async function quotesOf(symbols: readonly string[]) {
 }
 
 beforeAll(async () => {
-  api = await startHttpApi({ quoteStreams: new QuoteStreams(quotesOf) });
+  api = await startHttpApi({ quoteStreams: new QuoteStreams(quotesOf, createMetrics()) });
   http = await api.client('acme', 'read');
   tekil = new Tekil({ url: `http://127.0.0.1:${api.port}`, apiKey: http.key });
 });

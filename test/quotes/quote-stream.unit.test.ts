@@ -4,6 +4,7 @@ import type { Response as ServerResponse } from 'express';
 import { Tekil } from '../../src/client/tekil';
 import { QuoteStreams } from '../../src/http/trading/quote-streams';
 import { WatchedQuotes } from '../../src/http/trading/watched-quotes';
+import { createMetrics } from '../../src/platform/metrics';
 import { aVerdict } from '../support/quote-source';
 import { waitFor } from '../support/wait-for';
 
@@ -49,11 +50,15 @@ describe('the server', () => {
   function setup() {
     const gate = aGate();
     const clock = { nowMs: 0 };
-    streams = new QuoteStreams(gate.quotesOf, () => clock.nowMs);
+    streams = new QuoteStreams(gate.quotesOf, createMetrics(), () => clock.nowMs);
     /** Unlike a socket, this response is full as soon as one message is unread. */
     const listen = async (accountId = 'acme') => {
       const pipe = new PassThrough({ highWaterMark: 1, encoding: 'utf8' });
-      const response = Object.assign(pipe, { locals: { context: {} }, writeHead: jest.fn() });
+      const response = Object.assign(pipe, {
+        req: { socket: pipe },
+        locals: { context: {} },
+        writeHead: jest.fn(),
+      });
       await streams.serve(response as unknown as ServerResponse, accountId, ['S']);
       let text = '';
       const read = () =>
@@ -107,6 +112,12 @@ describe('the server', () => {
     first!.pipe.destroy();
     await turn();
     await listen();
+  });
+
+  test('says that the server is full, and not the account', async () => {
+    const { listen } = setup();
+    await Promise.all(named('account', 2_000).map(listen));
+    await expect(listen()).rejects.toThrow('the server has 2000 quote streams');
   });
 });
 

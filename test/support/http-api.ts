@@ -78,6 +78,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     { level: 'debug' },
     { write: (line) => void log.push(JSON.parse(line) as Record<string, unknown>) },
   );
+  const metrics = change.metrics ?? createMetrics();
   const deps: AppDeps = {
     pool,
     workflows,
@@ -108,12 +109,12 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     readPayload,
     keyPool: pool,
     requestLimits: new RequestLimits(GENEROUS_LIMITS),
-    eventStreams: new EventStreams(pool, logger),
-    quoteStreams: new QuoteStreams((symbols) => deps.quotesOf(symbols)),
+    eventStreams: new EventStreams(pool, logger, metrics),
+    quoteStreams: new QuoteStreams((symbols) => deps.quotesOf(symbols), metrics),
     trustedProxies: [],
     adjustmentsNeedFunds: false,
     marginNeedsFunds: false,
-    metrics: createMetrics(),
+    metrics,
     logger,
     ...DEADLINE_RULES,
     // Patient, so that a stall of the machine changes no answer. Tests of a limit set their own.

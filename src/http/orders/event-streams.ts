@@ -5,10 +5,12 @@ import { MONEY_FEED } from '../../db/money/money-events';
 import { ORDER_FEED } from '../../db/orders/event-stream';
 import type { Queryable } from '../../db/pool';
 import type { Logger } from '../../platform/logger';
+import type { Metrics } from '../../platform/metrics';
 import { repeat, type Repetition } from '../../platform/repeat';
+import { hasEnded, whenEnded } from '../../platform/request-end';
 import { invalidRequest } from '../parse-request';
 import { openEventStream } from '../responses';
-import { MAX_STALL_MS, MAX_STREAM_MS, requirePlace } from '../stream-limits';
+import { MAX_STALL_MS, MAX_STREAM_MS, StreamPlaces } from '../stream-limits';
 
 const POLL_INTERVAL_MS = 200;
 const PAGE_EVENTS = 200;
@@ -45,14 +47,15 @@ export class EventStreams {
   readonly #queryable: Queryable;
   readonly #logger: Logger;
   readonly #maxStallMs: number;
-  readonly #listeners = new Set<Listener>();
+  readonly #listeners: StreamPlaces<Listener>;
   /** Queries in progress. Listeners at the same place share one. */
   readonly #pages = new Map<string, Promise<Page | undefined>>();
   readonly #polling: Partial<Record<FeedName, Repetition>> = {};
   readonly #polledNumbers: Partial<Record<FeedName, number>> = {};
 
   /** @param maxStallMs a client that doesn't read for this long is disconnected */
-  constructor(queryable: Queryable, logger: Logger, maxStallMs = MAX_STALL_MS) {
+  constructor(queryable: Queryable, logger: Logger, metrics: Metrics, maxStallMs = MAX_STALL_MS) {
+    this.#listeners = new StreamPlaces('event', metrics);
     this.#queryable = queryable;
     this.#logger = logger;
     this.#maxStallMs = maxStallMs;
@@ -70,22 +73,17 @@ export class EventStreams {
     lastNumber: number | undefined,
     feed: FeedName,
   ): Promise<void> {
-    requirePlace('event streams', this.#listeners, accountId);
+    if (hasEnded(response)) return;
     const listener = { feed, accountId, response, lastNumber: 0, hasNews: false, wake: () => undefined };
-    this.#listeners.add(listener);
-    response.once('close', () => {
-      this.#listeners.delete(listener);
+    this.#listeners.take(listener);
+    whenEnded(response, () => {
+      this.#listeners.release(listener);
       notify(listener);
     });
-    await this.#requireKept(feed, lastNumber ?? 0);
-    const latest = await FEEDS[feed].lastNumber(this.#queryable);
-    if (lastNumber !== undefined && lastNumber > latest) {
-      // Waiting for it would hide all events until then, for example after the database was restored from a backup.
-      throw invalidRequest([
-        { field: 'Last-Event-ID', message: `must not be above ${latest}, the latest event` },
-      ]);
-    }
+    const latest = await this.#checkCursor(feed, lastNumber ?? 0);
     listener.lastNumber = lastNumber ?? latest;
+    // The request's deadline, or the server's stop, may have answered it meanwhile.
+    if (response.headersSent || hasEnded(response)) return;
     openEventStream(response);
     // An id without data sends no event, but the client then knows where to continue.
     response.write(`id: ${listener.lastNumber}\n\n`);
@@ -98,12 +96,27 @@ export class EventStreams {
       this.#logger.debug({ err: error, accountId }, 'an event stream was cut off');
       response.destroy();
     }
+    // A response doesn't end while its last bytes stay unread.
+    this.#listeners.release(listener);
   }
 
   /** Ends all streams, so that the server can stop. Clients connect to another process and continue there. */
   async close(): Promise<void> {
     for (const { response } of this.#listeners) response.end();
     await Promise.all(Object.values(this.#polling).map((each) => each.stop()));
+  }
+
+  /** Returns the number of the latest event. @throws {ProblemError} if no stream can continue after `lastNumber` */
+  async #checkCursor(feed: FeedName, lastNumber: number): Promise<number> {
+    await this.#requireKept(feed, lastNumber);
+    const latest = await FEEDS[feed].lastNumber(this.#queryable);
+    if (lastNumber > latest) {
+      // Waiting for it would hide all events until then, for example after the database was restored from a backup.
+      throw invalidRequest([
+        { field: 'Last-Event-ID', message: `must not be above ${latest}, the latest event` },
+      ]);
+    }
+    return latest;
   }
 
   /** Refuses to continue after an event that a restore has lost: the reader would count its successor as well. */
@@ -118,7 +131,7 @@ export class EventStreams {
   async #send(listener: Listener): Promise<void> {
     const { response } = listener;
     const endsAt = performance.now() + MAX_STREAM_MS;
-    while (!response.closed && !response.writableEnded && performance.now() < endsAt) {
+    while (!hasEnded(response) && !response.writableEnded && performance.now() < endsAt) {
       listener.hasNews = false;
       const page = await this.#readPage(listener);
       if (page === undefined) {

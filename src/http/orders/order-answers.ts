@@ -2,6 +2,7 @@ import type { Response } from 'express';
 import type { PendingOrderBody } from '../../contracts/order-api';
 import type { Arrival, Sender } from '../../contracts/order-messages';
 import type { OrderKey, OrderRequest } from '../../domain/order';
+import { whenEnded } from '../../platform/request-end';
 import { senderOf } from '../authentication';
 import type { OrderDeps } from '../dependencies';
 import { contextOf, ProblemError, RETRY_AFTER_SECONDS, type JsonResponse } from '../responses';
@@ -21,7 +22,7 @@ export function requestOf(response: Response): SubmittingRequest {
     sentBy: senderOf(response),
     receivedAtMs: contextOf(response).receivedAtMs,
     disconnected: new Promise((resolve) => {
-      response.once('close', resolve);
+      whenEnded(response, resolve);
     }),
   };
 }

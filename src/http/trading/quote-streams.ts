@@ -1,7 +1,9 @@
 import type { Response } from 'express';
+import type { Metrics } from '../../platform/metrics';
 import { repeat, type Repetition } from '../../platform/repeat';
+import { whenEnded } from '../../platform/request-end';
 import { openEventStream } from '../responses';
-import { MAX_STALL_MS, MAX_STREAM_MS, requirePlace } from '../stream-limits';
+import { MAX_STALL_MS, MAX_STREAM_MS, StreamPlaces } from '../stream-limits';
 import { WatchedQuotes, type QuotesOf, type WatchedQuote } from './watched-quotes';
 
 const READING_PAUSE_MS = 250;
@@ -24,13 +26,14 @@ interface Listener {
 export class QuoteStreams {
   readonly #watched: WatchedQuotes;
   readonly #nowMs: () => number;
-  readonly #listeners = new Set<Listener>();
+  readonly #listeners: StreamPlaces<Listener>;
   #sending: Repetition | undefined;
   #heartbeatAtMs = 0;
   #isClosed = false;
 
   /** @param nowMs a monotonic clock */
-  constructor(quotesOf: QuotesOf, nowMs = (): number => performance.now()) {
+  constructor(quotesOf: QuotesOf, metrics: Metrics, nowMs = (): number => performance.now()) {
+    this.#listeners = new StreamPlaces('quote', metrics);
     this.#watched = new WatchedQuotes(quotesOf);
     this.#nowMs = nowMs;
   }
@@ -38,17 +41,6 @@ export class QuoteStreams {
   /** Answers a request with a stream. Returns when that has begun. @throws {ProblemError} RATE_LIMITED */
   async serve(response: Response, accountId: string, symbols: readonly string[]): Promise<void> {
     const quotes = await this.#watched.watch(symbols);
-    try {
-      requirePlace('quote streams', this.#listeners, accountId);
-      openEventStream(response);
-    } catch (error) {
-      this.#watched.release(quotes);
-      throw error;
-    }
-    if (this.#isClosed) {
-      response.end();
-      return;
-    }
     const nowMs = this.#nowMs();
     const listener = {
       accountId,
@@ -58,7 +50,25 @@ export class QuoteStreams {
       version: 0,
       writtenAtMs: nowMs,
     };
-    this.#listeners.add(listener);
+    try {
+      this.#listeners.take(listener);
+    } catch (error) {
+      this.#watched.release(quotes);
+      throw error;
+    }
+    whenEnded(response, () => {
+      this.#release(listener);
+    });
+    // The request's deadline may have answered it meanwhile.
+    if (response.headersSent) {
+      this.#release(listener);
+      return;
+    }
+    openEventStream(response);
+    if (this.#isClosed) {
+      this.#end(listener);
+      return;
+    }
     this.#send(listener, nowMs, '');
     this.#sending ??= repeat(() => this.#sendChanges(), READING_PAUSE_MS);
   }
@@ -82,7 +92,7 @@ export class QuoteStreams {
   #send(listener: Listener, nowMs: number, heartbeat: string): void {
     const { response } = listener;
     const hasStalled = response.writableNeedDrain && nowMs - listener.writtenAtMs >= MAX_STALL_MS;
-    if (response.closed || hasStalled || nowMs >= listener.endsAtMs) {
+    if (hasStalled || nowMs >= listener.endsAtMs) {
       this.#end(listener);
       return;
     }
@@ -97,10 +107,13 @@ export class QuoteStreams {
     response.write(text);
   }
 
+  #release(listener: Listener): void {
+    if (this.#listeners.release(listener)) this.#watched.release(listener.quotes);
+  }
+
   #end(listener: Listener): void {
     const { response } = listener;
-    this.#listeners.delete(listener);
-    this.#watched.release(listener.quotes);
+    this.#release(listener);
     // `end` would wait for a client that doesn't read.
     if (response.writableLength > 0) response.destroy();
     else response.end();

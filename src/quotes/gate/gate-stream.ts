@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import { setImmediate } from 'node:timers/promises';
 import type { Logger } from '../../platform/logger';
+import { whenEnded } from '../../platform/request-end';
 import type { QuoteSource } from '../quote-source';
 import { BoardSnapshot } from './gate-board';
 import type { BoardView } from './gate-query';
@@ -45,10 +46,6 @@ export class GateStream {
     const firstEvent = eventOf(new BoardSnapshot(this.#source), view);
     const client: Client = { response, view, missedEvents: 0 };
     this.#clients.add(client);
-    response.on('close', () => {
-      this.#clients.delete(client);
-      if (this.#clients.size === 0) this.#stopTimer();
-    });
     response.on('error', () => undefined);
     response.writeHead(200, {
       'content-type': 'text/event-stream',
@@ -60,6 +57,10 @@ export class GateStream {
     this.#timer ??= setInterval(() => {
       void this.#tick();
     }, this.#intervalMs);
+    whenEnded(response, () => {
+      this.#clients.delete(client);
+      if (this.#clients.size === 0) this.#stopTimer();
+    });
     return true;
   }
 
