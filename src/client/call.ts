@@ -1,4 +1,5 @@
 import { newId, repeatFor, send, type Connection, type Message } from './connection';
+import { warnOfIgnoredKey } from './misuse';
 import type { RequestOptions, Schemas } from './operations';
 import { Outcome, type Answer, type NoAnswer } from './outcome';
 import { KEYED_ROUTES } from './result-members';
@@ -31,6 +32,7 @@ export async function call<T>(
   const outcome = new Outcome<T>(clientOrderId, isKeyed || ROUTES_WITH_OWN_ID.includes(route));
   const ownsKey = idempotencyKey === '';
   if (isKeyed) outcome.idempotencyKey = ownsKey ? (unansweredKey ?? newId()) : idempotencyKey;
+  else warnOfIgnoredKey(route, { idempotencyKey });
   await repeatFor(timeoutMs, async (leftMs) => {
     const endsAtMs = performance.now() + leftMs;
     const answer = await send(withKey(connection, outcome.idempotencyKey), message, leftMs);

@@ -1,3 +1,4 @@
+import { refuseMissingParameters } from './misuse';
 import { pathOf, type AnyInput } from './operations';
 import type { Answer, NoAnswer } from './outcome';
 import { readAnswer } from './read-answer';
@@ -37,6 +38,8 @@ export async function send(
   timeoutMs: number,
 ): Promise<Answer | NoAnswer> {
   const { method, path, body } = message;
+  const refusal = refuseMissingParameters(path, message);
+  if (refusal !== undefined) return refusal;
   try {
     const response = await fetchUnchanged(url + pathOf(path, message), {
       method,

@@ -3,6 +3,7 @@ import { call } from './call';
 import { repeatUntilEnd, type CloseAnswer } from './close-end';
 import { newId, requireValid, type Connection } from './connection';
 import { streamEvents, type EventOptions } from './event-stream';
+import { isMissing, warnOfIgnoredKey } from './misuse';
 import type {
   AnyInput,
   CallOptions,
@@ -140,8 +141,9 @@ export class Tekil extends Reads {
    */
   async submitAll(
     orders: readonly NewOrder[],
-    { timeoutMs = this.#timeoutMs }: CallOptions = {},
+    { timeoutMs = this.#timeoutMs, ...options }: CallOptions = {},
   ): Promise<readonly (Submitted | { readonly unknown: OutcomeUnknownError })[]> {
+    warnOfIgnoredKey('POST /v1/orders/batch', options);
     const outcomes = await submitTogether(this.#connection, orders.map(withId), timeoutMs);
     return outcomes.map((outcome) => {
       try {
@@ -205,6 +207,7 @@ export class Tekil extends Reads {
    * @throws {RefusalError | OutcomeUnknownError}
    */
   async order(clientOrderId: string, options?: CallOptions): Promise<Schemas['Order'] | undefined> {
+    if (isMissing(clientOrderId)) return undefined;
     const answer = await this.#readOrder(clientOrderId, options);
     return answer.refusal?.code === 'ORDER_NOT_FOUND' ? undefined : dataOf(answer);
   }
@@ -230,11 +233,11 @@ export class Tekil extends Reads {
   closePosition(
     symbol: string,
     body: Schemas['PositionCloseRequest'],
-    { timeoutMs = this.#timeoutMs }: CallOptions = {},
+    { timeoutMs = this.#timeoutMs, ...options }: CallOptions = {},
   ): Promise<CloseAnswer> {
     const input = { params: { path: { symbol } }, body };
     const send = (leftMs: number) =>
-      this.request('POST', '/v1/positions/{symbol}/close', input, { timeoutMs: leftMs });
+      this.request('POST', '/v1/positions/{symbol}/close', input, { ...options, timeoutMs: leftMs });
     return repeatUntilEnd(send, timeoutMs);
   }
 
@@ -256,6 +259,7 @@ export class Tekil extends Reads {
 
   /** Reads a group with its orders; undefined if it doesn't exist. @throws {RefusalError | OutcomeUnknownError} */
   async group(groupId: string, options?: CallOptions): Promise<Schemas['OrderGroup'] | undefined> {
+    if (isMissing(groupId)) return undefined;
     const params = { path: { groupId } };
     const answer = await this.request('GET', '/v1/order-groups/{groupId}', { params }, options);
     return answer.refusal?.code === 'ORDER_NOT_FOUND' ? undefined : dataOf(answer);

@@ -1,4 +1,5 @@
 import { OutcomeUnknownError, RefusalError, Tekil, type NewOrder } from '../../src/client/tekil';
+import { problemOf } from '../../src/contracts/error-codes';
 import {
   answer,
   cut,
@@ -31,6 +32,38 @@ describe('the client', () => {
     tekil = new Tekil({ url: server.url, apiKey: 'key', timeoutMs: 30_000 });
   });
   afterEach(() => server.stop());
+
+  test.each([undefined, null] as never[])(
+    'sends nothing if a parameter of the path is %s',
+    async (missing) => {
+      const refusal = { ...problemOf('INVALID_REQUEST'), errors: [{ field: 'symbol' }] };
+      server.steps.push(problem(404, 'NOT_FOUND'));
+      expect(await tekil.closePosition(missing, { closeId: 'tap' })).toMatchObject({ refusal });
+      expect(await tekil.request('GET', '/v1/positions/{symbol}', { symbol: 'X' } as never)).toMatchObject({
+        refusal,
+      });
+      await expect(tekil.limits(missing)).rejects.toThrow('symbol is required');
+      expect([await tekil.order(missing), await tekil.group(missing)]).toEqual([undefined, undefined]);
+      expect(server.requests).toEqual([]);
+    },
+  );
+
+  test('warns once for each change that ignores idempotencyKey, and still sends it', async () => {
+    const warn = jest.spyOn(console, 'warn').mockReturnValue();
+    const options = { idempotencyKey: 'mine', timeoutMs: 30_000 };
+    server.steps.push(...Array.from({ length: 7 }, () => problem(403, 'NOT_PERMITTED')));
+    await tekil.submit(ORDER, options);
+    await tekil.submit(ORDER, options);
+    await tekil.submitAll([ORDER], options);
+    await tekil.closePosition('EURUSD', { closeId: 'tap' }, options);
+    await tekil.closeAccount('acme', 'has left', options);
+    await tekil.request('GET', '/v1/account', {}, options);
+    await tekil.cancelAll();
+    const routes = warn.mock.calls.map(([text]) => /(\S+) ignores/.exec(String(text))?.[1]);
+    warn.mockRestore();
+    expect(routes).toEqual(['/v1/orders', '/v1/orders/batch', '/v1/positions/{symbol}/close']);
+    expect(server.requests).toHaveLength(7);
+  });
 
   test.each<[string, Step]>([
     ['a lost connection', cut],
