@@ -33,6 +33,9 @@ test('the client can be installed alone, with its types', async () => {
     'tekil-client',
   ]);
   expect(await run('node', ['-p', 'typeof require("tekil-client").Tekil'])).toBe('function');
+  expect(readdirSync(join(project, 'node_modules', 'tekil-client', 'docs'))).toEqual(
+    expect.arrayContaining(['backend.md', 'client.md', 'retries.md']),
+  );
   writeFileSync(
     join(project, 'typed.mts'),
     `import { Tekil } from 'tekil-client';
