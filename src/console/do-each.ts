@@ -1,6 +1,6 @@
 import { OutcomeUnknownError, type Answered } from '../client/outcome';
 import { quantityText } from './figures';
-import { namesText, problemText } from './words';
+import { inWords, namesText, problemText } from './words';
 
 /** After this many requests in a row that the server hasn't served, the cause is unlikely to be in the rows. */
 const MAX_UNSERVED = 3;
@@ -13,6 +13,8 @@ interface Options<R> {
   readonly nameOf: (row: R) => string;
   /** With it, unserved requests stop only the rows of their own account. */
   readonly accountOf?: (row: R) => string;
+  /** True if no row may overtake an earlier one. The first unserved request then stops the rest. */
+  readonly isOrdered?: boolean;
   /** Stops before the next row. */
   readonly signal?: AbortSignal;
   readonly onProgress?: (counts: Counts) => void;
@@ -30,11 +32,17 @@ interface Refused {
 export async function doEach<R>(
   rows: readonly R[],
   run: (row: R) => Promise<Answered<'data', unknown>>,
-  { nameOf, accountOf, signal = new AbortController().signal, onProgress = () => undefined }: Options<R>,
+  {
+    nameOf,
+    accountOf,
+    isOrdered,
+    signal = new AbortController().signal,
+    onProgress = () => undefined,
+  }: Options<R>,
 ): Promise<Answered<'data', number>> {
   const refused: Refused[] = [];
   const unknown: string[] = [];
-  const unserved = countUnserved(accountOf);
+  const unserved = countUnserved(accountOf, isOrdered);
   let done = 0;
   const counts = (): Counts => ({
     total: rows.length,
@@ -45,7 +53,7 @@ export async function doEach<R>(
   onProgress(counts());
   for (const row of rows) {
     if (signal.aborted) break;
-    if (unserved.before(row) === MAX_UNSERVED) continue;
+    if (unserved.stops(row)) continue;
     const answer = await run(row).catch(asUnanswered);
     if (answer === undefined) unknown.push(nameOf(row));
     else if (answer.refusal === undefined) done += 1;
@@ -57,15 +65,51 @@ export async function doEach<R>(
   throw new Error(endText(counts(), refused, unknown));
 }
 
+/**
+ * Sends the rows in batches, and stops at the first one that is refused as a whole or gets no answer.
+ * @throws {Error} unless all are known to be done
+ */
+export async function doInBatches<R>(
+  rows: readonly R[],
+  size: number,
+  run: (batch: R[]) => Promise<Answered<'data', { readonly refusals: readonly { detail: string }[] }>>,
+): Promise<Answered<'data', number>> {
+  const reasons: string[] = [];
+  let [done, unknown] = [0, 0];
+  for (let start = 0; start < rows.length; start += size) {
+    const batch = rows.slice(start, start + size);
+    const answer = await run(batch).catch(asUnanswered);
+    if (answer === undefined) {
+      unknown = batch.length;
+      break;
+    }
+    const { data, refusal } = answer;
+    if (refusal !== undefined) {
+      reasons.push(...batch.map(() => problemText(refusal)));
+      break;
+    }
+    reasons.push(...data.refusals.map(({ detail }) => inWords(detail)));
+    done += batch.length - data.refusals.length;
+  }
+  if (done === rows.length) return { data: done };
+  const sentences = [summaryOf({ total: rows.length, done, refused: reasons.length, unknown })];
+  if (reasons.length > 0) sentences.push(`The first refusal: ${reasons[0]}.`);
+  if (unknown > 0) sentences.push('Those without an answer may be done all the same.');
+  throw new Error(sentences.join(' '));
+}
+
 /** Counts each account's unserved requests since its last served one. */
-function countUnserved<R>(accountOf: (row: R) => string = () => ''): {
-  readonly before: (row: R) => number;
+function countUnserved<R>(
+  accountOf: (row: R) => string = () => '',
+  isOrdered = false,
+): {
+  readonly stops: (row: R) => boolean;
   readonly note: (row: R, answer: Answered<'data', unknown> | undefined) => void;
 } {
   const counts = new Map<string, number>();
   const before = (row: R): number => counts.get(accountOf(row)) ?? 0;
   return {
-    before,
+    stops: (row) => before(row) === (isOrdered ? 1 : MAX_UNSERVED),
     note: (row, answer) => {
       counts.set(accountOf(row), isServed(answer) ? 0 : before(row) + 1);
     },
@@ -89,9 +133,13 @@ export function countsText({ total, done, refused, unknown }: Counts): string {
   return parts.join(', ');
 }
 
-function endText(counts: Counts, [first, ...others]: readonly Refused[], unknown: readonly string[]): string {
+function summaryOf(counts: Counts): string {
   const isStopped = counts.done + counts.refused + counts.unknown < counts.total;
-  const sentences = [`${isStopped ? 'stopped' : 'ended'} with ${countsText(counts)}.`];
+  return `${isStopped ? 'stopped' : 'ended'} with ${countsText(counts)}.`;
+}
+
+function endText(counts: Counts, [first, ...others]: readonly Refused[], unknown: readonly string[]): string {
+  const sentences = [summaryOf(counts)];
   if (first !== undefined) sentences.push(`It was refused for ${first.name}: ${first.why}.`);
   if (others.length > 0)
     sentences.push(`It was also refused for ${namesText(others.map(({ name }) => name))}.`);

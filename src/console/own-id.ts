@@ -2,7 +2,7 @@ import { useRef } from 'react';
 import type { Answer } from './api';
 
 /** These refusals say nothing about an earlier attempt, and don't use up the id. */
-const NOT_EXAMINED = [400, 401, 403, 429];
+const NOT_EXAMINED = [400, 401, 403, 429, 503];
 
 /** Crockford's base 32, whose characters can't be mistaken for each other. */
 const CHARACTERS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';

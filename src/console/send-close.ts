@@ -1,6 +1,6 @@
 import { useLocation } from 'wouter';
 import { orderPath } from './address';
-import { api, dataOf, type Answer } from './api';
+import { api, dataOf, messageOf, type Answer } from './api';
 import { useOwnId } from './own-id';
 import type { Schemas } from './schemas';
 
@@ -20,14 +20,16 @@ export function useSendClose(path: {
   const withOwnId = useOwnId();
   return async (terms) => {
     const page = window.location.pathname;
-    const answer = await withOwnId((closeId) =>
+    const send = (body: CloseTerms & { readonly closeId: string }) =>
       awaitSale(() =>
-        api.POST('/v1/operator/positions/{accountId}/{symbol}/close', {
-          params: { path },
-          body: { ...terms, closeId },
-        }),
-      ),
-    );
+        api.POST('/v1/operator/positions/{accountId}/{symbol}/close', { params: { path }, body }),
+      );
+    const answer = await withOwnId(async (closeId) => {
+      const first = await send({ ...terms, closeId });
+      if (first.refusal?.fields?.join() !== 'cancelOrders') return first;
+      // That box comes and goes with the open orders, which the close itself changes. This only reads the stored close.
+      return send({ ...terms, closeId, cancelOrders: terms.cancelOrders !== true });
+    });
     const { data: close, refusal } = answer;
     const inTheWay = refusal?.inTheWay;
     if (inTheWay !== undefined)
@@ -49,7 +51,12 @@ async function awaitSale(send: () => Promise<Answer<Close>>): Promise<Answer<Clo
     if (performance.now() > endsAtMs)
       throw new Error('the close is accepted, but has not sent its order yet');
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-    answer = { data: await dataOf(send()) };
+    answer = { data: await dataOf(send()).catch(asUnknown) };
   }
   return answer;
+}
+
+/** An accepted close goes on, even if a later request for its progress is refused. */
+function asUnknown(cause: unknown): never {
+  throw new Error(`the close is accepted, but its outcome is unknown: ${messageOf(cause)}`, { cause });
 }

@@ -1,5 +1,5 @@
 import { OutcomeUnknownError, type Answered } from '../../src/client/outcome';
-import { doEach, type Counts } from '../../src/console/do-each';
+import { doEach, doInBatches, type Counts } from '../../src/console/do-each';
 import type { Schemas } from '../../src/console/schemas';
 
 type Reply = 'done' | 'lost' | Schemas['Problem']['code'];
@@ -67,4 +67,30 @@ test('a stopped run still names the outcome of its last request', async () => {
   await expect(ended).rejects.toThrow(
     'stopped with 0 of 2 done, 1 without an answer. There was no answer for row 0',
   );
+});
+
+test.each<Reply>(['lost', 'RATE_LIMITED'])('no row of a sequence overtakes one that is %s', async (reply) => {
+  const ended = doEach<Reply>([REFUSED, 'done', reply, 'done'], answer, { nameOf: String, isOrdered: true });
+  await expect(ended).rejects.toThrow('stopped with 1 of 4 done');
+});
+
+test.each<[Reply, string]>([
+  [
+    'lost',
+    '1 refused, 2 without an answer. The first refusal: it is settled. Those without an answer may be done',
+  ],
+  ['RATE_LIMITED', '3 refused. The first refusal: it is settled.'],
+])('a batch that is %s stops the rest, and the earlier ones are still counted', async (reply, text) => {
+  const run = jest
+    .fn()
+    .mockResolvedValueOnce({ data: { refusals: [{ detail: 'it is settled' }] } })
+    .mockImplementation(() => answer(reply));
+  await expect(doInBatches([1, 2, 3, 4, 5], 2, run)).rejects.toThrow(`stopped with 1 of 5 done, ${text}`);
+  expect(run).toHaveBeenCalledTimes(2);
+});
+
+test('batches succeed if no row is refused', async () => {
+  const run = jest.fn().mockResolvedValue({ data: { refusals: [] } });
+  expect(await doInBatches([1, 2, 3], 2, run)).toEqual({ data: 3 });
+  expect(run.mock.calls.flat()).toEqual([[1, 2], [3]]);
 });

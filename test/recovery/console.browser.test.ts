@@ -36,18 +36,30 @@ testWithBrowser('an operator applies and dismisses lost actions in the console',
   await page.getByLabel('API key of an operator').fill(key);
   await page.getByRole('button', { name: 'Sign in' }).click();
   await page.getByText(', ann, margin)').first().waitFor();
+  const dialog = page.getByRole('dialog');
+  const confirm = async (name: string): Promise<void> => {
+    await page.getByRole('button', { name, exact: true }).first().click();
+    await dialog.getByLabel('Reason').fill('restored');
+    await dialog.getByRole('button', { name, exact: true }).click();
+  };
   for (const [name, account] of [
     ['Dismiss', 'a'],
     ['Apply again', 'b'],
-    ['Apply all again', 'd'],
   ] as const) {
-    await page.getByRole('button', { name, exact: true }).first().click();
-    await page.getByRole('dialog').getByLabel('Reason').fill('restored');
-    await page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
+    await confirm(name);
     await page
       .locator('li', { hasText: `trading rule ${account} all symbols` })
       .waitFor({ state: 'detached' });
   }
+  // A gateway's timeout, after which the console has no time for another attempt.
+  const timeout = { status: 504, headers: { 'retry-after': '60' } };
+  await page.route('**/recovery/decisions', (route) => route.fulfill(timeout), { times: 1 });
+  await confirm('Apply all again');
+  expect(await dialog.getByText('may be done all the same').textContent()).toContain(
+    'Stopped with 0 of 2 done, 1 without an answer',
+  );
+  await dialog.getByRole('button', { name: 'Apply all again' }).click();
+  await dialog.waitFor({ state: 'detached' });
   expect((await listLostActions(pool)).map(({ state }) => state)).toEqual([
     'dismissed',
     'applied',

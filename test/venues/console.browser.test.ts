@@ -1,4 +1,5 @@
-import type { Browser } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
+import { problemOf } from '../../src/contracts/error-codes';
 import { recordVenueHealth } from '../../src/db/venues/venues';
 import { testWithBrowser } from '../support/browser';
 import { launchBrowser } from '../support/chromium';
@@ -11,6 +12,21 @@ let system: TestSystem | undefined;
 let browser: Browser | undefined;
 afterAll(() => Promise.all([browser?.close(), system?.stop()]));
 
+/** The next close is accepted without an order yet, and the request for its progress is refused. */
+async function refuseProgress(page: Page): Promise<void> {
+  const refusal = { status: 429, headers: { 'retry-after': '60' }, json: problemOf('RATE_LIMITED') };
+  await page.route('**/close', (route) => route.fulfill(refusal), { times: 1 });
+  // The later route comes first.
+  await page.route(
+    '**/close',
+    async (route) => {
+      const close = (await (await route.fetch()).json()) as object;
+      await route.fulfill({ status: 201, json: { ...close, orders: [] } });
+    },
+    { times: 1 },
+  );
+}
+
 testWithBrowser(
   'an operator closes a position at one venue, halts it, and sees that the other is down',
   async () => {
@@ -20,6 +36,7 @@ testWithBrowser(
     const account = await aRoutedAccount(system.database.pool);
     await account.trade('main', 60);
     await account.trade('b', 40);
+    await account.accepted({ venue: 'main', clientOrderId: 'resting' });
     browser = await launchBrowser();
     const page = await browser.newPage();
     const confirm = async (name: string, last: string): Promise<void> => {
@@ -31,10 +48,28 @@ testWithBrowser(
     await page.getByLabel('API key of an operator').fill((await system.client('ops', 'operator')).apiKey);
     await page.getByRole('button', { name: 'Sign in' }).click();
 
+    await refuseProgress(page);
     await confirm('Close at b', `Sell 40 ${SYMBOL}`);
+    await page.getByText('The close is accepted, but its outcome is unknown').waitFor();
+    // The closing order adds this box, so the retry differs from the first request.
+    await page.getByLabel('First cancel').waitFor();
+    await page
+      .getByRole('dialog')
+      .getByRole('button', { name: `Sell 40 ${SYMBOL}` })
+      .click();
     await page.getByText('venue b, as requested').waitFor();
     await page.getByRole('heading', { name: `Sell 40 ${SYMBOL}` }).waitFor();
+    await system.database.pool.query(`
+      insert into venue_checks (venue, per_minute, renewed_at) values ('main', 1, 'infinity');
+      insert into order_checks (order_id, venue, is_urgent, sent_at, confirmed_at)
+      select id, 'main', false, now(), now() from orders where client_order_id = 'resting'`);
+    await page.goto(`http://127.0.0.1:${env.CONSOLE_PORT}/orders/${account.accountId}/resting`);
+    expect(await page.locator('dt:text("Last confirmed") + dd').textContent()).toMatch(/^\d.* ago$/);
     await page.getByRole('link', { name: 'Controls' }).click();
+    await page
+      .getByRole('row', { name: /^main / })
+      .getByRole('cell', { name: /\d.* ago$/ })
+      .waitFor();
     await confirm('Set state of b', 'Save state');
     await page.getByRole('button', { name: /^Yes/ }).click();
     await page.getByText('Venue b halted').waitFor();

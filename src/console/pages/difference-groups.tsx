@@ -1,13 +1,14 @@
 import type { ReactElement } from 'react';
 import { Action } from '../action';
-import { api, dataOf, useLive, useSession, type Answer } from '../api';
+import { api, useLive, useSession, type Answer } from '../api';
 import { usePeople } from '../books';
 import { causeText, decisionEffect, type DecisionName, type DifferenceGroup } from '../differences';
+import { doInBatches } from '../do-each';
 import { quantityText } from '../figures';
 import { Age } from '../parts';
 import { ShortTable } from '../rows';
 import type { Schemas } from '../schemas';
-import { capitalised, inWords } from '../words';
+import { capitalised } from '../words';
 
 /** The API decides this many differences in one request. */
 const MAX_DECIDED = 100;
@@ -90,23 +91,8 @@ function DecideAll({
 }
 
 /** Decides exactly the differences that were listed, whatever has been found or settled since. */
-async function decideAll(
-  decision: DecisionName,
-  ids: readonly string[],
-  reason: string,
-): Promise<Answer<number>> {
-  const refusals: string[] = [];
-  for (let start = 0; start < ids.length; start += MAX_DECIDED) {
-    const body = { ids: ids.slice(start, start + MAX_DECIDED), reason };
-    const answer = await dataOf(
-      decision === 'adopt'
-        ? api.POST('/v1/operator/differences/adopt', { body }, PATIENT)
-        : api.POST('/v1/operator/differences/accept', { body }, PATIENT),
-    );
-    refusals.push(...answer.refusals.map(({ detail }) => detail));
-  }
-  const [first] = refusals;
-  if (first === undefined) return { data: ids.length };
-  const others = refusals.length === ids.length ? '' : ' The others are done.';
-  throw new Error(`${refusals.length} of ${ids.length} have failed: ${inWords(first)}.${others}`);
+function decideAll(decision: DecisionName, ids: readonly string[], reason: string): Promise<Answer<number>> {
+  return doInBatches(ids, MAX_DECIDED, (batch) =>
+    api.POST(`/v1/operator/differences/${decision}`, { body: { ids: batch, reason } }, PATIENT),
+  );
 }

@@ -59,7 +59,13 @@ function DetailList({ life, runs }: DetailsProps): ReactElement {
 
 function confirmationOf({ check }: Life): ReactNode {
   if (check === undefined) return 'checks are off';
-  return check.confirmedAt === null ? 'not yet' : <Age at={check.confirmedAt} />;
+  return check.confirmedAt === null ? (
+    'not yet'
+  ) : (
+    <>
+      <Age at={check.confirmedAt} /> ago
+    </>
+  );
 }
 
 /** The sums come from the API, because an order can have more fills than one page. */

@@ -162,6 +162,7 @@ function LostActions({ lostActions }: Pick<Recovery, 'lostActions'>): ReactEleme
         run={(reason) =>
           doEach(applicable, ({ number }) => decide(number, 'apply', reason), {
             nameOf: ({ number }) => `number ${number}`,
+            isOrdered: true,
           })
         }
       />{' '}

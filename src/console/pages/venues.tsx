@@ -73,7 +73,13 @@ function oldestCheckText({ checks }: Venue): string {
 
 function OldestCheck({ venue }: { readonly venue: Venue }): ReactElement {
   const text = oldestCheckText(venue);
-  return text === venue.checks?.oldestCheckAt ? <Age at={text} /> : <>{text}</>;
+  return text === venue.checks?.oldestCheckAt ? (
+    <>
+      <Age at={text} /> ago
+    </>
+  ) : (
+    <>{text}</>
+  );
 }
 
 const EFFECTS: Readonly<Record<Venue['state'], string>> = {
