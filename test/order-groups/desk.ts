@@ -39,6 +39,8 @@ export interface VenueOrder {
   readonly groupId: string | null;
   readonly role: string | null;
   readonly side: string;
+  readonly venue?: string;
+  readonly firstStopPrice?: number | null;
   quantity: number;
   filled: number;
   status: 'LIVE' | 'FILLED' | 'CANCELLED' | 'EXPIRED' | 'REJECTED';
@@ -77,6 +79,12 @@ export class Desk {
   readonly faults = { rejectsNew: 0, losesNew: 0, rejectsReplace: 0, rejectsCancel: 0 };
   /** True if the venue moves the price of an order, but never enlarges it. */
   refusesGrowth = false;
+  statesTotals = true;
+  /** While it is false, all reports wait for `bookLateReports`. */
+  isBooking = true;
+  /** The orders whose commands get no answer, and those whose cancels are all rejected. */
+  readonly stuck = { silent: new Set<string>(), uncancellable: new Set<string>() };
+  readonly #unbooked = new Set<string>();
   /** Reports that are on their way. */
   readonly #late: (() => Promise<unknown>)[] = [];
   #lastMs = 0;
@@ -188,6 +196,8 @@ export class Desk {
   }
 
   async bookLateReports(): Promise<void> {
+    this.isBooking = true;
+    this.#unbooked.clear();
     for (const book of this.#late.splice(0)) await book();
   }
 
@@ -220,7 +230,8 @@ export class Desk {
   async end(id: string, status: 'CANCELLED' | 'EXPIRED' | 'REJECTED' = 'EXPIRED'): Promise<void> {
     const order = this.orders.get(id)!;
     order.status = status;
-    await this.#report(id, status, status === 'REJECTED' ? {} : { cumulativeQuantity: String(order.filled) });
+    const hasTotal = this.statesTotals && status !== 'REJECTED';
+    await this.#report(id, status, hasTotal ? { cumulativeQuantity: String(order.filled) } : {});
   }
 
   async answerStatus(id: string): Promise<void> {
@@ -235,13 +246,14 @@ export class Desk {
   async serve(): Promise<boolean> {
     const { rows } = await this.tekil.pool.query<Command>(
       `select client_order_id as "id", group_id as "groupId", group_role as "role", side, quantity::float8,
+              venue, stop_price::float8 as "firstStopPrice",
               case when cancel_requested_at is not null then cancel_attempt end as "cancel",
               (select json_build_object('attempt', attempt, 'quantity', sent_quantity) from order_replacements r
                where (r.account_id, r.client_order_id, r.status) = (o.account_id, o.client_order_id, 'PENDING')) as "replacement"
        from orders o where account_id = $1 and status in ('PENDING_NEW', 'NEW', 'PARTIALLY_FILLED') order by o.id`,
       [this.tekil.accountId],
     );
-    const commands = rows.filter(
+    const commands = rows.filter(({ id }) => !this.stuck.silent.has(id) && !this.#unbooked.has(id)).filter(
       ({ id, cancel, replacement }) => !this.orders.has(id) || (cancel ?? replacement) !== null,
     );
     for (const command of commands) await this.#answer(command);
@@ -257,7 +269,7 @@ export class Desk {
       else await (this.#fails('losesNew') ? this.#lose(id) : this.#report(id, 'NEW'));
     } else if (replacement !== null) {
       await this.#replace(order, replacement);
-    } else if (order.status !== 'LIVE' || this.#fails('rejectsCancel')) {
+    } else if (order.status !== 'LIVE' || this.stuck.uncancellable.has(id) || this.#fails('rejectsCancel')) {
       await this.#report(id, 'CANCEL_REJECTED', { attempt: cancel! });
     } else {
       await this.end(id, 'CANCELLED');
@@ -355,7 +367,13 @@ export class Desk {
   }
 
   async #report(id: string, type: ExecutionType, change: Partial<Execution> = {}): Promise<void> {
-    await this.tekil.report(id, type, { executedAt: this.#now(), ...change });
+    const dated = { executedAt: this.#now(), ...change };
+    if (!this.isBooking) {
+      this.#unbooked.add(id);
+      this.#late.push(() => this.#report(id, type, dated));
+      return;
+    }
+    await this.tekil.report(id, type, dated);
     if (/REJECTED|EXPIRED/.test(type)) await this.#setChangeTimes(`now() + interval '1 hour'`, id);
   }
 

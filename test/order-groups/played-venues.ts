@@ -120,6 +120,13 @@ export async function setup() {
         [accountId, seconds],
       );
   };
+  const ageCancels = (seconds: number) =>
+    pool.query(
+      `with wakes as (update group_wakes set cause = 'request' where account_id = $1 and cause = 'time' and due_at <= now() + $2::interval),
+       gaps as (update protection_gaps set since = since - $2::interval where account_id = $1)
+       update orders set cancel_requested_at = cancel_requested_at - $2::interval where account_id = $1`,
+      [accountId, `${seconds} s`],
+    );
   /** The groups of this account that would plan now. */
   const woken = async () =>
     (await takeDueGroups(api.deps.pool, 1_000))
@@ -141,6 +148,7 @@ export async function setup() {
     settle,
     open,
     pass,
+    ageCancels,
     woken,
     hold,
   };

@@ -6,7 +6,7 @@ import { sum } from './due-stops';
 const STEPS = 10;
 
 /** What the venue can still sell. The two exits of a bracket count once. */
-function sellable(desk: Desk, counts: (order: VenueOrder) => boolean = () => true): number {
+export function sellable(desk: Desk, counts: (order: VenueOrder) => boolean = () => true): number {
   const sells = [...desk.orders.values()].filter((order) => order.side === 'sell' && counts(order));
   const of = (group: string | null, kind: string | null) =>
     sum(sells.filter(({ groupId, role }) => groupId === group && role === kind).map(unfilled));
