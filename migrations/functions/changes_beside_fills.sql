@@ -13,7 +13,8 @@ begin
     where s.account_id = account and s.symbol = traded and s.effective_at >= since and s.quantity is not null
       and coalesce((select v.venue from venue_sources v where v.source = a.source), 'main') = at_venue
   ), paid as materialized (
-    select unbooked_fees(account, traded, held_side) - coalesce(sum(quantity), 0) as total from adjusted where is_fee
+    select case held_side when 'buy' then unbooked_fees_at(account, traded, at_venue) else 0 end - coalesce(sum(quantity), 0) as total
+    from adjusted where is_fee
   ), fees as (
     select e.recorded_at, fee, sum(fee) over (order by e.sequence desc) - fee as newer
     from instrument_terms t, lateral (

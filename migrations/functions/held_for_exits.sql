@@ -28,7 +28,7 @@ begin
   if not found then
     return held.there;
   end if;
-  held.there := held.there - unbooked_fees(account, traded, held_side);
+  held.there := held.there - unbooked_fees_at(account, traded, at_venue);
   if not exists (select from trading_rules where account_id = account and funds = 'cash') then
     return held.there;
   end if;

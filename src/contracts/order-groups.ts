@@ -147,7 +147,8 @@ const groupOutlineBody = z
         'What the exits have to close, or the slices to fill. Negative if the exits have closed too much.',
     }),
     protectedQuantity: amountField.meta({
-      description: 'The unfilled quantity of the stop loss, as the venue has confirmed it.',
+      description:
+        'The unfilled quantity of the stop loss, as the venue has confirmed it. A stop whose cancel has had no answer for five seconds is left out.',
     }),
     unprotectedQuantity: amountField.optional().meta({
       description:

@@ -54,7 +54,7 @@ describe.each([
   { stop: 'stop', held: '200000', side: 'sell', stopPrice: '1.05', price: '1.07' },
   { stop: 'g:sl:1', held: '-200000', side: 'buy', stopPrice: '1.15', price: '1.13' },
 ] as const)('the cancelled $stop of $held', ({ stop, held, side, stopPrice, price }) => {
-  async function cancelled() {
+  async function cancelled(isAnswered = true) {
     const { account, desk, flagged } = await setup('stop_missing');
     await account.trade('EURUSD', held, '1.1');
     await (stop === 'stop'
@@ -62,11 +62,18 @@ describe.each([
       : desk.group({ side: 'sell', stopLoss: { stopPrice } }));
     await market.hold({ EURUSD: price });
     await desk.round();
-    expect(await flagged()).toEqual([]);
-    await desk.confirmCancel(stop);
+    expect(await flagged(3_600_000)).toEqual([]);
+    if (isAnswered) await desk.confirmCancel(stop);
     await desk.planGroup();
     return { account, desk, flagged };
   }
+
+  test('needs attention while its cancel has no answer, until the venue refuses that', async () => {
+    const { account, flagged } = await cancelled(false);
+    expect(await flagged()).toEqual([stop]);
+    await account.report(stop, 'CANCEL_REJECTED', { attempt: 1 });
+    expect(await flagged()).toEqual([]);
+  });
 
   test('needs attention if the price returns, until stops cover the position', async () => {
     const { desk, flagged } = await cancelled();

@@ -136,8 +136,7 @@ describe('a position with a bracket', () => {
   });
 
   test.each([
-    // As with any sale, the bracket keeps what the account has held all the time.
-    [20, [80], { 'g:sl:2': 50 }],
+    [20, [80], {}],
     [100, [], {}],
   ])(
     'a stop that fills %i during its cancel counts, and a later purchase stays',

@@ -253,9 +253,9 @@ export class Desk {
        from orders o where account_id = $1 and status in ('PENDING_NEW', 'NEW', 'PARTIALLY_FILLED') order by o.id`,
       [this.tekil.accountId],
     );
-    const commands = rows.filter(({ id }) => !this.stuck.silent.has(id) && !this.#unbooked.has(id)).filter(
-      ({ id, cancel, replacement }) => !this.orders.has(id) || (cancel ?? replacement) !== null,
-    );
+    const commands = rows
+      .filter(({ id }) => !this.stuck.silent.has(id) && !this.#unbooked.has(id))
+      .filter(({ id, cancel, replacement }) => !this.orders.has(id) || (cancel ?? replacement) !== null);
     for (const command of commands) await this.#answer(command);
     return commands.length > 0;
   }

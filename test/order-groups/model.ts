@@ -6,6 +6,7 @@ import { inSequence, OWN_REPLACEMENT, type Child } from '../../src/domain/order-
 import {
   childIdPrefix,
   firstProgress,
+  isExit,
   type GroupRequest,
   type Role,
 } from '../../src/domain/order-groups/group';
@@ -57,6 +58,7 @@ export class ModelOrder {
   isAmended = false;
   isCancelledOnRequest = false;
   changedAtMs = 0;
+  cancelledAtMs = 0;
   readonly replacements: (NonNullable<Child['replacement']> & { isResizing: boolean })[] = [];
   /** What the venue knows. */
   readonly atVenue: {
@@ -117,6 +119,7 @@ export class ModelOrder {
       replacement: this.replacements.at(-1) ?? null,
       resizing: this.replacements.findLast(({ isResizing }) => isResizing) ?? null,
       unmovedSinceMs: null,
+      cancellingSinceMs: progress.isCancelPending ? this.cancelledAtMs : null,
     };
   }
 }
@@ -155,11 +158,13 @@ export class GroupModel {
 
   get situation(): Situation {
     const { request, plan: before, isCancelRequested, isOutdated, increments, nowMs } = this;
+    const children = inSequence(this.orders.map(({ child }) => child));
+    const exits = children.filter(({ role }) => isExit(role));
     return {
       ...{ request, before, isCancelRequested, isOutdated, increments, nowMs, acceptedAtMs: 0 },
-      children: inSequence(this.orders.map(({ child }) => child)),
+      children,
       ...{
-        held: String(this.held),
+        held: String(exits.reduce((held, exit) => held - Number(exit.missingQuantity), this.held)),
         isChecked: false,
         isUnfunded: false,
         answerTimeoutMs: 30_000,
@@ -198,6 +203,7 @@ export class GroupModel {
   cancelOrder(order: ModelOrder): void {
     if (isTerminal(order.progress.status) || order.progress.isCancelPending) return;
     order.progress = beginCancel(order.progress, order.progress.cancelAttempt + 1);
+    order.cancelledAtMs = this.nowMs;
     order.commands.push({ do: 'cancel' });
   }
 

@@ -35,6 +35,15 @@ describe('a bracket', () => {
     expect(model.plan).toMatchObject({ filledQuantity: '100', protectedQuantity: '100', attention: [] });
   });
 
+  test('shows its stop as protection for five seconds after a cancel', () => {
+    const { model } = setupFilled();
+    Object.assign(model, { held: 0 }).advance();
+    Object.assign(model, { nowMs: 4_999 }).advance();
+    expect(model.plan).toMatchObject({ protectedQuantity: '100', wakeAtMs: 5_000 });
+    Object.assign(model, { nowMs: 5_000 }).advance();
+    expect(model.plan).toMatchObject({ protectedQuantity: '0', wakeAtMs: undefined });
+  });
+
   test('has one unanswered replacement at a time', () => {
     const { model, fill } = setup();
     fill('entry:1', 10);

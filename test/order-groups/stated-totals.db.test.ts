@@ -104,6 +104,49 @@ test('a younger bracket does not count on what the exit of an older one has anno
 });
 
 test.each([
+  ['a younger bracket', () => callFilled('h:tp:1'), 'g:sl:1'],
+  [
+    'an older bracket that has finished',
+    async () => {
+      await desk.fill('g:tp:1', 30, true);
+      await desk.end('g:tp:1');
+      await desk.rest();
+      await desk.fill('g:sl:1');
+    },
+    'h:sl:1',
+  ],
+])('no stop counts on what the exit of %s has announced', async (_, announce, stop) => {
+  await setup();
+  await desk.enter({ ...BRACKET, groupId: 'h' });
+  await announce();
+  await desk.rest();
+  expect(desk.resting()).toEqual({ [stop]: 100 });
+  await desk.trade('sell', -20);
+  for (const proceed of [() => desk.rest(), bookLateFills]) {
+    await proceed();
+    expect([desk.resting(), await desk.attention()]).toEqual([{ [stop]: 80 }, []]);
+    expect([await attentionOf('g:entry:1'), await attentionOf('h:entry:1')]).toEqual([[], []]);
+  }
+});
+
+test.each([
+  [{ kind: 'SPLIT', ratio: '2:1' }, 'ACME'],
+  [{ kind: 'SPLIT', ratio: '1:2' }, 'ACME'],
+  [{ kind: 'RENAMING', newSymbol: 'ACME' }, 'LOTS'],
+] as const)('announced fills follow %j', async (terms, symbol) => {
+  desk = await Desk.open();
+  const { account, report } = desk.tekil;
+  await account.trade('main', 40, { symbol, price: '100' });
+  await account.accepted({ clientOrderId: 'old', symbol, side: 'sell', quantity: '40' });
+  await report('old', 'CANCELLED', { cumulativeQuantity: '40' });
+  await account.adjust({ ...terms, symbol });
+  await desk.enter(BRACKET);
+  await desk.trade('sell', -10);
+  await desk.rest();
+  expect(desk.resting()).toEqual({ 'g:sl:1': 90 });
+});
+
+test.each([
   ['is called filled', () => callFilled('g:tp:1')],
   ['ends with a total', () => desk.fill('g:tp:1', 30, true).then(() => desk.end('g:tp:1'))],
 ])('an exit that %s excuses a missing stop only while it has attention', async (_, announce) => {
@@ -165,7 +208,9 @@ describe.each([
 
   test('is not reserved again for a close', async () => {
     await setup();
-    await new Closing(desk, { quantity: '40' }).send();
+    const closing = new Closing(desk, { quantity: '40' });
+    await closing.send();
+    await closing.makeRoom();
     await desk.order('sell', quantity);
     await announce();
     await desk.rest();

@@ -1,6 +1,6 @@
 import assert from 'node:assert';
 import { seeded } from '../support/seeded';
-import { Closing } from './closing';
+import { Closing, setBooking } from './closing';
 import { Desk, signedOf, unfilled, type Trade, type VenueOrder } from './desk';
 import { sum } from './due-stops';
 import { ownedBy } from './owned-lots';
@@ -13,13 +13,21 @@ type Step = keyof ReturnType<Day['steps']>;
 
 const USUAL = ['plan', 'serve', 'round', 'advance', 'advance'] as const;
 const PURCHASES = ['buy', 'enter', 'enter', 'fillStop', 'fillClosing', 'failClosing'] as const;
-const COMMANDS = ['failClosing', 'reduce', 'reduceInstead', 'reduceInstead', 'cancelSells', 'cancelGroup', 'deadline'] as const;
+const COMMANDS = [
+  'failClosing',
+  'reduce',
+  'reduceInstead',
+  'reduceInstead',
+  'cancelSells',
+  'cancelGroup',
+  'deadline',
+] as const;
 
 /** The steps before each close, and those that are drawn during it. */
 export const TROUBLES: Readonly<Record<string, Record<'before' | 'during', readonly Step[]>>> = {
   'reports that are not booked': { before: [], during: ['outage', 'outage', 'fillClosing'] },
   'cancels that fail': { before: ['obstruct'], during: ['enter'] },
-  'ends without a total': { before: [], during: ['hideTotal', 'hideTotal', 'buy'] },
+  'ends without a total': { before: [], during: ['hideTotal', 'hideTotal', 'hideTotal', 'buy'] },
   purchases: { before: [], during: PURCHASES },
   'other commands': { before: [], during: COMMANDS },
   'several troubles': { before: [], during: [...PURCHASES, ...COMMANDS, 'outage', 'hideTotal'] },
@@ -113,6 +121,7 @@ class Day {
     const { status, quantity, code } = await closing.send();
     this.log.push(`close ${closeId}: ${code ?? quantity}`);
     if (status !== 'OPEN') return false;
+    assert(Number(quantity) <= this.#desk.held, `a close takes ${quantity} of ${this.#desk.held}`);
     this.#closes.push(closing);
     this.#knownTo.set(closeId, this.#desk.trades);
     return true;
@@ -121,7 +130,7 @@ class Day {
   /** Lets the close get as far as it can. It may then only have taken stops away for an order that the venue has. */
   async #advance(): Promise<void> {
     const closing = this.#closes.at(-1)!;
-    for (let count = 0; count < 3 && closing.sales.length < this.#venues.length; count += 1)
+    for (let count = 0; count < 2 && closing.sales.length < this.#venues.length; count += 1)
       await closing.step();
     await this.#desk.rest();
     for (const venue of this.#venues) {
@@ -182,15 +191,22 @@ class Day {
   async #outage(): Promise<void> {
     const desk = this.#desk;
     const closing = this.#closes.at(-1)!;
+    const isNoticed = this.#random() < 0.3;
+    if (!isNoticed) await closing.makeRoom();
     desk.isBooking = false;
+    for (const venue of this.#venues) await setBooking(desk.tekil.pool, venue, !isNoticed);
     await closing.step();
+    for (const venue of this.#venues) await setBooking(desk.tekil.pool, venue, true);
     await desk.tekil.ageCancels(6);
     await desk.plan();
     const isCalled = (await desk.attention()).length > 0;
     for (const bracket of this.#venues.flatMap((venue) => this.#lacking(venue))) {
       if (this.#stopOf(bracket) > 0) continue;
       const { groupId, protectedQuantity } = await desk.tekil.read(bracket.groupId);
-      assert(protectedQuantity === '0', `${groupId} has no stop, and shows ${protectedQuantity} as protected`);
+      assert(
+        protectedQuantity === '0',
+        `${groupId} has no stop, and shows ${protectedQuantity} as protected`,
+      );
       assert(isCalled || closing.sales.length > 0, `${groupId} has no stop, and nobody is called`);
     }
     await desk.bookLateReports();
@@ -216,7 +232,7 @@ class Day {
     await this.#advance();
     const order = this.#pick(this.#live(isClosing));
     if (order === undefined) return;
-    if (this.#random() < 0.7) await desk.fill(order.id, Math.ceil(unfilled(order) / 2), true);
+    if (this.#random() > 0.2) await desk.fill(order.id, Math.ceil(unfilled(order) / 2), true);
     desk.statesTotals = false;
     await desk.end(order.id, 'CANCELLED');
     desk.statesTotals = true;
@@ -270,7 +286,10 @@ class Day {
   async #fill(fits: (order: VenueOrder) => boolean): Promise<void> {
     const order = this.#pick(this.#live(fits));
     if (order === undefined) return;
-    const { quantity } = await this.#desk.fill(order.id, Math.min(this.#pick([20, 50, 500])!, unfilled(order)));
+    const { quantity } = await this.#desk.fill(
+      order.id,
+      Math.min(this.#pick([20, 50, 500])!, unfilled(order)),
+    );
     this.log.push(`  ${order.id} ${quantity}`);
   }
 
@@ -287,7 +306,9 @@ class Day {
   }
 
   #stopOf({ venue, stopPrice }: Bracket): number {
-    return sum(this.#live((order) => order.venue === venue && order.firstStopPrice === stopPrice).map(unfilled));
+    return sum(
+      this.#live((order) => order.venue === venue && order.firstStopPrice === stopPrice).map(unfilled),
+    );
   }
 
   #tradesAt(venue: string): Trade[] {
@@ -306,6 +327,7 @@ class Day {
 /** Runs two closes, one after the other. @throws with what has happened, if a rule is broken */
 export async function walkCloses(trouble: string, seed: number): Promise<Desk> {
   const desk = await Desk.open();
+  await desk.tekil.pool.query('update venues set takes_stop_orders = true');
   const day = new Day(desk, seed);
   try {
     await day.run(TROUBLES[trouble]!);

@@ -1416,6 +1416,7 @@ create table position_closes (
   constraint position_closes_refusal_check CHECK (((status = 'REFUSED'::text) = (refusal IS NOT NULL))),
   constraint position_closes_status_check CHECK ((status = ANY (ARRAY['OPEN'::text, 'DONE'::text, 'INCOMPLETE'::text, 'REFUSED'::text])))
 );
+CREATE INDEX position_closes_not_done ON public.position_closes USING btree (account_id, symbol, accepted_at) WHERE (status = ANY (ARRAY['OPEN'::text, 'INCOMPLETE'::text]));
 CREATE INDEX position_closes_open ON public.position_closes USING btree (account_id, symbol) WHERE (status = 'OPEN'::text);
 CREATE INDEX position_closes_unsettled ON public.position_closes USING btree (account_id, symbol) WHERE ((status = 'OPEN'::text) OR (is_overdue AND (NOT is_settled)));
 CREATE INDEX position_closes_with_stops ON public.position_closes USING btree (accepted_at) WHERE (stop_venues <> '{}'::text[]);

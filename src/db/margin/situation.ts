@@ -6,6 +6,7 @@ import { MAIN_VENUE } from '../../domain/venue';
 import { subjectOfScope } from '../audit-log';
 import { ARE_BOOKS_COMPLETE } from '../books';
 import { IS_LIVE } from '../order-groups/groups';
+import { remainingGroups } from '../order-groups/made-room';
 import { millisecondsOf } from '../order-groups/situation';
 import { IS_SALE } from '../orders/close-link';
 import { firstRow, type Queryable } from '../pool';
@@ -86,7 +87,7 @@ const GROUPS = `
     select case when o.group_role = 'entry' or is_cancelled_exit(o) is not true then o.id::text end from orders o
     where (o.account_id, o.group_id) = (g.account_id, g.group_id) and o.group_role <> 'takeProfit' and g.request ? 'stopLoss'
     order by o.id desc limit 1) as "stopId"
-  from order_groups g where account_id = $1::text and ${IS_LIVE} and cancel_requested_at is null`;
+  from ${remainingGroups('account_id = $1::text')} g where cancel_requested_at is null`;
 
 const CLAIMS = `select symbol, side, cancelled, ${millisecondsOf('claimed_at')} as "claimedAtMs" from claims`;
 

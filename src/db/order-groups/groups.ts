@@ -11,6 +11,7 @@ import { isOfKindThat } from '../orders/group-kinds';
 import { IS_MASS_CANCELLED } from '../orders/open-orders';
 import { listOrdersOfGroup, type OrderRow } from '../orders/orders';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+import { remainingGroups } from './made-room';
 
 export interface GroupRow extends StoredGroup {
   /** Used for paging only. */
@@ -18,6 +19,8 @@ export interface GroupRow extends StoredGroup {
   readonly revision: number;
   /** True if it was woken because its share of the position, or the money for its stop, has changed. */
   readonly isOutOfStep: boolean;
+  /** True if it may get back what it has given up for a close. */
+  readonly hasMadeRoom: boolean;
 }
 
 /** Written out, so that PostgreSQL can use the index `order_groups_live`. */
@@ -37,7 +40,7 @@ const COLUMNS = `
    where (p.account_id, p.group_id) = (g.account_id, g.group_id) and p.is_raised and p.quantity > 0) as "unprotectedQuantity",
   exists (select from group_wakes w where (w.account_id, w.group_id, w.cause) = (g.account_id, g.group_id, 'position')) as "isOutOfStep",
   ${rfc3339('g.cancel_requested_at')} as "cancelRequestedAt", ${rfc3339('g.accepted_at')} as "acceptedAt",
-  ${rfc3339('g.updated_at')} as "updatedAt"`;
+  ${rfc3339('g.updated_at')} as "updatedAt", has_made_room(g) as "hasMadeRoom"`;
 
 /** Only for showing a group, so a plan doesn't read it. */
 const CURRENT_PRICES = `(
@@ -150,9 +153,7 @@ export async function isCancelPublished(queryable: Queryable, key: GroupKey): Pr
 /** Counts the groups that haven't ended, of one account or of all. */
 export async function countLiveGroups(queryable: Queryable, accountId?: string): Promise<number> {
   const row = await firstRow<{ count: number }>(queryable, {
-    text: `
-      select count(*)::integer as "count" from order_groups
-      where ${IS_LIVE} ${accountId === undefined ? '' : 'and account_id = $1::text'}`,
+    text: `select count(*)::integer as "count" from ${remainingGroups(accountId === undefined ? 'true' : 'account_id = $1::text')} g`,
     values: accountId === undefined ? [] : [accountId],
   });
   return row?.count ?? 0;

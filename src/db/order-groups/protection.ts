@@ -7,7 +7,7 @@ import { isolateInTurn } from '../isolation';
 import { takesTurn, TURNS } from '../locks';
 import { storeAttention } from '../orders/attention';
 import { isOfKindThat } from '../orders/group-kinds';
-import { IS_OPEN } from '../orders/open-orders';
+import { cancellingSince, IS_OPEN } from '../orders/open-orders';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { isUnpaused } from '../task-failures';
@@ -19,10 +19,18 @@ import { HELD, LOT, POSITION, REDEFINITIONS } from './situation';
  * Checks that positions have their stops. It reads requests, orders, fills and positions, and nothing that a plan has worked out.
  *
  * A bracket lacks a stop for what it has entered, not closed and not covered. That is excused as far as the account has sold it
- * since, or doesn't hold it. The statement selects what others have bought and sold, and `findGaps` judges it.
+ * since, or doesn't hold it. The statement selects what others have bought and sold, and `findGaps` judges it. What a close has
+ * only reserved is still held.
  */
 
 const IS_CONFIRMED = `o.status in ('NEW', 'PARTIALLY_FILLED')`;
+/** True if a client or an operator has asked for the cancel of an order `o` since the venue last refused one. */
+const IS_ASKED_FOR = `(
+  select type = 'CANCEL_REQUESTED' from order_events
+  where (account_id, client_order_id) = (o.account_id, o.client_order_id)
+    and (type = 'CANCEL_REJECTED' or type = 'CANCEL_REQUESTED' and detail ? 'keyId') order by sequence desc limit 1) is true`;
+/** A stop that Tekil is cancelling may be gone, although that isn't booked. */
+const PROTECTS = `${IS_CONFIRMED} and (${cancellingSince('o')} is null or ${IS_ASKED_FOR})`;
 const UNFILLED = 'greatest(o.quantity - o.cumulative_quantity - coalesce(o.missing_quantity, 0), 0)';
 /** Fills that never come must not cost a stop in silence. */
 const SHOWS_MISSING_FILLS = `'${REASONS.fills_missing}' = any (o.attention || o.further_attention)`;
@@ -47,7 +55,7 @@ const BRACKETS = `
          g.cancel_requested_at, g.${IS_LIVE} as is_live,
          case when is_entering and not i.is_sample then i.min_quantity else 0 end as least_stop,
          entered, stops, own.changed_at, has_open_order, wants_stop, not (wants_stop or has_open_order) as has_left,
-         entered - exited as own,
+         entered - exited as own, announced,
          greatest(entered - exited - announced - case when wants_stop then stops else greatest(stops, profits) end, 0) as lacking
   from (select max(id) as id, account_id, group_id from open_brackets group by account_id, group_id) l
   cross join lateral (select * from order_groups where (account_id, group_id) = (l.account_id, l.group_id) offset 0) g
@@ -55,7 +63,7 @@ const BRACKETS = `
     select least(sum(o.cumulative_quantity) filter (where o.group_role = 'entry'), (g.request ->> 'quantity')::numeric) as entered,
            coalesce(sum(o.cumulative_quantity) filter (where o.group_role <> 'entry'), 0) as exited,
            coalesce(sum(o.missing_quantity) filter (where o.group_role <> 'entry' and ${SHOWS_MISSING_FILLS}), 0) as announced,
-           coalesce(sum(${UNFILLED}) filter (where o.group_role = 'stopLoss' and ${IS_CONFIRMED}), 0) as stops,
+           coalesce(sum(${UNFILLED}) filter (where o.group_role = 'stopLoss' and ${PROTECTS}), 0) as stops,
            coalesce(sum(${UNFILLED}) filter (where o.group_role = 'takeProfit' and ${IS_CONFIRMED}), 0) as profits,
            bool_or(o.group_role = 'entry' and o.${IS_OPEN}) as is_entering, bool_or(o.${IS_OPEN}) as has_open_order,
            max(o.updated_at) as changed_at,
@@ -72,13 +80,14 @@ const POSITIONS = `
   select g.*, booked, held, held - (
     select coalesce(sum(${UNFILLED}), 0) from orders o
     where o.account_id = g.account_id and o.symbol = g.symbol and o.side <> g.side and coalesce(o.venue, 'main') = g.venue
-      and o.stop_price is not null and ${IS_CONFIRMED}) as uncovered
+      and o.stop_price is not null and ${PROTECTS}) as uncovered
   from (
-    select ${POSITION}, sum(own - lacking) filter (where not has_left) as covered,
+    select ${POSITION}, sum(case when has_left then announced else own - lacking end) as covered,
            min(accepted_at) filter (where lacking > 0 and not has_left) as since
     from brackets group by ${POSITION} having bool_or(wants_stop and lacking > 0)
   ) g, cast(case g.side when 'buy' then 1 else -1 end as integer) sign, lateral (
-    select sign * q.quantity as booked, coalesce(${HELD}, sign * q.quantity) as held
+    select sign * q.quantity as booked,
+           coalesce(${HELD} + (reserved_for_closes(g.account_id, g.symbol, g.side, g.venue)).reserved, sign * q.quantity) as held
     from venue_quantities(g.account_id, g.symbol) q where q.venue = g.venue offset 0) q`;
 
 /**
@@ -86,7 +95,8 @@ const POSITIONS = `
  * of them follows a bust, the position is back and was never sold.
  */
 const OUTSIDE_CHANGES = `
-  select ${FILLED_AT}, f.position_sequence, f.effective_quantity * case f.side when p.side then 1 else -1 end, 'any', false
+  select ${FILLED_AT}, f.position_sequence, f.effective_quantity * case f.side when p.side then 1 else -1 end, 'any', false,
+         case f.side when p.side then f.booked_at else close_accepted_at(f.account_id, f.client_order_id) end
   from fills f, lateral (
     select accepted_at, venue, group_role from orders where (account_id, client_order_id) = (f.account_id, f.client_order_id) offset 0) o
   where (f.account_id, f.symbol) = (p.account_id, p.symbol) and coalesce(o.venue, 'main') = p.venue
@@ -94,18 +104,19 @@ const OUTSIDE_CHANGES = `
       select position_sequence from fills where (account_id, symbol) = (p.account_id, p.symbol) and booked_at < p.since
       order by position_sequence desc limit 1), -1)
   union all
-  select at, sequence, change, 'any', is_bust from busted_purchases(p.account_id, p.symbol, p.side, p.venue, p.since)
+  select at, sequence, change, 'any', is_bust, null from busted_purchases(p.account_id, p.symbol, p.side, p.venue, p.since)
   union all
-  select *, 'any', false from changes_beside_fills(p.account_id, p.symbol, p.side, p.venue, p.since)
+  select *, 'any', false, null from changes_beside_fills(p.account_id, p.symbol, p.side, p.venue, p.since)
   union all
   -- A bracket without an entry takes its quantity when it is accepted.
-  select b.accepted_at, null, -(b.request ->> 'quantity')::numeric, null, false from order_groups b
+  select b.accepted_at, null, -(b.request ->> 'quantity')::numeric, null, false, null from order_groups b
   where (b.account_id, b.symbol, b.side, b.venue) = (p.account_id, p.symbol, p.side, p.venue)
     and ${isOfKindThat('b.request', 'hasExits')} and not b.request ? 'entry'
     and b.accepted_at >= p.since and (select bool_or(o.status <> 'REFUSED') from orders o where ${OF_BRACKET})
   union all
   -- What other sells of a cash account have reserved.
-  select 'infinity', null, p.held - p.booked + unbooked_fees(p.account_id, p.symbol, p.side), null, false`;
+  select 'infinity', null, p.held - p.booked + case p.side when 'buy' then unbooked_fees_at(p.account_id, p.symbol, p.venue) else 0 end,
+         null, false, null`;
 
 /** When the exits of a bracket `b` last got their quantity. */
 const SIZED_AT = `(
@@ -119,19 +130,19 @@ const SIZED_AT = `(
  * the position was gone. The fills that never got an exit count like other purchases.
  */
 const OWN_CHANGE = `
-  (select ${FILLED_AT}, f.position_sequence, b.lacking from orders o, lateral (
+  (select ${FILLED_AT}, f.position_sequence, b.lacking, f.booked_at from orders o, lateral (
      select * from fills where (account_id, client_order_id) = (o.account_id, o.client_order_id) offset 0) f
    where not b.has_left and b.has_entry and ${OF_BRACKET} and o.group_role = 'entry' and f.effective_quantity > 0 order by 1, 2 limit 1)
   union all
-  select b.accepted_at, null, b.lacking where not b.has_left and not b.has_entry
+  select b.accepted_at, null, b.lacking, null where not b.has_left and not b.has_entry
   union all
   (select least(ended_at, b.cancel_requested_at), null,
           case when o.status <> 'CANCELLED' or ended_at > b.cancel_requested_at or is_cancelled_exit(o)
-            then least(${UNFILLED}, b.own) else 0 end
+            then least(${UNFILLED}, b.own) else 0 end, null
    from orders o, lateral (select coalesce(${ENDED_AT}, o.accepted_at) as ended_at offset 0) e
    where b.has_left and ${OF_BRACKET} and o.group_role <> 'entry' order by ended_at desc limit 1)
   union all
-  select ${FILLED_AT}, f.position_sequence, f.effective_quantity from orders o, lateral (
+  select ${FILLED_AT}, f.position_sequence, f.effective_quantity, f.booked_at from orders o, lateral (
     select * from fills where (account_id, client_order_id) = (o.account_id, o.client_order_id) offset 0) f
   where b.has_left and ${OF_BRACKET} and o.group_role = 'entry' and f.booked_at > coalesce(${SIZED_AT}, '-infinity')`;
 
@@ -144,18 +155,19 @@ const UNCOVERED = `
          json_build_object(
            'held', trim_scale(rest)::text,
            'groupIds', coalesce(json_agg(group_id ${IN_SEQUENCE}) filter (where group_id is not null), '[]'),
-           'moves', json_agg(position_move(change, group_id, change, origin, is_bust) ${IN_SEQUENCE})) as "history"
+           'moves', json_agg(dated_move(position_move(change, group_id, change, origin, is_bust), change, known_at) ${IN_SEQUENCE})
+         ) as "history"
   from (
     select ${POSITION}, held - covered as rest, uncovered, c.*, null as group_id, null::json as bracket
-    from positions p, lateral (${OUTSIDE_CHANGES}) c (at, sequence, change, origin, is_bust) where uncovered > 0
+    from positions p, lateral (${OUTSIDE_CHANGES}) c (at, sequence, change, origin, is_bust, known_at) where uncovered > 0
     union all
-    select ${POSITION}, held - covered, uncovered, c.*, case when sequence is not null then 'any' end, false,
+    select ${POSITION}, held - covered, uncovered, at, sequence, change, case when sequence is not null then 'any' end, false, known_at,
            case when not has_left then group_id end,
            case when wants_stop then json_build_object(
              'groupId', group_id, 'entered', entered::text, 'stops', stops::text, 'lacking', lacking::text, 'lot', lot::text,
              'leastStop', least_stop::text) end
     from (select * from brackets join positions using (${POSITION}) where uncovered > 0 and lacking > 0 offset 0) b,
-    lateral (${OWN_CHANGE}) c (at, sequence, change)
+    lateral (${OWN_CHANGE}) c (at, sequence, change, known_at)
   ) moves group by ${POSITION}, rest, uncovered`;
 
 /**

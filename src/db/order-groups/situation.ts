@@ -4,20 +4,24 @@ import type { DeadlineRules } from '../../domain/deadlines';
 import { ZERO } from '../../domain/decimal';
 import { needsRoom } from '../../domain/order-groups/bracket';
 import { inSequence, OWN_REPLACEMENT, type Child } from '../../domain/order-groups/children';
-import { needsKept, quantitiesOf } from '../../domain/order-groups/open-quantity';
+import { heldDuringClose, needsKept, quantitiesOf } from '../../domain/order-groups/open-quantity';
+import { sharePosition, type PositionHistory } from '../../domain/order-groups/shares';
 import { incrementsOf, type KnownIncrements, type Situation } from '../../domain/order-groups/situation';
 import type { Route } from '../../domain/venue';
 import { PROFIT_ROOM } from '../closes/exit-room';
-import { IS_OPEN } from '../orders/open-orders';
+import { cancellingSince, IS_OPEN } from '../orders/open-orders';
 import { ROUTE } from '../orders/orders';
 import { firstRow, type Queryable } from '../pool';
 import { reportsWait } from '../orders/backlogs';
 import { IS_LIVE, type GroupRow } from './groups';
 import { isStopUnfunded } from './unfunded';
-import { findKept, IS_CHECKED, lockRoom } from './unreserved';
+import { findKept, HISTORY, IS_CHECKED, lockRoom } from './unreserved';
 
 /** What the account of a group `g` holds on its side at its venue, as SQL. Null while that is in doubt. */
 export const HELD = 'held_for_exits(g.account_id, g.symbol, g.side, g.venue)';
+
+/** The part of `HELD` that exits have sold, and whose fills are missing, as SQL. */
+export const ANNOUNCED = `(select coalesce(sum(quantity), 0) from announced_of_exits(g.account_id, g.symbol, g.side, g.venue))`;
 
 /** The columns of `order_groups` that name a position, as SQL. */
 export const POSITION = 'account_id, symbol, side, venue';
@@ -69,6 +73,7 @@ const CHILD = `json_build_object(
   'placedAtMs', ${millisecondsOf('o.accepted_at')}, 'changedAtMs', ${millisecondsOf('o.updated_at')}, 'route', ${ROUTE},
   'quote', o.quote_evidence ->> case g.side when 'buy' then 'ask' else 'bid' end,
   'cancelRejections', o.cancel_rejections, 'unansweredCancels', o.unanswered_cancels, 'isCancelPending', o.cancel_requested_at is not null,
+  'cancellingSinceMs', ${millisecondsOf(cancellingSince('o'))},
   'isCancelledOnRequest', case when o.${IS_OPEN} then false else is_cancelled_exit(o) end,
   'replacement', ${latestReplacement('true')}, 'resizing', ${latestReplacement('r.quantity is not null')},
   'unmovedSinceMs', case when g.request -> 'stopLoss' ? 'trailingDistance' then ${UNMOVED_SINCE} end)`;
@@ -86,6 +91,15 @@ const CLAIMED_BY_OLDER = `(
 
 /** True if fees in the base currency have made `held` smaller than the position. Exits for the whole entry may then be too large. */
 const LACKS_FEES = `held < (select q.quantity from venue_quantities(g.account_id, g.symbol) q where q.venue = g.venue)`;
+
+const CLOSING_SINCE = 'closing_since(g.account_id, g.symbol, g.side, g.venue)';
+
+/** The history of a position that has grown since its close was accepted. Otherwise null. */
+const HISTORY_OF_CLOSE = `(
+  select ${HISTORY} from ${CLOSING_SINCE} since where case when since is not null then exists (
+    select from fills f where (f.account_id, f.symbol, f.side) = (g.account_id, g.symbol, g.side) and f.position_sequence > coalesce((
+      select position_sequence from fills where (account_id, symbol) = (g.account_id, g.symbol) and booked_at < since
+      order by position_sequence desc limit 1), -1)) end)`;
 
 export type StoredChild = Child & {
   readonly id: string;
@@ -107,6 +121,8 @@ interface Row extends Pick<
   'children' | 'held' | 'areReportsWaiting' | 'isChecked' | 'isOutdated' | 'isTrading' | 'hasMargin' | 'nowMs'
 > {
   readonly instrument: KnownIncrements | null;
+  readonly history: PositionHistory | null;
+  readonly isClosing: boolean;
   readonly profitRoom: string | null;
 }
 
@@ -125,9 +141,9 @@ export async function readSituation(
     text: `
       select (select coalesce(json_agg(${CHILD}), '[]') from orders o
               where o.account_id = g.account_id and o.group_id = g.group_id) as "children",
-             trim_scale(held - case when held > 0 and ($4::boolean or ${LACKS_FEES})
+             trim_scale(held - ${ANNOUNCED} - case when held > 0 and ($4::boolean or ${LACKS_FEES})
                                  then ${CLAIMED_BY_OLDER} else 0 end)::text as "held",
-             ${IS_CHECKED} as "isChecked", ${PROFIT_ROOM} as "profitRoom",
+             ${IS_CHECKED} as "isChecked", ${HISTORY_OF_CLOSE} as "history", ${CLOSING_SINCE} is not null as "isClosing", ${PROFIT_ROOM} as "profitRoom",
              (select margin_currency from trading_rules where account_id = g.account_id and symbol = '') is not null as "hasMargin",
              ${reportsWait('g.venue', 'now()')} as "areReportsWaiting",
              exists (select from ${REDEFINITIONS} r
@@ -143,10 +159,13 @@ export async function readSituation(
     ],
   });
   assert(row !== undefined, 'groups are never deleted');
-  const { instrument, ...facts } = row;
+  const { instrument, history, isClosing, ...facts } = row;
+  const share = history === null ? undefined : sharePosition(history).get(request.groupId);
   const children = inSequence(row.children);
   return completed(queryable, isOutOfStep, {
     ...facts,
+    held: heldDuringClose(row.held, share),
+    wasToReturn: group.hasMadeRoom && !isClosing,
     request,
     children,
     acceptedAtMs: Date.parse(group.acceptedAt),

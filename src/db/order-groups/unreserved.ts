@@ -2,6 +2,7 @@ import { assert } from '../../domain/assert';
 import type { GroupKey } from '../../domain/order-groups/group';
 import { sharePosition, type PositionHistory } from '../../domain/order-groups/shares';
 import { exclusive, LOCKS } from '../locks';
+import { IS_SALE } from '../orders/close-link';
 import { firstRow, type Queryable } from '../pool';
 
 /** What a bracket has to know before its exits take a quantity that they had given up. */
@@ -26,16 +27,17 @@ export const IS_CHECKED = `exists (select from trading_rules t where t.account_i
 
 /**
  * What the orders `o` that meet a condition will close of the position of a group `g`, as SQL. With the cash check, every order on the
- * side of the exits counts. Without it, only those count that protect the position as well.
+ * side of the exits counts. Without it, only those count that protect the position as well, or must not reverse it.
  * It leaves out the announced sales, which `held_for_exits` has taken off.
  */
 export function takenByExits(condition: string): string {
   return `(
-    select coalesce(sum(c.quantity - coalesce(announced.quantity, 0)), 0) from commitments(g.account_id) c
+    select coalesce(sum(greatest(c.quantity - coalesce(announced.quantity, 0), 0)), 0) from commitments(g.account_id) c
     left join announced_sales(g.account_id, g.symbol, g.side, g.venue) announced on announced.order_id = c.order_id
-    left join lateral (select id, group_id, group_role, stop_price from orders where id = c.order_id offset 0) o on true
+    left join lateral (select * from orders where id = c.order_id offset 0) o on true
     where (c.symbol, c.venue) = (g.symbol, g.venue) and c.side <> g.side and ${condition}
-      and (o.id is null or o.stop_price is not null or o.group_role = 'takeProfit' or ${IS_CHECKED}))`;
+      and (o.id is null or o.stop_price is not null or o.group_role = 'takeProfit' or ${IS_CHECKED}
+           or o.reduce_only and not o.closes_out and not ${IS_SALE}))`;
 }
 
 /** Finds `Situation.room`, which no other order can take until the transaction ends. */

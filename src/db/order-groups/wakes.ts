@@ -15,7 +15,7 @@ import { allRows, firstRow, growingPause, type Queryable } from '../pool';
 import type { FailureKey } from '../task-failures';
 import { BLOCKED_VENUES } from '../orders/planned-commands';
 import { HAS_EXITS, IS_LIVE, IS_PLANNED } from './groups';
-import { HELD, IS_TRADING, LOT, POSITION, REDEFINITIONS } from './situation';
+import { ANNOUNCED, HELD, IS_TRADING, LOT, POSITION, REDEFINITIONS } from './situation';
 import { unfundedStops } from './unfunded';
 import { HISTORY, IS_CHECKED, RELEASED, takenByExits } from './unreserved';
 
@@ -174,11 +174,7 @@ async function wakeForPosition(queryable: Queryable, keys: readonly GroupKey[]):
   });
 }
 
-/** The part of the booked position that a bracket has. That still contains what its exits have only announced. */
-const OPEN = `trim_scale((g.progress ->> 'openQuantity')::numeric + (
-  select coalesce(sum(missing_quantity), 0)
-  from (select * from orders where account_id = g.account_id and missing_quantity is not null offset 0) o
-  where o.group_id = g.group_id and o.group_role <> 'entry'))::text`;
+const OPEN = `g.progress ->> 'openQuantity'`;
 
 /** Wakes the brackets whose share of a position has become too small, and the groups whose position was split or renamed. */
 export async function wakeByPositions(queryable: Queryable): Promise<void> {
@@ -189,7 +185,8 @@ export async function wakeByPositions(queryable: Queryable): Promise<void> {
   const positions = await allRows<FailureKey & { held: string; brackets: PlannedBracket[] }>(queryable, {
     text: `
       with outdated as (${wakingOnce('position', outdated)}), positions as materialized (
-        select ${POSITION}, sum((${OPEN})::numeric) as open, ${HELD} as held from order_groups g where ${isOpen} group by ${POSITION}
+        select ${POSITION}, sum((${OPEN})::numeric) as open, ${HELD} - ${ANNOUNCED} as held
+        from order_groups g where ${isOpen} group by ${POSITION}
       )
       select account_id as "accountId", symbol as "item", trim_scale(held)::text as "held", (
         select json_agg(json_build_object(
@@ -235,7 +232,8 @@ function listSparePositions(queryable: Queryable): Promise<SparePosition[]> {
         from watched_brackets() g where ${IS_PLANNED} and g.status <> 'CANCELLED'
         group by ${POSITION} having bool_or(${RELEASED} <> '0')
       ), spare as materialized (
-        select account_id, symbol, shrunk, ${IS_CHECKED} as is_checked, ${HISTORY} as history from positions g where ${HELD} > claimed
+        select account_id, symbol, shrunk, ${IS_CHECKED} as is_checked, ${HISTORY} as history
+        from positions g where ${HELD} - ${ANNOUNCED} > claimed
       )
       select account_id as "accountId", symbol as "item", history as "history", (
         select json_agg(json_build_object(

@@ -93,8 +93,8 @@ function listRanges(
       select trim_scale(nullif(up_to, 'Infinity'))::text as "upTo",
              coalesce((select refusal from instrument where up_to > most), route -> 'refusal', check_order(
                $1::text, $2::text, $3::text, null, $4::numeric, $5::numeric, $6::numeric, quotes => $7::jsonb,
-               closable => (route ->> 'closable')::numeric, is_limit => true, terms => commission_terms($1::text, $2::text),
-               spread => $8::numeric)) as "limit"
+               closable => closable_beside_brackets($1::text, $2::text, $3::text, route), is_limit => true,
+               terms => commission_terms($1::text, $2::text), spread => $8::numeric)) as "limit"
       from ends, route_order($1::text, $2::text, $3::text, up_to, false, null) as route
       where up_to > 0 order by up_to`,
     values: [accountId, symbol, side, price, quotePrice, unitValue, JSON.stringify(otherQuotes), spread],

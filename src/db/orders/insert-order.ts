@@ -66,6 +66,11 @@ const INSERT_ORDER = withNamedParameters({
              then nullif(coalesce(@earlierCommission::jsonb, commission_terms(@accountId::text, @symbol::text, @groupId::text)), 'null')
            end as terms
     from time
+  ), limited as materialized (
+    select *, case when @isUndecided::boolean and not @isClosing::boolean
+                then closable_beside_brackets(@accountId::text, @symbol::text, @side::text, route)
+                else (route ->> 'closable')::numeric end as closable
+    from routed
   ), verdict as materialized (
     select now, terms,
            coalesce(route ->> 'venue', @earlierVenue::text) as venue,
@@ -77,15 +82,14 @@ const INSERT_ORDER = withNamedParameters({
                  then check_stop_order(@symbol::text, @orderType::text, @stopPrice::numeric) end,
                check_order(@accountId::text, @symbol::text, @side::text, @quantity::numeric,
                            coalesce(@limitPrice::numeric, @stopPrice::numeric), @quotePrice::numeric, @unitValue::numeric,
-                           quotes => @otherQuotes::jsonb, closable => (route ->> 'closable')::numeric,
+                           quotes => @otherQuotes::jsonb, closable => closable,
                            is_limit => @limitPrice::numeric is not null, terms => terms, is_reduce_only => @reduceOnly::boolean,
                            stop_price => @stopPrice::numeric, spread => @spread::numeric),
                route -> 'refusal',
                case when @mustReduce::boolean
-                 then check_reduce_only(@accountId::text, @symbol::text, @side::text, @quantity::numeric,
-                                        (route ->> 'closable')::numeric) end)
+                 then check_reduce_only(@accountId::text, @symbol::text, @side::text, @quantity::numeric, closable) end)
            end as broken_rule
-    from routed
+    from limited
   ), key as (
     insert into idempotency_keys
       (account_id, client_order_id, request_hash, request_id, status_code, answer, created_at, received_at)
@@ -186,6 +190,7 @@ function requestValues(request: Linked<OrderRequest>): Record<string, unknown> {
     groupId,
     role,
     closeOut,
+    isClosing: closeOut || request.close !== undefined,
   };
 }
 

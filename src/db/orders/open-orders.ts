@@ -2,8 +2,10 @@ import type { OpenOrderCount, OpenOrderScope } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
 import { REASONS } from '../../domain/attention';
 import type { OrderKey } from '../../domain/order';
+import { MAX_CANCEL_ATTEMPTS } from '../../domain/order-progress';
 import { MAIN_VENUE } from '../../domain/venue';
 import { isOfKindThat } from './group-kinds';
+import { remainingGroups } from '../order-groups/made-room';
 import { IS_OPEN } from '../order-status';
 import { allRows, firstRow, type Queryable } from '../pool';
 import { IS_SALE } from './close-link';
@@ -20,6 +22,11 @@ export { IS_OPEN };
 
 /** True for an order that has ended, and whose cancel is sent all the same. See `isCancellable`. */
 export const MAY_BE_LIVE = `attention = '${REASONS.may_be_live}'`;
+
+/** Since when a cancel of an open order has had no answer, as SQL. Null if there is none. One that was given up is long overdue. */
+export function cancellingSince(order: string): string {
+  return `coalesce(${order}.cancel_requested_at, case when ${order}.unanswered_cancels >= ${MAX_CANCEL_ATTEMPTS} then ${order}.accepted_at end)`;
+}
 
 const COUNTED_SYMBOL = 'counted_symbol(o.account_id, o.client_order_id, o.symbol)';
 
@@ -119,16 +126,20 @@ export async function countOpenOrders(queryable: Queryable, scope: OpenOrderScop
   return row;
 }
 
+/** A sweep marks such a bracket, so a request that has ended isn't judged again. */
+const HAS_MADE_ROOM = `(m.ended_at is null and has_made_room(g))`;
+
 /**
  * True if the row `m` of `mass_cancels` names the side of the exits of a bracket `g` that had a position by then. Cancelling its orders
  * one by one would miss an exit that is still to be placed. An entry ends with its stop loss, but without one it has to go on.
  */
 const REACHES_EXITS = `
-  m.scope ->> 'side' <> g.side and g.status <> 'DONE' and (not g.request ? 'entry' or exists (
+  m.scope ->> 'side' <> g.side and (g.status <> 'DONE' or ${HAS_MADE_ROOM}) and (not g.request ? 'entry' or exists (
     select from orders o join fills f using (account_id, client_order_id)
     where (o.account_id, o.group_id, o.group_role) = (g.account_id, g.group_id, 'entry')
       and f.booked_at < ${REACH} and (g.request ? 'stopLoss' or not o.${IS_OPEN})
-    having sum(f.effective_quantity) > (g.progress #>> '{state,released}')::numeric))`;
+    having sum(f.effective_quantity) > (g.progress #>> '{state,released}')::numeric
+        or sum(f.effective_quantity) > 0 and ${HAS_MADE_ROOM}))`;
 
 /**
  * True if the row `m` of `mass_cancels` concerns the row `g` of `order_groups`. If it spares a bracket, the orders of that are treated
@@ -168,9 +179,8 @@ export async function cancelOpenGroups(
   const row = await firstRow<{ isDone: boolean }>(queryable, {
     text: `
       with wanted as materialized (
-        select g.id from mass_cancels m, order_groups g
-        where m.id = $1::bigint and ($2::text is null or g.account_id = $2::text)
-          and g.status in ('WAITING', 'OPEN') and g.cancel_requested_at is null and ${REACHES_GROUP}
+        select g.id from mass_cancels m, ${remainingGroups('($2::text is null or account_id = $2::text)')} g
+        where m.id = $1::bigint and g.cancel_requested_at is null and ${REACHES_GROUP}
       ), cancelled as (
         update order_groups set cancel_requested_at = coalesce(cancel_requested_at, clock_timestamp())
         where id = any (array(select id from order_groups where id = any (array(select id from wanted)) for update skip locked))

@@ -225,7 +225,9 @@ const CHECK_REPLACEMENT = withNamedParameters({
                then check_stop_order(@symbol::text, @orderType::text, @stopPrice::numeric) end,
              check_order(@accountId::text, @symbol::text, @side::text, @quantity::numeric, @price::numeric, @quotePrice::numeric,
                          @unitValue::numeric, @replacedId::text, @filledQuantity::numeric, @otherQuotes::jsonb,
-                         (route ->> 'closable')::numeric, is_limit => @orderType::text = 'limit',
+                         closable_beside_brackets(@accountId::text, @symbol::text, @side::text, route, @replacedId::text,
+                                                  @filledQuantity::numeric),
+                         is_limit => @orderType::text = 'limit',
                          terms => (select commission from orders
                                    where account_id = @accountId::text and client_order_id = @clientOrderId::text),
                          stop_price => @stopPrice::numeric, spread => @spread::numeric),

@@ -27,6 +27,8 @@ interface Bracket extends Quantities {
 
 /** Nothing wakes a bracket when the orders end that have taken the place of its exits. */
 const ROOM_PAUSE_MS = 10_000;
+/** A stop counts as protection for this long after its cancel, so that a prompt answer adds no event. */
+const CANCEL_ANSWER_MS = 5_000;
 
 export function planBracket(situation: Situation): Plan {
   const bracket = bracketOf(situation);
@@ -42,13 +44,15 @@ export function planBracket(situation: Situation): Plan {
     .flatMap(({ steps }) => steps)
     .filter((step) => step.do === 'place' || !filled.has(step.clientOrderId));
   const status = statusOf(bracket, situation.children);
+  const protecting = protectingOrders(stopOf(exits), situation.nowMs);
   const doubts = doubtsAbout(situation);
   const times = mayGrow ? plans.map(({ wakeAtMs }) => wakeAtMs) : [situation.nowMs + ROOM_PAUSE_MS];
   return {
     status,
     filledQuantity: decimalText(filledBy(entry === undefined ? [] : [entry])),
     openQuantity: decimalText(open),
-    protectedQuantity: decimalText(protectedBy(stopOf(exits))),
+    protectedQuantity: decimalText(largest(unfilledBy(protecting), ZERO)),
+    protectedUntilMs: earliest(protecting.map(doubtTime)),
     attention: [...attentionOf(bracket), ...(isLive(status) ? doubts.attention : [])],
     state: {
       ...situation.before.state,
@@ -56,7 +60,7 @@ export function planBracket(situation: Situation): Plan {
       cancelled: ownCancels(situation, exits, exitSteps),
     },
     steps: [...exitSteps, ...cancelling(entry !== undefined && endsEntry(bracket) ? [entry] : [])],
-    claimedQuantity: decimalText(claimOf(bracket)),
+    claimedQuantity: decimalText(claims(bracket) ? largest(open, ZERO) : ZERO),
     nextStep: NEXT_STEPS[status],
     wakeAtMs: earliest([...times, doubts.wakeAtMs]),
     wakePrice: plans[0]?.wakePrice,
@@ -110,16 +114,14 @@ function stopOf(exits: readonly Exit[]): Exit | undefined {
   return exits.find(({ role }) => role === 'stopLoss');
 }
 
-function protectedBy(stop: Exit | undefined): Decimal {
-  if (stop === undefined) return ZERO;
-  return largest(unfilledBy([...stop.parts, ...stop.orders.slice(-1).filter(isWorking)]), ZERO);
+/** The stops that the venue has confirmed, and isn't likely to have cancelled. */
+function protectingOrders(stop: Exit | undefined, nowMs: number): Child[] {
+  const working = stop === undefined ? [] : [...stop.parts, ...stop.orders.slice(-1).filter(isWorking)];
+  return working.filter((order) => nowMs < (doubtTime(order) ?? Infinity));
 }
 
-/** The booked position still contains what the exits have only announced. */
-function claimOf(bracket: Bracket): Decimal {
-  const { exits, exited, open } = bracket;
-  const announced = exited.minus(filledBy(exits.flatMap(({ orders }) => orders)));
-  return claims(bracket) ? largest(open.plus(announced), ZERO) : announced;
+function doubtTime({ cancellingSinceMs }: Child): number | undefined {
+  return cancellingSinceMs === null ? undefined : cancellingSinceMs + CANCEL_ANSWER_MS;
 }
 
 /** A bracket without a working or coming exit leaves its position to younger groups. */
@@ -130,10 +132,19 @@ function claims({ exits, mayGrow }: Bracket): boolean {
 }
 
 /** The take profit follows the venue's answer to the stop, so that a venue which takes only one of them has the stop. */
-function mayPlace({ increments }: Situation, { entry, exits, open }: Bracket, { role }: Exit): boolean {
+function mayPlace(
+  { increments, nowMs }: Situation,
+  { entry, exits, open }: Bracket,
+  { role }: Exit,
+): boolean {
   if (entry !== undefined && isOpen(entry) && open.lt(increments.minQuantity)) return false;
   const stop = stopOf(exits);
-  return role === 'stopLoss' || stop === undefined || isRefused(stop) || protectedBy(stop).gt(ZERO);
+  return (
+    role === 'stopLoss' ||
+    stop === undefined ||
+    isRefused(stop) ||
+    unfilledBy(protectingOrders(stop, nowMs)).gt(ZERO)
+  );
 }
 
 /** The position must not grow once it is being closed, or without its stop. */

@@ -23,6 +23,8 @@ export interface Child {
   readonly cancelRejections: number;
   readonly unansweredCancels: number;
   readonly isCancelPending: boolean;
+  /** Since when a cancel has had no answer, also one that Tekil has given up. Null if there is none. */
+  readonly cancellingSinceMs: number | null;
   /** True if it has ended because a client or an operator has asked for that. */
   readonly isCancelledOnRequest: boolean;
   /** The latest replacement that was sent. */

@@ -1,6 +1,7 @@
-import { decimal, largest, roundDownTo, smallest, ZERO, type Decimal } from '../decimal';
+import { decimal, decimalText, largest, roundDownTo, smallest, ZERO, type Decimal } from '../decimal';
 import { filledBy, tradedBy, type Child } from './children';
 import { isExit } from './group';
+import type { Share } from './shares';
 import type { Situation } from './situation';
 
 /** What a bracket has to close: what it has entered, less what its exits and anything else have closed. */
@@ -42,8 +43,14 @@ export function needsKept(situation: Situation): boolean {
   );
 }
 
+/** Corrects `Situation.held` after a purchase during a close, when the size of the position doesn't tell whose part is being sold. */
+export function heldDuringClose(held: string | null, share: Share | undefined): string | null {
+  if (held === null || share === undefined) return held;
+  return share.isTakenByClose ? share.kept : decimalText(largest(decimal(held), decimal(share.kept)));
+}
+
 function lackingNow(situation: Situation, held: string): Decimal {
-  const own = enteredBy(situation).minus(filledBy(exitOrdersOf(situation)));
+  const own = enteredBy(situation).minus(tradedBy(exitOrdersOf(situation)));
   return smallest(lacking(situation, largest(decimal(held), ZERO)), largest(own, ZERO));
 }
 
@@ -53,7 +60,7 @@ function lackingNow(situation: Situation, held: string): Decimal {
  */
 function lacking(situation: Situation, left: Decimal): Decimal {
   const entered = enteredBy(situation);
-  const total = left.plus(filledBy(exitOrdersOf(situation)));
+  const total = left.plus(tradedBy(exitOrdersOf(situation)));
   return entered.lte(total) ? ZERO : entered.minus(roundDownTo(total, situation.increments.lotSize));
 }
 

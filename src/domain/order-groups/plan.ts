@@ -23,27 +23,32 @@ export function findGroupFaults(request: GroupRequest, market: Market): GroupFau
 
 /** Decides what a group does next. Once its steps are stored, planning again changes nothing. */
 export function planGroup(situation: Situation): Plan {
-  const { request, children, before, isCancelRequested, isOutdated } = situation;
+  const { request, children, before, isCancelRequested } = situation;
   if (children[0]?.status === 'REFUSED')
     return { ...firstProgress(request), status: 'REFUSED', openQuantity: '0', steps: [] };
   const plan = kindOf(request).plan(situation);
-  const interruption =
-    before.state.interruption ??
-    (isOutdated && isLive(plan.status) && !isCancelRequested ? REASONS.group_outdated : undefined);
+  const interruption = before.state.interruption ?? findInterruption(situation, plan);
   const isCancelled = isCancelRequested || interruption !== undefined;
   return withQuestions(situation, isCancelled ? cancelled(situation, plan, interruption) : plan);
 }
 
+function findInterruption(situation: Situation, { status }: Plan): string | undefined {
+  const { isOutdated, isCancelRequested, wasToReturn = false } = situation;
+  return isOutdated && (isLive(status) || wasToReturn) && !isCancelRequested
+    ? REASONS.group_outdated
+    : undefined;
+}
+
 /** A cancelled group places nothing any more, and leaves its position as it is. One that was done stays so, even after a bust. */
 function cancelled({ children, before }: Situation, plan: Plan, interruption: string | undefined): Plan {
-  const { filledQuantity, openQuantity, protectedQuantity } = plan;
+  const { filledQuantity, openQuantity, protectedQuantity, protectedUntilMs } = plan;
   const wasDone = before.status === 'DONE' && interruption === undefined;
   const hasEnded = !children.some(isOpen) || before.status === 'CANCELLED' || wasDone;
   const endStatus = wasDone ? 'DONE' : 'CANCELLED';
   const liveStatus = plan.status === 'WAITING' ? 'WAITING' : 'OPEN';
   const overclosed = plan.attention.filter((reason) => reason === REASONS.overclosed);
   return {
-    ...{ filledQuantity, openQuantity, protectedQuantity },
+    ...{ filledQuantity, openQuantity, protectedQuantity, protectedUntilMs },
     status: hasEnded ? endStatus : liveStatus,
     attention: interruption === undefined ? overclosed : [interruption, ...overclosed],
     state: { ...plan.state, ...(interruption === undefined ? {} : { interruption }) },
@@ -79,6 +84,6 @@ function withQuestions({ children, before, nowMs, areReportsWaiting }: Situation
     attention: isUnanswered ? withReasons(plan.attention, REASONS.total_unknown) : plan.attention,
     state: { ...plan.state, questions },
     steps,
-    wakeAtMs: earliest([plan.wakeAtMs, ...times]),
+    wakeAtMs: earliest([plan.wakeAtMs, plan.protectedUntilMs, ...times]),
   };
 }

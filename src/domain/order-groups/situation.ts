@@ -25,11 +25,13 @@ export interface Situation {
   readonly isCancelRequested: boolean;
   /** True if a split or a symbol change has made the group's quantities and prices wrong. */
   readonly isOutdated: boolean;
+  /** True if a close has ended without selling all that the bracket had given up for it. */
+  readonly wasToReturn?: boolean;
   /** In sequence. */
   readonly children: readonly Child[];
   /**
    * What the account holds on the group's side at its venue, less what older groups have to close if the group is out of step or
-   * fees are missing. Null while a booking that a restore has lost waits for a decision.
+   * fees are missing. Announced fills count as sold. Null while a booking that a restore has lost waits for a decision.
    */
   readonly held: string | null;
   /** What the account has held of the group's position without a break, by the corrected books. Present if `needsKept`, and it is out of step or has less than nothing open. */
@@ -75,6 +77,8 @@ export interface Plan extends GroupProgress {
   readonly nextStep?: string | undefined;
   /** When to plan again, if nothing happens before. */
   readonly wakeAtMs?: number | undefined;
+  /** When `protectedQuantity` changes, unless the venue answers. It also counts for a cancelled group. */
+  readonly protectedUntilMs?: number | undefined;
   /** The price from which a trailing stop moves: the bid of a long position, the ask of a short one. */
   readonly wakePrice?: string | undefined;
 }
