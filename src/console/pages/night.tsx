@@ -12,6 +12,7 @@ import { Card, Data, FundsHint, Title } from '../parts';
 import { ShortTable } from '../rows';
 import { DataTable } from '../table';
 import { nightTasks } from '../tasks';
+import type { Schemas } from '../schemas';
 import { namesText } from '../words';
 
 export function NightPage(): ReactElement | null {
@@ -52,6 +53,36 @@ function Unpriced(): ReactElement {
   );
 }
 
+function Remarks({
+  withoutRate,
+  financedTwice,
+  unrevised,
+  unconverted = [],
+  doubtfulPrices = [],
+}: Omit<Schemas['Night'], 'prices' | 'totals'>): ReactElement {
+  return (
+    <>
+      {Object.entries({
+        'Held without a swap rate': withoutRate.map((symbol) => ({ symbol })),
+        'Doubtful closing prices': doubtfulPrices,
+        'Financed by a venue as well': financedTwice,
+        'Changed too late to be revised': unrevised,
+        'Plans that convert nothing': unconverted.map(({ plan, neededDecimals }) => ({
+          plan,
+          cause: `(needs ${neededDecimals} decimals)`,
+        })),
+      }).map(
+        ([text, rows]) =>
+          rows.length > 0 && (
+            <p key={text} className="late">
+              {text}: {namesText(rows.map((row) => Object.values(row).join(' ')))}.
+            </p>
+          ),
+      )}
+    </>
+  );
+}
+
 function Night({ day }: { readonly day: string }): ReactElement {
   const night = useLive(
     ['night', day],
@@ -62,7 +93,7 @@ function Night({ day }: { readonly day: string }): ReactElement {
 
   return (
     <Data of={night}>
-      {({ prices, totals, withoutRate, financedTwice, unrevised, unconverted = [], doubtfulPrices = [] }) => (
+      {({ prices, totals, ...remarks }) => (
         <>
           <Card title={`Closing prices of ${day}`} size={7}>
             <DataTable
@@ -101,23 +132,7 @@ function Night({ day }: { readonly day: string }): ReactElement {
                 ...(['swaps', 'conversionFees', 'converted'] as const).map((part) => moneyColumn(part)),
               ]}
             />
-            {Object.entries({
-              'Held without a swap rate': withoutRate.map((symbol) => ({ symbol })),
-              'Doubtful closing prices': doubtfulPrices,
-              'Financed by a venue as well': financedTwice,
-              'Changed too late to be revised': unrevised,
-              'Plans that convert nothing': unconverted.map(({ plan, neededDecimals }) => ({
-                plan,
-                cause: `(needs ${neededDecimals} decimals)`,
-              })),
-            }).map(
-              ([text, rows]) =>
-                rows.length > 0 && (
-                  <p key={text} className="late">
-                    {text}: {namesText(rows.map((row) => Object.values(row).join(' ')))}.
-                  </p>
-                ),
-            )}
+            <Remarks {...remarks} />
           </Card>
         </>
       )}
