@@ -25,6 +25,9 @@ const SYMBOL_NAMES = [
 /** What a table has in the place of a plan. */
 const NO_PLAN = /^(?:|-|all(?: plans)?)$/i;
 const FRIDAY = 5;
+/** A spreadsheet saves a date without a format as the days since its epoch. These are the years 2009 to 2064. */
+const SERIAL_DAY = /^[45]\d{4}$/;
+const SPREADSHEET_EPOCH = '1899-12-30';
 
 export const SWAP_COLUMNS = ['symbol', 'long', 'short', 'pointSize', 'daysPerYear', 'tripleDay'];
 export const CLOSING_PRICE_COLUMNS = ['symbol', 'price'];
@@ -48,6 +51,7 @@ function lineOf<T>(schema: z.ZodType<T>, read: (cells: Cells, refuse: Refuse) =>
 
 /** The day in a cell, or else the expected one. Of several readings, the nearest counts. */
 function dayIn(text: string, expected: string): string {
+  if (SERIAL_DAY.test(text)) return nextDay(SPREADSHEET_EPOCH, Number(text));
   const distance = (day: string): number => Math.abs(Date.parse(day) - Date.parse(expected));
   const days = readTime(text)?.dates.map(({ date }) => date) ?? [];
   return days.toSorted((one, other) => distance(one) - distance(other))[0] ?? expected;

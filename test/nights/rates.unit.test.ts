@@ -126,6 +126,7 @@ test.each([
   ['2026-03-07', undefined, 0],
   ['2026-03-06', '2026-03-06', 0],
   ['2026-03-05', '2026-03-05', 1],
+  ['46086', '2026-03-05', 1],
   ['05/03/2026', '2026-03-05', 1],
   ['2026-03-09', undefined, 1],
 ])('a Saturday takes a closing price with the date %s', async (day, earlierDay, warnings) => {
