@@ -293,12 +293,14 @@ language sql stable as $body$
            least(m.price, case when has_band then m.low end), greatest(m.price, case when has_band then m.high end),
            least(m.price, case when has_band then m.low_mid end), greatest(m.price, case when has_band then m.high_mid end),
            case when has_band then m.bid else m.price end, case when has_band then m.ask else m.price end,
-           has_doubt,
+           (is_good and has_band and not is_suspect) is not true,
            coalesce((select t.margin_rate from instrument_terms t where t.symbol = traded), 0.2)
              * (1 + floor(abs(extract(epoch from statement_timestamp() - read_at)) / 86400)),
            is_suspect,
-           case when has_doubt then least((m.history -> 'recent' ->> 'low')::numeric, (m.history -> 'doubted' ->> 'low')::numeric) end,
-           case when has_doubt then greatest((m.history -> 'recent' ->> 'high')::numeric, (m.history -> 'doubted' ->> 'high')::numeric) end,
+           case when (is_good and has_band and not is_suspect) is not true
+             then least((m.history -> 'recent' ->> 'low')::numeric, (m.history -> 'doubted' ->> 'low')::numeric) end,
+           case when (is_good and has_band and not is_suspect) is not true
+             then greatest((m.history -> 'recent' ->> 'high')::numeric, (m.history -> 'doubted' ->> 'high')::numeric) end,
            read_at, m.kept_from is not null
     from (
       select m.*,
@@ -311,7 +313,7 @@ language sql stable as $body$
              coalesce(case when m.price is null then m.unsplit_at end, m.priced_at, m.kept_from, m.sampled_at) as read_at
       from margin_prices m where m.symbol = traded and prices -> traded is null
       offset 0
-    ) m, lateral (select (is_good and has_band and not is_suspect) is not true as has_doubt) doubt
+    ) m
     union all
     select (p ->> 'price')::numeric, (p ->> 'lastPrice')::numeric, (p ->> 'low')::numeric, (p ->> 'high')::numeric,
            (p ->> 'lowMid')::numeric, (p ->> 'highMid')::numeric, (p ->> 'bid')::numeric, (p ->> 'ask')::numeric,

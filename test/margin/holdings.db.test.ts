@@ -71,8 +71,8 @@ describe('an obstacle takes one holding out of the choice:', () => {
     await account.transfer('DEPOSIT', '1', { currency: 'GBP' });
     await market.hold({ EURUSD: '1.04', GBPUSD: null });
     expect(await desk.round()).toEqual([WHOLE]);
-    // Both count at 1.1 + 4 %.
-    const bestCase = { equity: '-1558.856', initialMargin: '8320', maintenanceMargin: '4160' };
+    // Both count at their recent high of 1.25, + 4 %.
+    const bestCase = { equity: '1.3', initialMargin: '8320', maintenanceMargin: '4160' };
     expect(await desk.evidence()).toMatchObject({
       ...bestCase,
       bestCase,
