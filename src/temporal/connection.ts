@@ -213,6 +213,7 @@ export function isNotFound(error: unknown): boolean {
 }
 
 function grpcCode(error: unknown): number | undefined {
-  const cause = error instanceof ServiceError ? error.cause : error;
+  // A direct call on a worker's connection fails with a ServiceError that has the code itself.
+  const cause = error instanceof ServiceError ? (error.cause ?? error) : error;
   return cause instanceof Error && 'code' in cause && typeof cause.code === 'number' ? cause.code : undefined;
 }

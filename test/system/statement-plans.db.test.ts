@@ -76,7 +76,7 @@ const NAMES = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' })
   .toSorted();
 
 /** These have a row for each venue or source, and don't grow with trading. */
-const READ_WHOLE = / on (venues|venue_sources|venue_checks)(_pkey)?$/;
+const READ_WHOLE = / on (venues|venue_sources|venue_checks|booking_heartbeats)(_pkey)?$/;
 
 describe('no statement of a hot path scans a table:', () => {
   let database: TestDatabase;
