@@ -158,12 +158,20 @@ describe('the stop goes last', () => {
 });
 
 describe('the places of closes', () => {
-  const NEW = { account: 'n', status: 'OPEN', venue: 'main', age: '0 s', hasBegun: false, count: MIN_PLACES };
+  const NEW = {
+    account: 'n',
+    status: 'OPEN',
+    venue: 'main',
+    age: '0 s',
+    hasBegun: false,
+    waitsAt: `'{main}'`,
+    count: MIN_PLACES,
+  };
   const insertOf = (change: Partial<typeof NEW>): string => {
-    const { account, status, venue, age, hasBegun, count } = { ...NEW, ...change };
+    const { account, status, venue, age, hasBegun, waitsAt, count } = { ...NEW, ...change };
     return `
-      insert into position_closes (account_id, close_id, symbol, request, status, stop_venues, has_begun, accepted_at, sell_by)
-      select ${account}, gen_random_uuid(), n, '{}', '${status}', '{${venue}}', ${hasBegun}, now() - interval '${age}', 'infinity'
+      insert into position_closes (account_id, close_id, symbol, request, status, stop_venues, has_begun, waits_at, accepted_at, sell_by)
+      select ${account}, gen_random_uuid(), n, '{}', '${status}', '{${venue}}', ${hasBegun}, ${waitsAt}, now() - interval '${age}', 'infinity'
       from generate_series(1, ${count}) n`;
   };
 
@@ -174,6 +182,8 @@ describe('the places of closes', () => {
     ['a close has ended slowly', [{}, { status: 'DONE', count: 1, age: '6 s' }], 'full'],
     ['those of another venue are taken', [{ venue: 'b' }], 'free'],
     ['old closes wait with their stops', [{ age: '6 s' }], 'free'],
+    ['many old closes wait with their stops', [{ age: '6 s', count: 2 * MIN_PLACES }], 'full'],
+    ['old closes have had no round', [{ age: '6 s', waitsAt: 'null' }], 'full'],
     ['old closes wait without their stops', [{ age: '6 s', hasBegun: true }], 'full'],
     ['the account has half of them', [{ account: `'own'`, count: MIN_PLACES / 2 }], 'account full'],
   ])('%s', async (_, closes, admission) => {
@@ -184,6 +194,23 @@ describe('the places of closes', () => {
       return readVenueLoads(connection, 'own', ['main']);
     });
     expect(judgeAdmission(loads)).toBe(admission);
+  });
+
+  test('a request has one while it is being accepted, and gives it back if that fails', async () => {
+    await setup();
+    await api.pool.query(insertOf({ hasBegun: true, count: MIN_PLACES - 1 }));
+    const request = { accountId: desk.tekil.accountId, closeId: 'c', symbol: 'ACME' };
+    const steps: string[] = [];
+    const accept = async () => {
+      steps.push('begin');
+      await desk.rest();
+      steps.push('end');
+      throw new Error('lost');
+    };
+    await Promise.allSettled(
+      [1, 2].map(() => api.deps.closeQueue.admit(request, api.deps.keyLookups, accept)),
+    );
+    expect(steps).toEqual(['begin', 'end', 'begin', 'end']);
   });
 
   test('a request waits for one, and is refused if none comes', async () => {

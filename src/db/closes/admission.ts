@@ -24,10 +24,10 @@ export async function listStopVenues(queryable: Queryable, request: CloseRequest
 
 const IS_RECENT = `c.accepted_at between now() - interval '${PACE_WINDOW_MS} ms' and clock_timestamp()`;
 
-/** An older close only keeps its place while its position has neither stop nor closing order. So a stuck order frees it. */
-const HAS_PLACE = `
-  c.status = 'OPEN' and v.name = any (c.stop_venues) and c.reason is null and now() < c.sell_by
-  and (${IS_RECENT} or c.sales = '{}' and v.name <> all (waiting_venues(c)))`;
+const IS_UNDER_WAY = `c.status = 'OPEN' and v.name = any (c.stop_venues) and c.reason is null and now() < c.sell_by`;
+
+/** See `VenueLoad.stalled`. A close that has had no round only waits for Tekil. */
+const IS_STALLED = `not (${IS_RECENT}) and c.waits_at is not null and (c.sales <> '{}' or v.name = any (waiting_venues(c)))`;
 
 export function readVenueLoads(
   queryable: Queryable,
@@ -41,8 +41,9 @@ export function readVenueLoads(
         select count(*)::integer from position_closes c
         where c.stop_venues <> '{}' and ${IS_RECENT} and v.name = any (c.stop_venues) and c.status = 'DONE') as "done"
       from unnest($2::text[]) v (name), lateral (
-        select count(*)::integer as "underWay", count(*) filter (where c.account_id = $1::text)::integer as "own"
-        from position_closes c where ${HAS_PLACE}) taken`,
+        select count(*)::integer as "underWay", count(*) filter (where c.account_id = $1::text)::integer as "own",
+               count(*) filter (where ${IS_STALLED})::integer as "stalled"
+        from position_closes c where ${IS_UNDER_WAY}) taken`,
     values: [accountId, venues],
   });
 }

@@ -12,15 +12,23 @@ export interface VenueLoad {
   readonly underWay: number;
   /** The part of `underWay` that belongs to the account which asks. */
   readonly own: number;
+  /** The part that is older than the window, and has its stop or its closing order. */
+  readonly stalled: number;
   /** The number of those that were accepted within the window, and are done. */
   readonly done: number;
 }
 
 export type Admission = 'free' | 'full' | 'account full' | 'not booking';
 
-/** One account gets half of the places at most. */
-export function judgeAdmission(loads: readonly VenueLoad[]): Admission {
+/**
+ * One account gets half of the places at most. A stalled close takes half a place: a few are stuck orders, which must hold up nobody,
+ * but many mean that Tekil or the venue is slow.
+ * @param unstored the closes that were admitted, and aren't in the loads yet
+ */
+export function judgeAdmission(loads: readonly VenueLoad[], unstored = { all: 0, own: 0 }): Admission {
   if (loads.some(({ areReportsBooked }) => !areReportsBooked)) return 'not booking';
-  if (loads.some(({ own, done }) => 2 * own >= MIN_PLACES + done)) return 'account full';
-  return loads.some(({ underWay, done }) => underWay >= MIN_PLACES + done) ? 'full' : 'free';
+  if (loads.some(({ own, done }) => 2 * (own + unstored.own) >= MIN_PLACES + done)) return 'account full';
+  const isFull = ({ underWay, stalled, done }: VenueLoad): boolean =>
+    underWay + unstored.all - stalled / 2 >= MIN_PLACES + done;
+  return loads.some(isFull) ? 'full' : 'free';
 }

@@ -3,16 +3,13 @@ import { listStopVenues, readVenueLoads } from '../../db/closes/admission';
 import type { Pool } from '../../db/pool';
 import { judgeAdmission } from '../../domain/closes/admission';
 import type { CloseRequest } from '../../domain/closes/close';
-import { settleWithin } from '../../platform/deadline';
 import { createLimiter, type Limiter } from '../../platform/limiter';
 import type { KeyLookups } from '../orders/key-lookups';
 import { ProblemError, RETRY_AFTER_SECONDS } from '../responses';
 
-/** This many requests of a line look for a place at once, so a process can exceed the places by one less. */
+/** This many requests of a line look for a place at once. */
 const PARALLEL_ADMISSIONS = 3;
 const LOOK_PAUSE_MS = 100;
-/** An acceptance that waits for its account's lock holds up the line no longer than this. */
-const MAX_TURN_MS = 500;
 /** Refused requests are asked to come back at this rate at least. All at once, they would take the time that the closes need. */
 const MIN_RETRIES_PER_SECOND = 25;
 const MAX_RETRY_AFTER_SECONDS = 20;
@@ -28,6 +25,8 @@ export interface CloseQueueParts {
 interface Line {
   readonly venues: readonly string[];
   readonly inTurn: Limiter;
+  /** The account of each request that is being accepted. */
+  readonly unstored: string[];
   length: number;
   admitted: number;
 }
@@ -66,7 +65,13 @@ export class CloseQueue {
   }
 
   #lineOf(venues: readonly string[]): Line {
-    const empty = { venues, inTurn: createLimiter(PARALLEL_ADMISSIONS), length: 0, admitted: 0 };
+    const empty = {
+      venues,
+      inTurn: createLimiter(PARALLEL_ADMISSIONS),
+      unstored: [],
+      length: 0,
+      admitted: 0,
+    };
     const line = this.#lines.get(venues.join()) ?? empty;
     this.#lines.set(venues.join(), line);
     return line;
@@ -80,14 +85,19 @@ export class CloseQueue {
     accept: () => Promise<T>,
   ): Promise<{ readonly accepting: Promise<T> } | undefined> {
     const { pool, checkTemporal } = this.#parts;
+    const { venues, unstored } = line;
     while (performance.now() < endsAtMs) {
-      const admission = judgeAdmission(await readVenueLoads(pool, accountId, line.venues));
+      const loads = await readVenueLoads(pool, accountId, venues);
+      const own = unstored.filter((each) => each === accountId).length;
+      const admission = judgeAdmission(loads, { all: unstored.length, own });
       if (admission === 'not booking') throw refusal('the reports of the venue are not being booked');
       if (admission === 'account full') return undefined;
       if (admission === 'free') {
         line.admitted += 1;
-        const accepting = checkTemporal().then(accept);
-        await settleWithin(accepting, MAX_TURN_MS, () => undefined);
+        unstored.push(accountId);
+        const accepting = checkTemporal()
+          .then(accept)
+          .finally(() => unstored.splice(unstored.indexOf(accountId), 1));
         return { accepting };
       }
       await sleep(LOOK_PAUSE_MS);
