@@ -76,6 +76,16 @@ test.each([
   });
 });
 
+test.each<Columns>([{ Market: 'XLON XLON' }, { Instrument: 'Shareco Shareco' }])(
+  'a symbol that is also the name of a class is read beside %j',
+  async (change) => {
+    expect(await followWarnings({ Symbol: 'SHARE SHARE', ...change })).toMatchObject({
+      chosen: [],
+      trades: [{ symbol: 'SHARE' }, { symbol: 'SHARE' }],
+    });
+  },
+);
+
 test.each<[Columns, string]>([
   [{ 'Txn No': 'X-1 X-2' }, 'executionId=Txn No'],
   [{ Kontonr: 'east east' }, 'accountId=Kontonr'],

@@ -8,6 +8,7 @@ import {
   canHave,
   DESCRIPTIVE,
   FX_RATE,
+  hasAssetClasses,
   haveClocks,
   isAmbiguous,
   isContractTerm,
@@ -49,7 +50,7 @@ function exactColumns(
     // `Currency (Total)` is not the currency of the row.
     free.filter((column) => column.key === name && !(field === 'currency' && column.name.includes('('))),
   );
-  const fitting = named.filter(({ values }) => fits(values));
+  const fitting = named.filter((column) => fits(column.values) && !hasAssetClasses(column));
   // `Instrument` may be a description, beside the `Contract`.
   if (
     fitting.length === 0 &&

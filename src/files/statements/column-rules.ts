@@ -61,6 +61,9 @@ export const isContractTerm = ({ key, values }: Column): boolean =>
   CONTRACT_TERM.test(key) || values.some((value) => /^(?:call|put)$/i.test(value));
 /** Shorter names of classes, such as `BOND`, are also tickers. */
 const ASSET_CLASS = /^(?:stocks?|shares?|equity|equities|options?|futures?|forex|crypto)$/i;
+/** Under a heading such as `Symbol`, the name of a class is a ticker. */
+export const hasAssetClasses = ({ key, values }: Column): boolean =>
+  key === 'instrument' && values.filter((value) => ASSET_CLASS.test(value)).length * 2 > values.length;
 export const ORDER_PRICE = /^(?:limit|stop)price$/;
 export const MULTIPLIER = /multiplier|contractsize/;
 /** A column that counts in thousands or millions, as in `Quantity (000s)`. */
@@ -128,7 +131,7 @@ export const RULES: readonly ColumnRule[] = [
     ),
     similar: /symbol|ticker|instrument|contract|produ[ck]t|pair|isin|security|coin|stock|asset/,
     rival: /^(?:contract|localsymbol)$/,
-    fits: most((value) => SYMBOL.test(value) && !ASSET_CLASS.test(value)),
+    fits: most((value) => SYMBOL.test(value)),
   },
   {
     field: 'executedAt',
