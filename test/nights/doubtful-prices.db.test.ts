@@ -77,6 +77,22 @@ test('a halt also counts if the sampler stores the price after it', async () => 
   await expectWaitFor('1.25', CONVERTED);
 });
 
+test.each([
+  ['unanswered', undefined, { USD: '10000', GBP: '16000' }],
+  ['corrected', '1.25', { USD: '19950', GBP: '8000' }],
+  ['confirmed', '2.5', { USD: '49800' }],
+])("a closed market's next night follows the %s doubt about its close", async (_, given, balances) => {
+  const closedAt = at(TUE, '15:59');
+  await broker.endDay(TUE, { GBPUSD: '2.5' }, closedAt);
+  await setState('HALTED');
+  await setState('ACTIVE');
+  if (given !== undefined) await broker.givePrices(TUE, { GBPUSD: given });
+  await client.deposit('8000', 'GBP', at(WED));
+  await broker.endDay(WED, { GBPUSD: '2.5' }, closedAt);
+  await broker.run();
+  expect(await client.balances()).toEqual(balances);
+});
+
 test('other halts, and the same price, hold up no conversion', async () => {
   await broker.sample(TUE, { GBPUSD: '1.25' });
   for (const scope of [{}, { symbol: 'EURUSD' }, { symbol, accountId: client.accountId }])

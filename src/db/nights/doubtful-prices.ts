@@ -12,6 +12,7 @@ import { SYMBOLS_IN_USE } from '../valuation/prices';
 /** The author of the audit entries that give a night its sampled prices. */
 export const NIGHT_AUTHOR = 'tekil night';
 const MAX_NAMED_NIGHTS = 7;
+const MAX_CLOSED_DAYS = 7;
 
 /** SQL for `night_symbols`, without the prices that were put in doubt after the night had taken them. */
 export const NIGHT_PRICES = `(
@@ -31,9 +32,16 @@ const LAST_PRICE = `(
     (select price from ${SAMPLED_PRICES} k where k.day = p.day - back and k.symbol = p.symbol)) as price) earlier
   where price is not null order by back limit 1)`;
 
+/** True if a closed market has kept the sampled price `p` since a night in which it is doubtful, and no operator has confirmed it there. */
+const KEEPS_DOUBT = `exists (
+  select from generate_series(1, ${MAX_CLOSED_DAYS}) back,
+    lateral (select * from day_prices where day = p.day - back and symbol = p.symbol offset 0) d
+  where d.is_doubtful and d.price = p.price and (d.priced_at = p.priced_at or back = 1 and p.source <> 'feed')
+    and d.price is distinct from (select price from ${NIGHT_PRICES} k where k.day = d.day and k.symbol = d.symbol))`;
+
 /** Checks the sampled prices that a night is about to take. A halt may have come before the sampler has stored them. */
 export async function checkSampledPrices(queryable: Queryable, day: string): Promise<void> {
-  const rows = await allRows<{ symbol: string; price: string; last: string | null; isHalted: boolean }>(
+  const rows = await allRows<{ symbol: string; price: string; last: string | null; isDoubted: boolean }>(
     queryable,
     {
       text: `
@@ -42,15 +50,15 @@ export async function checkSampledPrices(queryable: Queryable, day: string): Pro
           && array(select currency from plan_conversions where fee_percent is not null))
       select symbol as "symbol", p.price::text as "price",
              case when symbol in (select symbol from pairs) then ${LAST_PRICE}::text end as "last",
-             day = (select max(day) from day_prices)
-               and (select state = 'HALTED' from trading_rules r where r.account_id = '' and r.symbol = p.symbol) is true as "isHalted"
+             ${KEEPS_DOUBT} or day = (select max(day) from day_prices)
+               and (select state = 'HALTED' from trading_rules r where r.account_id = '' and r.symbol = p.symbol) is true as "isDoubted"
       from ${SAMPLED_PRICES} p left join night_symbols n using (day, symbol)
       where day = $1::date and n.price is null and p.source <> 'operator'`,
       values: [day],
     },
   );
   const doubtful = rows.filter(
-    ({ price, last, isHalted }) => isHalted || (last !== null && isFarPrice(price, last)),
+    ({ price, last, isDoubted }) => isDoubted || (last !== null && isFarPrice(price, last)),
   );
   for (const { symbol } of doubtful) await markDoubtful(queryable, symbol, [day]);
 }
