@@ -26,8 +26,9 @@ language sql stable as $body$
                 when valued <> 'best'
                   then greatest(m.high, own.bound, least(p.average_price, m.gain_high))
                 when m.drift is null then case when p.quantity > 0 then greatest(m.high, own.bound) else least(m.low, own.bound) end
-                when p.quantity > 0 then greatest(m.high + abs(m.high) * m.drift, own.bound, p.average_price)
-                else least(m.low - abs(m.low) * m.drift, own.bound, p.average_price) end as price,
+                -- A drift of over 100 % takes the other end further.
+                when p.quantity > 0 then greatest(m.high + abs(m.high) * m.drift, m.low + abs(m.low) * m.drift, own.bound, p.average_price)
+                else least(m.low - abs(m.low) * m.drift, m.high - abs(m.high) * m.drift, own.bound, p.average_price) end as price,
            abs(p.quantity) - case when closed is null then 0 else (
              select coalesce(sum(c.quantity), 0) from jsonb_to_recordset(closed) c (symbol text, quantity numeric)
              where c.symbol = p.symbol) end as size

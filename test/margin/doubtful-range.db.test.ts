@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setSchedule } from '../../src/db/money/commission-schedules';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
 import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
-import { importInstruments } from '../../src/db/trading/instruments';
+import { importInstruments, removeInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { requirePrice, setPrice } from '../../src/db/valuation/operator-prices';
 import { countJumpedPrices } from '../../src/db/valuation/prices';
@@ -142,6 +142,19 @@ test('a wrong price whose feed stops sells nobody, also without a largest jump',
   expect(await sold(account)).toEqual([]);
 });
 
+test('an earlier price takes no gain from a short position whose price may have moved by over 100 %', async () => {
+  const account = await market.accountA('30000');
+  await account.trade('ES', '-1', '5000');
+  await market.hold({ ES: '4000' });
+  await market.hold({ ES: '5000' });
+  await market.hold({ ES: null });
+  await ageSamples(market, 29 * 86_400);
+  await market.hold();
+  // 30 days at 5 % move ES to -2,500.
+  const best = `select trim_scale(equity) from value_account($1, false, null, 'best')`;
+  expect(await account.list(best)).toEqual(['405000']);
+});
+
 describe('the guard names an account', () => {
   test('that fails once a jump has returned', async () => {
     const { accountId } = await market.accountA();
@@ -174,6 +187,16 @@ describe('a jump', () => {
     expect(await sold(account)).toEqual([]);
     await market.sample();
     expect(await sold(account)).toEqual(SOLD);
+  });
+
+  test.each([
+    ['halted', () => halt('USDJPY')],
+    ['removed', () => removeInstruments(market.pool, ['USDJPY'], TESTER)],
+  ])('stops paging once its symbol is %s, so that the next one pages', async (_, act) => {
+    await jump('USDJPY', '15');
+    await act();
+    await ageSamples(market, 2 * DOUBT_SECONDS);
+    expect(await countJumpedPrices(market.pool)).toBe(0);
   });
 
   test('can be confirmed by an operator', async () => {

@@ -77,13 +77,17 @@ const timeOf = (ms: string): string => `to_timestamp(${ms} / 1000)`;
 
 const historyTime = (name: keyof PriceHistory): string => timeOf(`(m.history ->> '${name}')::float8`);
 
-/** SQL for the time of the last jump of the row `m`, while it is in doubt and for at least five minutes. So an alert sees a short one, too. */
-export const JUMPED_AT = `case
-  when m.history -> 'hasJumped' is not null or ${historyTime('jumpedMs')} > now() - interval '5 minutes'
-  then ${historyTime('jumpedMs')} end`;
+const HAS_JUST_JUMPED = `${historyTime('jumpedMs')} > now() - interval '5 minutes'`;
 
+/** SQL for the time of the last jump of the row `m`, while it is in doubt and for at least five minutes. So an alert sees a short one, too. */
+export const JUMPED_AT = `case when m.history -> 'hasJumped' is not null or ${HAS_JUST_JUMPED} then ${historyTime('jumpedMs')} end`;
+
+/** A halted or removed symbol gets no readings that end its doubt. It must not keep the alert firing, which would hide the next jump. */
 export async function countJumpedPrices(queryable: Queryable): Promise<number> {
-  const text = `select count(${JUMPED_AT})::integer as "count" from margin_prices m`;
+  const text = `
+    select count(${JUMPED_AT})::integer as "count" from margin_prices m
+    where ${HAS_JUST_JUMPED} or symbol in (
+      select symbol from instruments except select symbol from trading_rules where account_id = '' and state = 'HALTED')`;
   return (await firstRow<{ count: number }>(queryable, { text }))?.count ?? 0;
 }
 
