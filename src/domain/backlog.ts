@@ -44,3 +44,27 @@ export function isTopicBehind(looks: readonly TopicLook[]): boolean {
   const [first, last] = [looks[0], looks.at(-1)];
   return first !== undefined && last !== undefined && 2 * countUnread(first, last) > last.partitions.length;
 }
+
+/** Booking is behind if reports of this many accounts wait. Fewer may be stuck orders. */
+export const MIN_LATE_ACCOUNTS = 10;
+
+/** A partition that is read on without some orders. Its committed offset stays at the first of them. */
+export interface Bypass {
+  /** The first offset that wasn't read yet. */
+  readonly end: bigint;
+  readonly accountIds: readonly string[];
+}
+
+/** Counts the messages of a few stuck orders as read, because they delay no other report. */
+export function withoutStuckOrders(
+  partitions: TopicLook['partitions'],
+  bypasses: ReadonlyMap<number, Bypass>,
+): TopicLook['partitions'] {
+  const accounts = new Set([...bypasses.values()].flatMap(({ accountIds }) => accountIds));
+  if (accounts.size >= MIN_LATE_ACCOUNTS) return partitions;
+  return partitions.map(({ partition, committed, lag }) => {
+    const end = bypasses.get(partition)?.end ?? committed;
+    const unread = committed + lag - end;
+    return { partition, committed: end, lag: unread > 0n ? unread : 0n };
+  });
+}

@@ -1,4 +1,6 @@
 import type { Batch } from 'kafkajs';
+import type { Bypass } from '../domain/backlog';
+import { parseOrderWorkflowId } from '../domain/order';
 import type { Logger } from '../platform/logger';
 import type { HeldOrder } from './execution-slice';
 
@@ -131,6 +133,8 @@ export class PartitionState {
   readonly progress = new PartitionProgress();
   /** Orders that fail or are slow, by workflow id. The partition is read on without them until the next retry. */
   readonly held = new Map<string, HeldOrder>();
+  /** Present while that is so. Unlike `held`, it outlasts a retry. */
+  bypass: Bypass | undefined;
   /** True once reading has started at the committed offset. */
   hasStarted = false;
   committed: string | undefined;
@@ -162,6 +166,14 @@ export class PartitionState {
     this.#nextFetch = Number(lastOffset) + 1;
     if (this.unstored !== undefined) this.unstored.end = Number(offset);
     return offset;
+  }
+
+  /** Must be called after each slice. A retry reads earlier slices again. */
+  recordBypass(lastOffset: string, isPaused: boolean): void {
+    const [next, earlier] = [BigInt(lastOffset) + 1n, this.bypass?.end ?? 0n];
+    const accountIds = [...this.held.keys()].map((id) => parseOrderWorkflowId(id)?.accountId ?? id);
+    this.bypass =
+      isPaused || this.held.size === 0 ? undefined : { end: next > earlier ? next : earlier, accountIds };
   }
 
   resetBackoff(): void {

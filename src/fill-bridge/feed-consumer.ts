@@ -1,5 +1,6 @@
 import { KafkaJSError, type Admin, type Batch, type EachBatchPayload, type Kafka } from 'kafkajs';
 import type { ReadOffsets } from '../db/recovery/read-offsets';
+import type { Bypass } from '../domain/backlog';
 import type { Logger } from '../platform/logger';
 import { createLimiter, type Limiter } from '../platform/limiter';
 import type { Metrics } from '../platform/metrics';
@@ -166,6 +167,15 @@ export class FeedConsumer {
     return this.#member.commitFor(...commit);
   }
 
+  /** Lists the partitions that this consumer reads on without some orders. */
+  listBypasses(): Map<number, Bypass> {
+    return new Map(
+      this.#partitions
+        .list()
+        .flatMap(([partition, { bypass }]) => (bypass === undefined ? [] : [[partition, bypass]])),
+    );
+  }
+
   /** Readiness check. @throws {Error} if this consumer isn't an active member of its group. */
   check(): Promise<void> {
     return this.#member.check();
@@ -250,6 +260,7 @@ export class FeedConsumer {
     // The partition was revoked, or a retry reads it again: nothing may be committed for this round.
     if (payload.isStale() || state.round !== round) return false;
     const pauses = this.#retryLater(payload, state, unavailable);
+    state.recordBypass(lastOffset, pauses);
     await this.#commit(payload, lastOffset, state);
     return !pauses;
   }

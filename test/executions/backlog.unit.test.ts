@@ -3,6 +3,7 @@ import {
   MAX_BACKLOG_WAIT_MS,
   isTopicBehind,
   unreadLooks,
+  withoutStuckOrders,
   type TopicLook,
 } from '../../src/domain/backlog';
 
@@ -46,4 +47,13 @@ test.each([
     partitions: lags.map((lag, partition) => ({ partition, committed, lag })),
   }));
   expect(isTopicBehind(looks)).toBe(isBehind);
+});
+
+test.each([
+  [9, 1n],
+  [10, 50n],
+])('beside stuck orders of %i accounts, %i messages count as unread', (length, lag) => {
+  const bypass = { end: 149n, accountIds: Array.from({ length }, (_, index) => String(index)) };
+  const [seen] = withoutStuckOrders([{ partition: 0, committed: 100n, lag: 50n }], new Map([[0, bypass]]));
+  expect(seen?.lag).toBe(lag);
 });

@@ -1,3 +1,6 @@
+import { isTopicBehind, withoutStuckOrders } from '../../src/domain/backlog';
+import { keepAdmin } from '../../src/kafka/connections';
+import { readConsumerLag } from '../../src/kafka/consumer-lag';
 import { countOf, fillsOf, idsOf, temporalIsDown, useFillBridge } from '../support/fill-bridge';
 import { waitFor } from '../support/wait-for';
 
@@ -38,6 +41,23 @@ describe('an order that fails', () => {
     }
     expect(await countOf(fillBridge.metrics.duplicateExecutions)).toBe(0);
     expect(fillBridge.fatal).toEqual([]);
+  });
+
+  test('stops no heartbeat, even if its account has one in each partition', async () => {
+    const { topics, groupId } = setup;
+    await topics.publishEvents(fillsOf(60, 1));
+    setup.delivery.before = temporalIsDown;
+    const { consumer } = await setup.start({ parallelOrders: 64 });
+    const kafka = keepAdmin(topics.kafka);
+    const lags = await kafka.use((admin) => readConsumerLag(admin, topics.names.executions, groupId));
+    await kafka.close();
+    expect(isTopicBehind([{ atMs: 0, partitions: lags }])).toBe(true);
+    await waitFor('the stuck orders to be passed', () =>
+      withoutStuckOrders(lags, consumer.listBypasses()).every(({ lag }) => lag === 0n),
+    );
+    setup.delivery.before = () => undefined;
+    await setup.everythingCommitted();
+    expect(consumer.listBypasses().size).toBe(0);
   });
 
   test('is delivered completely by the next fill-bridge if the first one stops', async () => {

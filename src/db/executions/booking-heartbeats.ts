@@ -1,10 +1,9 @@
+import { MIN_LATE_ACCOUNTS } from '../../domain/backlog';
 import type { Queryable } from '../pool';
 
 /** The rows of `booking_heartbeats`. They show an outage also on an idle topic, and however long it lasts. */
 
 const GOOD_FOR = `interval '5 s'`;
-/** Workflows are behind if they have just left reports of this many accounts unbooked. Fewer may be stuck orders. */
-const MIN_LATE_ACCOUNTS = 10;
 
 /** True if a report of the venue would be booked promptly, as SQL. A fill-bridge of 0.8.0 records nothing, so a missing row counts as true. */
 export function areReportsBooked(venue: string): string {

@@ -1,8 +1,9 @@
 import type { Kafka } from 'kafkajs';
 import { recordHeartbeat } from '../../db/executions/booking-heartbeats';
 import type { Pool } from '../../db/pool';
-import { isTopicBehind, LOOKS_UNTIL_BEHIND, type TopicLook } from '../../domain/backlog';
+import { isTopicBehind, LOOKS_UNTIL_BEHIND, withoutStuckOrders, type TopicLook } from '../../domain/backlog';
 import { MAIN_VENUE } from '../../domain/venue';
+import type { FeedConsumer } from '../../fill-bridge/feed-consumer';
 import { keepAdmin } from '../../kafka/connections';
 import { readConsumerLag } from '../../kafka/consumer-lag';
 import type { ExecutionFeed } from '../../kafka/topics';
@@ -16,7 +17,7 @@ interface HeartbeatParts extends TaskParts {
 }
 
 interface ReadFeed extends ExecutionFeed {
-  readonly consumer: { check(): Promise<void> };
+  readonly consumer: FeedConsumer;
 }
 
 /** Starts to record, for each venue, that Kafka and Temporal answer and its topics are being read. */
@@ -35,7 +36,8 @@ export function startBookingHeartbeats(
       .map((feed) => ({ ...feed, looks: [] as TopicLook[] }));
     startTask(lifecycle, parts, 'booking_heartbeats', async () => {
       for (const feed of own) {
-        const partitions = await kafka.use((admin) => readConsumerLag(admin, feed.topic, feed.groupId));
+        const lags = await kafka.use((admin) => readConsumerLag(admin, feed.topic, feed.groupId));
+        const partitions = withoutStuckOrders(lags, feed.consumer.listBypasses());
         feed.looks = [...feed.looks, { atMs: performance.now(), partitions }].slice(-LOOKS_UNTIL_BEHIND);
         await feed.consumer.check();
       }
