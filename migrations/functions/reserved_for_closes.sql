@@ -13,7 +13,13 @@ begin
   if not exists (select from position_closes where account_id = account and (status = 'OPEN' or is_overdue and not is_settled)) then
     return;
   end if;
-  select coalesce(sum(quantity), 0) into reserved
+  -- A status answer can open an order again after its close has ended. Its announced fills are in announced_sales.
+  select coalesce(sum(greatest(live_quantity(o) - coalesce(o.missing_quantity, 0), 0)), 0) into ordered
+  from position_closes e, unnest(e.sales) s (id),
+  lateral (select * from orders where account_id = account and client_order_id = s.id offset 0) o
+  where e.account_id = account and e.symbol = traded and e.side <> held_side and e.status <> 'OPEN' and e.is_overdue and not e.is_settled
+    and coalesce(o.venue, 'main') = at_venue;
+  select ordered + coalesce(sum(quantity), 0) into reserved
   from unsettled_sales(account, traded, case held_side when 'buy' then 'sell' else 'buy' end) where has_close_ended and venue = at_venue;
   for c in select * from position_closes where account_id = account and symbol = traded and status = 'OPEN' and side <> held_side loop
     select coalesce(sum(live_quantity(o)), 0) as live, sum(greatest(live_quantity(o), o.missing_quantity, (

@@ -52,6 +52,17 @@ describe('while reports are not being booked', () => {
     expect([(await closing.finish()).status, desk.resting()]).toEqual(['DONE', FIRST_STOP]);
   });
 
+  test.each([
+    ['a limit order', () => desk.trade('more', 50).then(() => desk.order('offer', -50))],
+    ['a take profit', () => desk.enter({ ...BRACKET, groupId: 'h', quantity: '50', stopLoss: undefined })],
+  ])('a close that only needs the room of %s goes on', async (_, add) => {
+    const closing = await setup({ quantity: '50', cancelOrders: true });
+    await add();
+    await setBooking(api.pool, 'main', false);
+    expect((await new Closing(desk, { quantity: '51', cancelOrders: true }).send()).status).toBe(503);
+    expect([(await closing.finish()).status, desk.resting()]).toEqual(['DONE', FIRST_STOP]);
+  });
+
   test('another venue, or one lagging partition, holds up nothing', async () => {
     const closing = await setup();
     await setBooking(api.pool, 'b', false);
@@ -251,6 +262,28 @@ describe('a closing order that ends without a total', () => {
     const refusal = await new Closing(desk, { closeId: 'again' }).send();
     expect([refusal.code, desk.held, desk.resting()]).toEqual(['REDUCE_ONLY', 0, {}]);
     expect(JSON.stringify(refusal)).toContain('apart from 30');
+  });
+
+  test('gets no stop beside it if the venue says that it is live', async () => {
+    const closing = await lapsed();
+    const executedAt = new Date(Date.now() + 31_000).toISOString();
+    desk.stuck.silent.add(SALE);
+    await desk.tekil.report(SALE, 'STATUS', { orderStatus: 'LIVE', executedAt });
+    await closing.step();
+    expect(desk.resting()).toEqual({ 'g:sl:1': 60 });
+    await desk.fill(SALE);
+    await closing.step();
+    expect([desk.held, desk.resting(), await desk.attention()]).toEqual([60, { 'g:sl:1': 60 }, []]);
+  });
+
+  test('leaves reduceOnly nothing that the stop may get back', async () => {
+    await lapsed();
+    await desk.trade('more', 10);
+    const terms = { symbol: 'ACME', side: 'sell', timeInForce: 'ioc', reduceOnly: true } as const;
+    const reduce = async (quantity: string) =>
+      (await desk.tekil.account.submit({ ...terms, quantity, clientOrderId: quantity })).refusal?.['code'];
+    expect([await reduce('11'), await reduce('10')]).toEqual(['REDUCE_ONLY', undefined]);
+    expect(await desk.order('plain', -30)).toBeUndefined();
   });
 
   test('its late fill does not count for the next close', async () => {

@@ -1,7 +1,20 @@
 import { PACE_WINDOW_MS, type VenueLoad } from '../../domain/closes/admission';
 import type { CloseRequest } from '../../domain/closes/close';
 import { areReportsBooked } from '../executions/booking-heartbeats';
+import { IS_LIVE } from '../order-groups/groups';
 import { allRows, type Queryable } from '../pool';
+
+/**
+ * True if the stops of a position `k` are all of brackets, and fit into what stays. Plain orders and younger brackets give way first.
+ * A bracket's claim only counts once it has planned.
+ */
+const KEEPS_STOPS = `k.has_only_bracket_stops and (
+  select bool_and(not is_planning and (not has_stop or claimed <= room)) from (
+    select g.request ? 'stopLoss' as has_stop, sum(g.claimed_quantity) over (order by g.accepted_at, g.group_id) as claimed,
+           exists (select from group_wakes w where (w.account_id, w.group_id, w.cause) = (g.account_id, g.group_id, 'order')) as is_planning
+    from order_groups g where (g.account_id, g.symbol, g.venue) = ($1::text, $2::text, k.venue) and g.side <> k.side and g.${IS_LIVE}
+  ) brackets, lateral (
+    select held_for_exits($1::text, $2::text, case k.side when 'buy' then 'sell' else 'buy' end, k.venue) - $4::numeric as room offset 0) r)`;
 
 /** Lists the venues at which a new close would cancel or shrink a stop. There are none while another close is open, which refuses it. */
 export async function listStopVenues(queryable: Queryable, request: CloseRequest): Promise<string[]> {
@@ -9,12 +22,15 @@ export async function listStopVenues(queryable: Queryable, request: CloseRequest
     name: 'list-stop-venues',
     text: `
       select k.venue as "venue" from (
-        select venue, side, sum(quantity) as quantity from commitments($1::text)
+        select venue, side, sum(quantity) as quantity,
+               bool_and(stop_price is null or (select group_role from orders where id = order_id) is not distinct from 'stopLoss')
+                 as has_only_bracket_stops
+        from commitments($1::text)
         where symbol = $2::text and venue = coalesce($3::text, venue) group by venue, side
         -- A stop that its bracket has yet to place has no order.
         having bool_or(stop_price is not null or order_id is null)
       ) k, held_to_close($1::text, $2::text, k.side, k.venue) held
-      where held > 0 and k.quantity > held - coalesce($4::numeric, held)
+      where held > 0 and k.quantity > held - coalesce($4::numeric, held) and ($4::numeric is null or (${KEEPS_STOPS}) is not true)
         and not exists (select from position_closes where account_id = $1::text and symbol = $2::text and status = 'OPEN')
       order by 1`,
     values: [request.accountId, request.symbol, request.venue, request.quantity],
