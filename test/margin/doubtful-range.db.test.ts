@@ -8,9 +8,10 @@ import { requirePrice, setPrice } from '../../src/db/valuation/operator-prices';
 import { countJumpedPrices } from '../../src/db/valuation/prices';
 import { samplePrices } from '../../src/services/tasks/margin-prices';
 import { anInstrument } from '../money/funded-account';
+import { Client } from '../nights/broker';
 import { TESTER } from '../support/author';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
-import { MarginAccount, Market, SAMPLING } from './market';
+import { INSTRUMENTS, MarginAccount, Market, SAMPLING } from './market';
 import { ageSamples, setState } from './symbol-states';
 
 /** A doubtful price is one range, and time alone doesn't end it. */
@@ -63,6 +64,35 @@ async function inPounds(held?: string): Promise<MarginAccount> {
   if (held !== undefined) await account.trade('EURUSD', held, '1.1');
   return account;
 }
+
+describe('the earlier prices', () => {
+  async function adjusted(terms: object): Promise<MarginAccount> {
+    await importInstruments(market.pool, [{ ...INSTRUMENTS[0]!, symbol: 'EURUSD.N' }], TESTER);
+    const account = await market.account('50000');
+    await account.trade('EURUSD', '200000', '1.3');
+    await new Client(market.pool, account.accountId).adjust({ symbol: 'EURUSD', ...terms });
+    return account;
+  }
+  const renaming = { kind: 'RENAMING', newSymbol: 'EURUSD.N' };
+
+  test.each([
+    ['renaming', renaming, 'EURUSD.N'],
+    ['split', { kind: 'SPLIT', ratio: '2:1' }, 'EURUSD'],
+  ])('outlast a %s, after which the feed is wrong at once', async (_, terms, symbol) => {
+    const account = await adjusted(terms);
+    await haltAt(symbol, '1.4');
+    expect(await payable(account)).toBe('1200');
+  });
+
+  test("of an old name bound nothing without a price, and give way to an operator's", async () => {
+    await adjusted(renaming);
+    await market.hold({ 'EURUSD.N': null });
+    expect(await requirePrice(market.pool, 'EURUSD.N')).toMatchObject({ low: null, high: null });
+    await give('EURUSD.N', '1.2');
+    await haltAt('EURUSD.N', '1.4');
+    expect(await requirePrice(market.pool, 'EURUSD.N')).toMatchObject({ low: '1.2', high: '1.4' });
+  });
+});
 
 describe.each([
   ['is halted', haltAt],

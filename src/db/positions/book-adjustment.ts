@@ -4,6 +4,7 @@ import { assert } from '../../domain/assert';
 import { fixedPoint, type FixedPoint } from '../../domain/decimal';
 import type { Position } from '../../domain/position';
 import { MAIN_VENUE } from '../../domain/venue';
+import { findEarlierPrices, inheritPrices } from '../valuation/inherited-prices';
 import { splitPrice } from '../valuation/prices';
 import { lockAccounts } from '../money/balances';
 import { firstRow, rfc3339, type PoolClient } from '../pool';
@@ -70,8 +71,15 @@ export async function bookAdjustment(connection: PoolClient, adjustment: Change)
     ({ effectiveAt } = place);
   }
   for (const key of keys) await recountVenueQuantities(connection, key);
-  if (kind === 'SPLIT') await splitPrice(connection, adjustment);
+  await adjustPrices(connection, adjustment);
   return { effectiveAt, before, after: await findHoldings(connection, keys) };
+}
+
+async function adjustPrices(connection: PoolClient, adjustment: Change): Promise<void> {
+  const { kind, symbol, newSymbol = symbol } = adjustment;
+  if (kind === 'SPLIT') await splitPrice(connection, adjustment);
+  if (kind === 'RENAMING')
+    await inheritPrices(connection, newSymbol, await findEarlierPrices(connection, symbol));
 }
 
 async function stepsOf(connection: PoolClient, adjustment: Change, keys: PositionKey[]) {

@@ -10,6 +10,7 @@ import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-d
 import { valuesOf } from '../known-names';
 import { IS_OPEN } from '../order-status';
 import { allRows, firstRow, type Queryable } from '../pool';
+import { findEarlierPrices, inheritPrices } from './inherited-prices';
 
 /** The rows of `margin_prices`, and the prices at the ends of trading days. */
 
@@ -230,6 +231,7 @@ export async function splitPrice(
   split: Readonly<Record<'id' | 'accountId' | 'symbol', string>> & { readonly ratio?: string | undefined },
 ): Promise<void> {
   const { id, accountId, symbol, ratio } = split;
+  const earlier = await findEarlierPrices(queryable, symbol, ratio);
   const { rowCount } = await queryable.query({
     text: `
       update margin_prices set split_ratio = $2::text, split_at = now()
@@ -239,7 +241,9 @@ export async function splitPrice(
           and (a.decision ->> 'isBooked')::boolean and (a.decision ->> 'at')::timestamptz >= split_at))`,
     values: [symbol, ratio, accountId, id],
   });
-  if (rowCount === 1) await forgetPrice(queryable, symbol);
+  if (rowCount !== 1) return;
+  await forgetPrice(queryable, symbol);
+  await inheritPrices(queryable, symbol, earlier);
 }
 
 /**

@@ -21,10 +21,14 @@ interface RecentPrices extends Readonly<Record<'low' | 'high' | 'dayLow' | 'dayH
   readonly day: number;
 }
 
+export type PriceRange = Readonly<Record<'low' | 'high', string>>;
+
 export interface Certainties {
   readonly recent?: RecentPrices | undefined;
   /** Only in a doubt that follows recent prices: the extremes of its mids. Any of them may be the true one. */
-  readonly doubted?: Readonly<Record<'low' | 'high', string>> | undefined;
+  readonly doubted?: PriceRange | undefined;
+  /** The prices from before a split or renaming, until the symbol has one of its own. So long, they bound no gain. */
+  readonly inherited?: PriceRange | undefined;
   /** The widest spread that is usual. */
   readonly spreadLimit?: string | undefined;
   /** The last price with a usual spread, and its time. */
@@ -57,6 +61,14 @@ export function remember(
     spreadLimit: limit.eq(ZERO) ? undefined : decimalText(limit.prec(LIMIT_DIGITS)),
     ...(spread.lte(limit) && { narrowPrice: decimalText(price), narrowMs: middle.takenMs }),
   };
+}
+
+/** Returns the members that change when inherited prices become recent ones. */
+export function adoptInherited({ recent, inherited }: Certainties, nowMs: number): Certainties {
+  if (inherited === undefined) return {};
+  const day = Math.floor(nowMs / DAY_MS);
+  const withLow = withPrice(recent, decimal(inherited.low), day);
+  return { recent: withPrice(withLow, decimal(inherited.high), day), inherited: undefined };
 }
 
 /** Adds the mids of a doubtful price to those of its doubt. */

@@ -2,6 +2,7 @@ import { decimal, decimalText, largest, smallest } from '../decimal';
 import { quoteText } from '../price';
 import { quoteOf, type GateVerdict } from '../quote-gate';
 import {
+  adoptInherited,
   doubtedWith,
   hasOnlyWidened,
   midOf,
@@ -135,9 +136,10 @@ function withJumps(symbol: SampledSymbol, maxJump: JumpLimit | undefined): Price
 }
 
 function withCertainties(symbol: SampledSymbol, price: BandedPrice | undefined): PriceHistory {
-  const { history, nowMs } = symbol;
+  const { nowMs } = symbol;
   const { middle, latest } = decidingReadings(symbol);
-  if (middle === undefined || price === undefined) return history;
+  if (middle === undefined || price === undefined) return symbol.history;
+  const history = { ...symbol.history, ...adoptInherited(symbol.history, nowMs) };
   const isNew = price.takenMs === nowMs && price.source !== 'operator' && followsHalt(history, middle);
   const known = isNew && !price.isDoubtful ? { ...history, ...remember(history, middle, latest) } : history;
   const sides = price.isDoubtful ? { bid: price.low, ask: price.high } : middle;
@@ -152,6 +154,7 @@ export function withOperatorPrice(symbol: SampledSymbol, price: string): Sample 
   const history = {
     ...symbol.history,
     ...remember({}, reading, []),
+    inherited: undefined,
     spreadLimit: symbol.history.spreadLimit,
   };
   const sample = takeSample({ ...symbol, awaitsOpen: false, history: filledWith(history, reading) });
