@@ -1,6 +1,15 @@
 import type { MarginAccount } from '../market';
-import { dependenciesOf, inDollars, isHidden, isSound, pairOf, surplusOf, type Books } from './truth';
-import type { World } from './world';
+import {
+  dependenciesOf,
+  inDollars,
+  isCalm,
+  isHidden,
+  pairOf,
+  surplusOf,
+  withFill,
+  type Books,
+} from './truth';
+import type { Trade, World } from './world';
 
 /** Judges what Tekil has done. It takes balances and positions from the tables, and values them at the model's prices. */
 
@@ -23,9 +32,12 @@ async function readBooks(world: World, client: MarginAccount): Promise<Books> {
 }
 
 export async function assess(world: World, client: MarginAccount) {
-  const books = await readBooks(world, client);
+  return assessBooks(world, client, await readBooks(world, client));
+}
+
+function assessBooks(world: World, client: MarginAccount, books: Books) {
   const { least, most } = surplusOf(books, world.listings);
-  const troubled = dependenciesOf(books, world.listings).filter((each) => !isSound(each));
+  const troubled = dependenciesOf(books, world.listings).filter((each) => !isCalm(each));
   const facts = [
     `client ${world.clients.indexOf(client)} has a surplus of ${least.toFixed(0)} to ${most.toFixed(0)}`,
     JSON.stringify(books.balances),
@@ -33,7 +45,7 @@ export async function assess(world: World, client: MarginAccount) {
       ({ quantity, listing, averagePrice }) =>
         `${quantity} ${listing.symbol} from ${averagePrice}, now ${listing.price}`,
     ),
-    ...troubled.map(({ symbol, troubles }) => `${symbol}: ${troubles.join(', ')}`),
+    ...troubled.map(({ symbol, troubles }) => `${symbol}: ${troubles.join(', ') || 'may have jumped'}`),
   ];
   return { ...books, least, most, troubled, facts: facts.join('; ') };
 }
@@ -42,7 +54,36 @@ export async function assess(world: World, client: MarginAccount) {
 export async function judgePayout(world: World, client: MarginAccount, paid: string): Promise<void> {
   const { most, troubled, facts } = await assess(world, client);
   world.events.push(troubled.length > 0 ? 'payout beside a troubled price' : 'payout');
+  if (troubled.some(isHidden)) world.events.push('payout beside a wrong price');
   if (most < 0) world.fault(`${paid} were paid out, and ${facts}`);
+}
+
+/** Call it before the accepted order is filled. */
+export async function judgeOrder(world: World, { client, listing, quantity }: Trade): Promise<void> {
+  const books = await readBooks(world, client);
+  const held = books.holdings.find((each) => each.listing === listing)?.quantity ?? 0;
+  if (Math.abs(held + quantity) <= Math.abs(held)) return;
+  const { most, facts } = assessBooks(world, client, withFill(books, listing, quantity));
+  if (isHidden(listing)) world.events.push('order at a wrong price');
+  if (most < 0) world.fault(`an order for ${quantity} ${listing.symbol} was accepted, and then ${facts}`);
+}
+
+/** An operator's change, and the notes or the refusal that it got. */
+export interface Change {
+  readonly name: string;
+  readonly answers: readonly string[];
+}
+
+/** Call it for each close-out that follows a change, if the close-outs had rested before and nothing else has happened. */
+export async function judgeAnnouncement(
+  world: World,
+  client: MarginAccount,
+  { name, answers }: Change,
+): Promise<void> {
+  const { troubled, facts } = await assess(world, client);
+  if (!answers.some((each) => /close.out/.test(each) && each.includes(client.accountId)))
+    world.fault(`${name} caused a close-out unannounced, and ${facts}`);
+  else if (troubled.length > 0) world.events.push('announced close-out beside a troubled price');
 }
 
 /** Call it before the closing order is filled. */
@@ -54,7 +95,10 @@ export async function judgeSale(world: World, client: MarginAccount, symbol: str
 
 /** Once the close-outs have ended, an account that still fails needs an excuse, and must count for the alert. */
 export async function judgeRest(world: World, client: MarginAccount): Promise<void> {
-  const { most, holdings, troubled, facts } = await assess(world, client);
+  const { balances, holdings } = await readBooks(world, client);
+  // A level goes by a market's close, which is certain. A later fill can't make it worse.
+  const atClose = { balances, holdings: holdings.map((each) => ({ ...each, afterHours: 0 })) };
+  const { most, troubled, facts } = assessBooks(world, client, atClose);
   if (most >= 0 || holdings.length === 0 || troubled.some(isHidden)) return;
   if (troubled.length === 0 && !world.unreported.some((each) => each.client === client))
     world.fault(`nothing was closed out, but ${facts}`);
@@ -84,7 +128,7 @@ export async function judgeConversions(world: World): Promise<void> {
     world.events.push('conversion');
     if (!pair.prices.some((price) => Math.abs(inDollars(taken, pair, price) - given) < 0.01))
       world.fault(
-        `${taken} ${held} became ${given} USD, but ${pair.symbol} was only at ${pair.prices.join(', ')}`,
+        `${taken} ${held} became ${given} USD, but ${pair.symbol} (${pair.lastTroubles}) was only at ${pair.prices.join(', ')}`,
       );
     if (rest !== null && rest < 0) world.fault(`${-rest} ${held} were paid out, and converted as well`);
   }

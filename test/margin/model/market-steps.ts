@@ -1,35 +1,27 @@
 import { judgeLevels } from '../../../src/db/margin/levels';
-import { setPrice } from '../../../src/db/valuation/operator-prices';
 import { Client } from '../../nights/broker';
-import { setState } from '../symbol-states';
 import { fill, order, reportLateFills } from './client-steps';
 import { assess } from './judge';
-import { isHidden, isSound, textOf, type Listing } from './truth';
-import type { Trade, World } from './world';
+import { MINUTE_MS } from './clock';
+import { halt, liftHalt } from './operator-steps';
+import { FAR_FEEDS, isCalm, isHidden, isQuoted, isSound, isWrong, WRONG_FEEDS, type Listing } from './truth';
+import { MAX_JUMP, type Trade, type World } from './world';
 
-/** What happens to a symbol: in the market, in the feed, and by an operator who follows the manual. */
+/**
+ * What happens to a symbol in the market and in the feed. No step leaves a wrong price that Tekil can't know to be doubtful, so the judge
+ * needs no idea of a doubt.
+ */
 
 type Step = (world: World, listing: Listing) => Promise<void> | void;
 
 /** This many readings make a price the median of a market's last minute. */
-const CLOSING_SAMPLES = 8;
-
-function note(world: World, listing: Listing, trouble: string): void {
-  listing.troubles.push(trouble);
-  world.events.push(trouble);
-}
+export const CLOSING_SAMPLES = 8;
 
 /** Moves the true price away from the last certain one, by a multiple of the margin rate. */
 function moveBy(listing: Listing, multiple: number): void {
   listing.price = Number((listing.certain * (1 + multiple * listing.marginRate)).toPrecision(5));
   listing.prices.push(listing.price);
   if (isSound(listing)) listing.certain = listing.price;
-}
-
-async function setHalt(world: World, listing: Listing, isHalted: boolean): Promise<void> {
-  if (listing.isHalted === isHalted) return;
-  listing.isHalted = isHalted;
-  await setState(world.market, { symbol: listing.symbol }, isHalted ? 'HALTED' : 'ACTIVE');
 }
 
 /** After a larger move, nobody could tell which side of a one-sided quote is true. */
@@ -42,30 +34,46 @@ const move: Step = (world, listing) => {
   moveBy(listing, scale * world.pick([-0.9, -0.7, -0.3, 0.3, 0.8]));
 };
 
-const loseQuotes: Step = (world, listing) => {
-  listing.feed = 'missing';
-  note(world, listing, 'missing');
+/** Behind a wrong feed, the true price can be any that it was before. */
+const moveBack: Step = (world, listing) => {
+  listing.price = world.pick([listing.price, ...listing.earlier]);
+  world.note(listing, 'moved back');
+};
+
+const gap: Step = (world, listing) => {
+  moveBy(listing, world.pick([-0.1, -0.06, 0.07, 0.12]) / listing.marginRate);
+  if (world.hasMaxJump) listing.grace ??= 'running';
+};
+
+export const loseQuotes: Step = (world, listing) => {
+  listing.feed = isWrong(listing) ? 'dead after wrong quotes' : 'missing';
+  world.note(listing, listing.feed);
 };
 
 const quoteOneSide: Step = (world, listing) => {
   listing.feed = world.pick(['high ask', 'low bid'] as const);
-  note(world, listing, listing.feed);
+  world.note(listing, listing.feed);
 };
 
-const halt: Step = async (world, listing) => {
-  await setHalt(world, listing, true);
-  note(world, listing, 'halted');
-};
-
-/** Until the halt, Tekil can't know that the price is wrong. So nothing but the levels sees it before. */
-const haltAsWrong: Step = async (world, listing) => {
-  listing.feed = world.pick(['tenfold', 'tenth'] as const);
-  note(world, listing, `halted at a ${listing.feed}`);
-  await world.read(3);
+/** Unless it is a jump, Tekil can't know that the price is wrong. Then nothing but the levels sees it before the halt. */
+export const quoteWrongly: Step = async (world, listing) => {
+  const isJump = world.hasMaxJump && isSound(listing) && listing.grace !== 'overdue';
+  // After a gap, a smaller error could look like the price's return.
+  listing.feed = world.pick(isCalm(listing) ? WRONG_FEEDS : FAR_FEEDS);
+  world.note(listing, listing.feed);
+  await world.read(2);
+  if (isJump && world.random() < 0.75) return;
   await world.task('the levels', () => judgeLevels(world.pool));
-  await setHalt(world, listing, true);
-  if (world.random() < 0.7) listing.feed = 'sound';
-  else note(world, listing, 'still wrong');
+  await halt(world, listing);
+};
+
+const closeMarket: Step = async (world, listing) => {
+  await world.read(CLOSING_SAMPLES);
+  listing.isClosed = true;
+  listing.certain = listing.price;
+  world.note(listing, 'closed');
+  await world.list(listing);
+  await world.read(1);
 };
 
 /** Orders in a share or an index are filled after the close, at another price. */
@@ -73,40 +81,49 @@ const close: Step = async (world, listing) => {
   const trades: Trade[] = [];
   for (const client of world.some(world.clients, listing.lotSize === 1 ? 0.7 : 0))
     trades.push(...(await order(world, client, listing)));
-  await world.read(CLOSING_SAMPLES);
-  listing.isClosed = true;
-  note(world, listing, 'closed');
-  await world.list(listing);
-  await world.read(1);
+  await closeMarket(world, listing);
   if (trades.length === 0) return;
   moveBy(listing, world.pick([-1.25, 1.25, 2]));
-  note(world, listing, 'filled after hours');
+  world.note(listing, 'filled after hours');
   for (const each of trades) await fill({ ...each, price: listing.price, atMs: Date.now() });
   world.afterHours.push(...trades);
 };
 
-const givePrice: Step = async (world, listing) => {
-  const request = { symbol: listing.symbol, price: textOf(listing.price), reason: `step ${world.step}` };
-  await setPrice(world.pool, { ...request, allowCloseOut: true }, 'ann', world.terms);
-  listing.isGiven = true;
-  listing.certain = listing.price;
-  note(world, listing, "operator's price");
-};
-
-const recover: Step = async (world, listing) => {
+/** Repairs the feed, and opens the market. A halt stays. */
+export const repair: Step = async (world, listing) => {
   const { isClosed } = listing;
-  Object.assign(listing, {
-    feed: 'sound',
-    isClosed: false,
-    isGiven: false,
-    certain: listing.price,
-    troubles: [],
-  });
+  Object.assign(listing, { feed: 'sound', isClosed: false });
+  if (listing.isHalted) world.note(listing, 'repaired');
+  else Object.assign(listing, { isGiven: false, certain: listing.price, troubles: [] });
   world.afterHours = world.afterHours.filter((each) => each.listing !== listing);
   if (isClosed) await world.list(listing);
-  await setHalt(world, listing, false);
   await world.read(1);
 };
+
+export const recover: Step = async (world, listing) => {
+  await repair(world, listing);
+  if (listing.isHalted) await liftHalt(world, listing);
+  await world.read(2);
+};
+
+/**
+ * Lets the time of a doubt pass. Three fresh readings would then make a wrong price count, so its feed dies or is halted before the third.
+ * @param unnoticed a symbol whose wrong price is left to count
+ */
+export async function outlastDoubts(world: World, unnoticed?: Listing): Promise<void> {
+  const listWrong = (): Listing[] =>
+    world.listings.filter((each) => isQuoted(each) && isWrong(each) && each !== unnoticed);
+  for (const listing of world.some(listWrong(), 0.6))
+    await world.pick([loseQuotes, loseQuotes, loseQuotes, closeMarket])(world, listing);
+  await world.clock.pass(MAX_JUMP.doubtMs);
+  await world.read(2);
+  for (const listing of listWrong()) await world.pick([loseQuotes, loseQuotes, halt])(world, listing);
+  await world.read(1);
+  // For a minute after a doubt, jumps only page.
+  await world.clock.pass(MINUTE_MS);
+  await world.read(1);
+  for (const listing of world.listings) listing.grace = isSound(listing) ? undefined : 'overdue';
+}
 
 async function adjustHolders(world: World, listing: Listing, terms: object): Promise<void> {
   await reportLateFills(world);
@@ -117,16 +134,22 @@ async function adjustHolders(world: World, listing: Listing, terms: object): Pro
 }
 
 const split: Step = async (world, listing) => {
-  await setHalt(world, listing, true);
+  await halt(world, listing);
   await adjustHolders(world, listing, { kind: 'SPLIT', ratio: '2:1' });
   listing.price /= 2;
   listing.certain /= 2;
+  listing.earlier = listing.earlier.map((each) => each / 2);
   listing.isGiven = false;
   world.afterHours = world.afterHours.map((each) =>
     each.listing === listing ? { ...each, quantity: each.quantity * 2 } : each,
   );
-  note(world, listing, 'split');
-  if (listing.isClosed) await setHalt(world, listing, false);
+  world.note(listing, 'split');
+  if (listing.isClosed) await liftHalt(world, listing);
+  else if (world.random() < 0.5) {
+    await liftHalt(world, listing);
+    world.note(listing, 'resumed after a split');
+    await quoteWrongly(world, listing);
+  }
 };
 
 /** The feed doesn't know the new name at first. */
@@ -134,38 +157,41 @@ const rename: Step = async (world, listing) => {
   const symbol = `ACME${world.step}`;
   await world.list({ ...listing, symbol });
   await adjustHolders(world, listing, { kind: 'RENAMING', newSymbol: symbol });
-  listing.symbol = symbol;
-  listing.feed = 'missing';
-  note(world, listing, 'renamed');
+  Object.assign(listing, { symbol, feed: 'missing', isHalted: false, isGiven: false });
+  world.note(listing, 'renamed');
+  if (listing.price === listing.shown && world.random() < 0.5) await quoteWrongly(world, listing);
 };
 
 function stepsInTrouble(listing: Listing): Step[] {
-  const { isHalted, isClosed, isGiven, feed } = listing;
-  const steps = [recover, recover, recover];
+  const { isHalted, isClosed, isGiven, price, shown } = listing;
+  const steps = [recover, recover];
   if (isGiven) return steps;
-  if (isHalted || isClosed || feed === 'missing') steps.push(givePrice);
-  if (!isClosed && !isHidden(listing)) steps.push(move);
   if (!isHalted) steps.push(halt);
-  return steps;
+  if (isClosed) return steps;
+  if (isHidden(listing)) return [...steps, repair, moveBack, isWrong(listing) ? loseQuotes : moveBack];
+  return [...steps, move, price === shown ? quoteWrongly : move];
 }
 
-/** A symbol that trades soundly can move further. */
+/** These moves stay below the largest jump. */
 export function moveSoundPrices(world: World): void {
-  for (const listing of world.some(world.listings.filter(isSound), 0.35))
-    moveBy(listing, world.pick([-1.5, -0.8, -0.4, 0.6, 1.2]));
+  for (const listing of world.some(world.listings.filter(isSound), 0.35)) {
+    if (listing.price !== listing.shown) continue;
+    moveBy(listing, world.pick([-0.045, -0.03, -0.01, 0.01, 0.025, 0.045]) / listing.marginRate);
+  }
 }
 
 export async function changeMarket(world: World, listing: Listing): Promise<void> {
   const steps = isSound(listing)
-    ? [loseQuotes, quoteOneSide, quoteOneSide, halt, haltAsWrong, haltAsWrong, close]
+    ? [loseQuotes, quoteOneSide, halt, close, gap, gap, ...Array<Step>(6).fill(quoteWrongly)]
     : stepsInTrouble(listing);
-  if (listing === world.share && isSound(listing)) steps.push(close, close, close, close, close, close);
+  if (listing === world.share && isSound(listing)) steps.push(close, close, close, close);
   await world.pick(steps)(world, listing);
 }
 
-/** Splits or renames the share, or makes it ready for that. */
+/** Splits or renames the share. */
 export async function changeShare(world: World): Promise<void> {
   const { share } = world;
   if (isSound(share)) await world.pick([split, rename])(world, share);
-  else await (share.isClosed ? split : recover)(world, share);
+  else if (share.isClosed) await (isHidden(share) ? recover : split)(world, share);
+  else await world.pick([rename, recover])(world, share);
 }

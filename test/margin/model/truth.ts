@@ -3,7 +3,7 @@
 export interface Listing {
   symbol: string;
   readonly currency: string;
-  readonly marginRate: number;
+  marginRate: number;
   readonly lotSize: number;
   /** The true price. */
   price: number;
@@ -11,12 +11,23 @@ export interface Listing {
   certain: number;
   /** All prices that have been true. */
   readonly prices: number[];
-  feed: keyof typeof FEEDS;
+  /** The prices of undisturbed trading since the last operator's price. */
+  earlier: number[];
+  /** The last true price that the feed has shown. */
+  shown?: number;
+  feed: Feed;
+  /**
+   * Only with a largest jump, after any trouble or gap: Tekil may hold close-outs back. It is `overdue` if the time of a doubt has passed
+   * without sound quotes, so that the next three readings count at whatever price.
+   */
+  grace?: 'running' | 'overdue' | undefined;
   isHalted: boolean;
   isClosed: boolean;
   isGiven: boolean;
   /** What has happened since it last traded soundly. */
   troubles: string[];
+  /** The same at the day's end. */
+  lastTroubles?: string;
 }
 
 /** The bid and the ask, as multiples of the true price. */
@@ -27,7 +38,15 @@ const FEEDS = {
   'low bid': [0.83, 1.00005],
   tenfold: [9.9995, 10.0005],
   tenth: [0.099995, 0.100005],
+  'too high': [1.27, 1.2701],
+  'too low': [0.8, 0.8001],
+  'dead after wrong quotes': null,
 } as const;
+
+export type Feed = keyof typeof FEEDS;
+
+export const FAR_FEEDS: readonly Feed[] = ['tenfold', 'tenth'];
+export const WRONG_FEEDS: readonly Feed[] = [...FAR_FEEDS, 'too high', 'too low'];
 
 /** A share of each amount that covers a sound spread. The judge's doubles are far more exact than that. */
 const TOLERANCE = 0.0002;
@@ -40,9 +59,16 @@ export function quoteOf({ feed, price }: Listing): string | null {
 
 export const isSound = ({ troubles }: Listing): boolean => troubles.length === 0;
 
+export const isCalm = (listing: Listing): boolean => isSound(listing) && listing.grace === undefined;
+
+export const isWrong = ({ feed }: Listing): boolean => WRONG_FEEDS.includes(feed);
+
+export const isQuoted = (listing: Listing): boolean =>
+  !listing.isHalted && !listing.isClosed && quoteOf(listing) !== null;
+
 /** True if nothing that Tekil has seen lately is near the true price. */
-export const isHidden = ({ feed, isGiven }: Listing): boolean =>
-  !isGiven && (feed === 'tenfold' || feed === 'tenth');
+export const isHidden = (listing: Listing): boolean =>
+  !listing.isGiven && (isWrong(listing) || listing.feed === 'dead after wrong quotes');
 
 export interface Holding {
   readonly listing: Listing;
@@ -57,6 +83,20 @@ export interface Books {
   readonly holdings: readonly Holding[];
 }
 
+/** The books after a fill at the true price. */
+export function withFill({ balances, holdings }: Books, listing: Listing, quantity: number): Books {
+  const { price, currency } = listing;
+  const held = holdings.find((each) => each.listing === listing);
+  const profit = held === undefined ? 0 : held.quantity * (price - held.averagePrice);
+  return {
+    balances: { ...balances, [currency]: (balances[currency] ?? 0) + profit },
+    holdings: [
+      ...holdings.filter((each) => each !== held),
+      { listing, quantity: (held?.quantity ?? 0) + quantity, averagePrice: price, afterHours: 0 },
+    ],
+  };
+}
+
 export function pairOf(listings: readonly Listing[], currency: string): Listing | undefined {
   return listings.find(({ symbol }) => symbol === `${currency}USD` || symbol === `USD${currency}`);
 }
@@ -65,15 +105,13 @@ export function inDollars(amount: number, pair: Listing | undefined, price = pai
   return pair?.currency === 'USD' ? amount * price : amount / price;
 }
 
-/** The P&L less the maintenance margin, at the true price and at each other one that Tekil may rightly go by. */
+/** The P&L less the maintenance margin, at the true price and at that of a market's close. */
 function surplusesOf({ listing, quantity, averagePrice, afterHours }: Holding): number[] {
   const { price, certain, marginRate } = listing;
   const at = (each: number): number =>
     quantity * (each - averagePrice) - (Math.abs(quantity) * each * marginRate) / 2;
   // The close is certain, but says nothing about what was traded after it.
-  if (listing.isClosed) return [at(price), at(certain) + afterHours * (price - certain)];
-  // Nobody can see a loss then, but there is no gain either.
-  return isHidden(listing) ? [at(price), Math.max(at(price), at(averagePrice))] : [at(price)];
+  return listing.isClosed ? [at(price), at(certain) + afterHours * (price - certain)] : [at(price)];
 }
 
 /** The equity less the maintenance margin, in USD. An account is sound if `least` is positive, and fails if `most` is negative. */

@@ -1,24 +1,35 @@
 import { judgeLevels } from '../../../src/db/margin/levels';
-import { setClosingPrices } from '../../../src/db/nights/nights';
-import { runNight } from '../../../src/db/nights/run-night';
 import { createTestDatabase } from '../../support/test-database';
 import { fill, owe, reportLateFills, trade, withdraw } from './client-steps';
-import { judgeConversions, judgeRest, judgeSale } from './judge';
-import { changeMarket, changeShare, moveSoundPrices } from './market-steps';
-import { textOf } from './truth';
+import { assess, judgeAnnouncement, judgeRest, judgeSale, type Change } from './judge';
+import { changeMarket, changeShare, moveSoundPrices, outlastDoubts } from './market-steps';
+import { bookNight, endDay } from './night-steps';
+import { listRemedies, setRate } from './operator-steps';
+import { isHidden, isSound, type Listing } from './truth';
 import { World } from './world';
 
 /** A client has at most one holding in each symbol, and a round closes one. */
 const MAX_ROUNDS = 8;
 const SHARE_EVERY = 7;
+const OUTLAST_EVERY = 4;
 
 /** Runs prove nothing about what has happened in none of them. */
 const EXPECTED = [
   'missing',
   'high ask',
   'low bid',
-  'halted at a tenfold',
-  'halted at a tenth',
+  'tenfold',
+  'tenth',
+  'too high',
+  'too low',
+  'dead after wrong quotes',
+  'moved back',
+  'halted',
+  'wrong over the end of the day',
+  'order at a wrong price',
+  'payout beside a wrong price',
+  'announced close-out beside a troubled price',
+  'close-out after the time of a doubt',
   'closed',
   "operator's price",
   'split',
@@ -46,7 +57,7 @@ export async function walkPrices(
     const database = await createTestDatabase();
     try {
       const world = await World.open(database.pool, seed);
-      await walk(world, steps);
+      await world.task('the walk', () => walk(world, steps));
       faults.push(...world.faults.map((each) => `seed ${seed}, ${each}`));
       events.push(...world.events);
     } finally {
@@ -64,39 +75,60 @@ async function walk(world: World, steps: number): Promise<void> {
     else await changeMarket(world, world.pick(world.listings));
     moveSoundPrices(world);
     await world.read(2);
-    if (world.step === lastOfDay) {
-      await world.endDay();
-      await world.read(1);
-    }
+    if (world.step === lastOfDay) await endDay(world);
     await actAsClients(world);
     if (world.hasDayEnded && (world.random() < 0.3 || world.step === steps)) await bookNight(world);
     await closeOut(world);
+    await passTime(world);
+    await actAsOperator(world);
     for (const client of world.clients) await judgeRest(world, client);
   }
+}
+
+async function passTime(world: World): Promise<void> {
+  if (!world.hasMaxJump || world.step % OUTLAST_EVERY !== 0) return;
+  await outlastDoubts(world);
+  if (await closeOut(world)) world.events.push('close-out after the time of a doubt');
 }
 
 async function actAsClients(world: World): Promise<void> {
   if (world.random() < 0.3) await reportLateFills(world);
   if (world.random() < 0.04) await owe(world);
-  for (const client of world.some(world.clients, 0.35)) await withdraw(world, client);
-  for (const client of world.some(world.clients, 0.3)) await trade(world, client);
-}
-
-/** An operator gives the prices that the night lacks, and the next run books with them. */
-async function bookNight(world: World): Promise<void> {
-  const state = await world.task('the night', () => runNight(world.pool, {}, world.terms));
-  world.events.push('night');
-  if (state?.obstacle != null) world.fault(`the night waits: ${state.obstacle}`);
-  await judgeConversions(world);
-  for (const { day, symbol } of state?.missingPrices ?? []) {
-    const price = textOf(world.listings.find((each) => each.symbol === symbol)!.price);
-    const request = { day, prices: [{ symbol, price }], allowFar: true, reason: 'a test' };
-    await setClosingPrices(world.pool, request, 'ann', world.terms);
+  for (const client of world.clients) {
+    const { troubled, holdings } = await assess(world, client);
+    if (world.random() < (troubled.some(isHidden) ? 0.6 : 0.15)) await withdraw(world, client);
+    if (world.random() < (holdings.length === 0 ? 0.7 : 0.2)) await trade(world, client);
   }
 }
 
-/** Runs the levels and the close-outs until they rest. The venue fills at the true price. */
-async function closeOut(world: World): Promise<void> {
+/** Call it when the close-outs rest, so that only a change can cause another. */
+async function actAsOperator(world: World): Promise<void> {
+  if (world.random() < 0.5) await mistypeRate(world);
+  const listing = world.pick(world.listings);
+  const remedies = listRemedies(listing);
+  if (remedies.length === 0) return;
+  const change = await world.pick(remedies)(world, listing);
+  await world.read(3);
+  await closeOut(world, change);
+}
+
+/** Raises the rate of a symbol whose holder depends on a troubled price, and takes that back. */
+async function mistypeRate(world: World): Promise<void> {
+  const held: Listing[] = [];
+  for (const client of world.clients) {
+    const { troubled, holdings } = await assess(world, client);
+    if (!troubled.every(isSound)) held.push(...holdings.map(({ listing }) => listing).filter(isSound));
+  }
+  if (held.length === 0) return;
+  const listing = world.pick(held);
+  const { marginRate } = listing;
+  const way = world.pick(['rule', 'import'] as const);
+  await closeOut(world, await setRate(world, listing, Math.min(marginRate * 10, 1), way));
+  await closeOut(world, await setRate(world, listing, marginRate, way === 'rule' ? 'no rule' : way));
+}
+
+/** Runs the levels and the close-outs until they rest. The venue fills at the true price. Returns true if anything was closed. */
+async function closeOut(world: World, cause?: Change): Promise<boolean> {
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
     await world.task('the levels', () => judgeLevels(world.pool));
     // No step is waited for, so a run doesn't depend on the machine's speed.
@@ -110,13 +142,15 @@ async function closeOut(world: World): Promise<void> {
     }>(`
       select account_id as account, client_order_id as id, symbol, quantity::float8 from orders
       where closes_out and cumulative_quantity = 0`);
-    if (rows.length === 0) return;
+    if (rows.length === 0) return round > 0;
     for (const { account, id, symbol, quantity } of rows) {
       const client = world.clients.find(({ accountId }) => accountId === account)!;
       const listing = world.listings.find((each) => each.symbol === symbol)!;
       await judgeSale(world, client, symbol);
+      if (cause !== undefined) await judgeAnnouncement(world, client, cause);
       await fill({ client, listing, id, quantity, price: listing.price, atMs: Date.now() });
     }
   }
   world.fault(`the close-outs have not ended after ${MAX_ROUNDS} rounds`);
+  return true;
 }

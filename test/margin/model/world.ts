@@ -1,3 +1,4 @@
+import { openNights } from '../../../src/db/nights/nights';
 import { createApiKey } from '../../../src/db/operators/api-keys';
 import { setPlan } from '../../../src/db/plans/plans';
 import type { Pool } from '../../../src/db/pool';
@@ -9,10 +10,12 @@ import { seeded } from '../../support/seeded';
 import { publishAtOnce } from '../../support/transfers';
 import { MarginAccount, Market, SAMPLING } from '../market';
 import { CLOSED } from '../symbol-states';
-import { quoteOf, type Listing } from './truth';
+import { Clock, MINUTE_MS } from './clock';
+import { isCalm, quoteOf, type Listing } from './truth';
 
-const CLIENTS = 6;
-const MINUTE_MS = 60_000;
+const CLIENTS = 5;
+/** No walk takes this long, so only the model's clock ends a doubt. */
+export const MAX_JUMP = { percent: '5', doubtMs: 15 * MINUTE_MS };
 
 function aListing(symbol: string, currency: string, price: number, marginRate: number): Listing {
   const state = { feed: 'sound', isHalted: false, isClosed: false, isGiven: false } as const;
@@ -26,6 +29,7 @@ function aListing(symbol: string, currency: string, price: number, marginRate: n
     price,
     certain: price,
     prices: [price],
+    earlier: [],
     troubles: [],
   };
 }
@@ -39,18 +43,6 @@ export interface Trade {
   readonly price: number;
   atMs: number;
 }
-
-const moveTimesBack = (ms: number): string => `
-  do $$ declare statement text; begin
-    set local session_replication_role = replica;
-    for statement in
-      select format('update %I set %s', relname, string_agg(format('%1$I = %1$I - interval ''${ms} ms''', attname), ', '))
-      from pg_class c join pg_attribute on attrelid = c.oid
-      where relnamespace = 'public'::regnamespace and relkind = 'r' and atttypid = 'timestamptz'::regtype and attgenerated = ''
-        and pg_relation_size(c.oid) > 0
-      group by relname
-    loop execute statement; end loop;
-  end $$`;
 
 /** A broker whose clients are on a converting plan with the close-out, and the market as it really is. */
 export class World {
@@ -74,15 +66,22 @@ export class World {
   readonly faults: string[] = [];
   step = 0;
   hasDayEnded = false;
-  /** The day's end is just before the run. `endDay` moves all that has happened before it. */
-  readonly #endMinute = Math.floor((Date.now() - 5_000) / MINUTE_MS);
-  readonly terms = { ...SAMPLING, tradingDayEnd: { minuteOfDay: this.#endMinute % 1440, timeZone: 'UTC' } };
+  readonly clock: Clock;
+  readonly hasMaxJump: boolean;
+  readonly hasEarlierNight: boolean;
   #gateMs = Date.now();
 
   private constructor(market: Market, seed: number) {
     this.pool = market.pool;
     this.market = market;
     this.random = seeded(seed);
+    this.hasMaxJump = seed % 3 !== 0;
+    this.hasEarlierNight = seed % 4 !== 0;
+    this.clock = new Clock(this.pool, this.unreported);
+  }
+
+  get terms() {
+    return { ...SAMPLING, tradingDayEnd: this.clock.dayEnd, maxJump: this.hasMaxJump ? MAX_JUMP : undefined };
   }
 
   static async open(pool: Pool, seed: number): Promise<World> {
@@ -96,6 +95,11 @@ export class World {
       { plan: 'fx', margin: 'USD', closeOut: true, convert: '0.5', reason: 'a test' },
       'ann',
     );
+    if (world.hasEarlierNight) {
+      await world.clock.beginDay();
+      await world.read(3);
+      await openNights(pool, world.terms);
+    }
     for (let count = 0; count < CLIENTS; count += 1) {
       const client = new MarginAccount(world.market);
       await createApiKey(pool, client.accountId);
@@ -113,6 +117,13 @@ export class World {
     return items.filter(() => this.random() < share);
   }
 
+  /** Records a trouble of a symbol. */
+  note(listing: Listing, trouble: string): void {
+    listing.troubles.push(trouble);
+    this.events.push(trouble);
+    if (this.hasMaxJump) listing.grace ??= 'running';
+  }
+
   fault(text: string): void {
     this.faults.push(`step ${this.step}: ${text}`);
   }
@@ -127,8 +138,8 @@ export class World {
     }
   }
 
-  /** Imports the instrument, with hours that make it open or closed. */
-  async list({ symbol, currency, marginRate, lotSize, isClosed }: Listing): Promise<void> {
+  /** Imports the instrument, with hours that make it open or closed. Returns the notes. */
+  list({ symbol, currency, marginRate, lotSize, isClosed }: Listing, consent = {}): Promise<string[]> {
     const instrument = anInstrument(symbol, {
       ...PROFIT,
       ...(isClosed && CLOSED),
@@ -140,7 +151,7 @@ export class World {
       maxQuantity: '100000000',
       tickSize: '0.00001',
     });
-    await importInstruments(this.pool, [instrument], TESTER);
+    return importInstruments(this.pool, [instrument], TESTER, consent);
   }
 
   /** Takes samples, which are a second apart by the gate's clock. */
@@ -155,20 +166,18 @@ export class World {
         samplePage(this.pool, symbols, () => Promise.resolve(verdicts), this.terms),
       );
     }
+    if (samples < 2) return;
+    for (const listing of this.listings) {
+      if (listing.feed === 'sound' && !listing.isClosed) listing.shown = listing.price;
+      if (isCalm(listing)) listing.earlier.push(listing.price);
+    }
   }
 
-  /** Makes the next sample the first of a new trading day. */
+  /** Ends the trading day, and takes the first sample of the next. */
   async endDay(): Promise<void> {
-    const ms = Date.now() + 100 - this.#endMinute * MINUTE_MS;
-    await this.pool.query(moveTimesBack(ms));
-    const { rows } = await this.pool.query<{ symbol: string; history: string }>(
-      'select symbol, history::text from margin_prices where history is not null',
-    );
-    for (const { symbol, history } of rows) {
-      const earlier = history.replaceAll(/(?<![.\d])\d{13}\b/g, (time) => String(Number(time) - ms));
-      await this.pool.query('update margin_prices set history = $2 where symbol = $1', [symbol, earlier]);
-    }
-    for (const trade of this.unreported) trade.atMs -= ms;
+    await this.clock.endDay();
     this.hasDayEnded = true;
+    for (const listing of this.listings) listing.lastTroubles = listing.troubles.join(', ');
+    await this.read(1);
   }
 }
