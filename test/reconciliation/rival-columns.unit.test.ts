@@ -116,3 +116,8 @@ test.each<Columns>([
 ])('a column that says the same or less gets no warning: %j', async (change) => {
   expect(await open(change)).toMatchObject({ questions: [], warnings: [] });
 });
+
+test('the name of a class stays the symbol if no other column has an exact name', async () => {
+  const statement = await open({ Symbol: undefined, Instrument: 'SHARE SHARE', Market: 'XLON XLON' });
+  expect((await readStatement(statement)).trades[0]?.symbol).toBe('SHARE');
+});

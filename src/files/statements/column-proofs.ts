@@ -50,7 +50,9 @@ function exactColumns(
     // `Currency (Total)` is not the currency of the row.
     free.filter((column) => column.key === name && !(field === 'currency' && column.name.includes('('))),
   );
-  const fitting = named.filter((column) => fits(column.values) && !hasAssetClasses(column));
+  const fitting = named
+    .filter(({ values }) => fits(values))
+    .toSorted((a, b) => Number(hasAssetClasses(a)) - Number(hasAssetClasses(b)));
   // `Instrument` may be a description, beside the `Contract`.
   if (
     fitting.length === 0 &&
