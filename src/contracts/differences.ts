@@ -190,13 +190,9 @@ export const differenceDecisionBody = z
     price: decimalField.optional().meta({
       description: 'To adopt a position: at which the difference counts. Left out: the average price.',
     }),
-    order: z
-      .strictObject({ accountId: accountIdField, clientOrderId: clientOrderIdField })
-      .optional()
-      .meta({
-        description:
-          'To adopt a trade whose order the statement does not name, or names wrongly: that order.',
-      }),
+    order: z.strictObject({ accountId: accountIdField, clientOrderId: clientOrderIdField }).optional().meta({
+      description: 'To adopt a trade whose order the statement does not name, or names wrongly: that order.',
+    }),
     alsoBookedAs: foreignIdField.optional().meta({
       description:
         'Needed to adopt a trade that is booked under another source: its name. It confirms that these are two trades.',

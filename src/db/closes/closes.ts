@@ -2,7 +2,6 @@ import type { Problem } from '../../contracts/error-codes';
 import type { Sender } from '../../contracts/order-messages';
 import type { AcceptedClose } from '../../domain/closes/acceptance';
 import type { CloseKey, CloseLink, CloseRequest, CloseStatus } from '../../domain/closes/close';
-import type { OrderKey } from '../../domain/order';
 import { ARE_BOOKS_COMPLETE, THIS_DATABASE } from '../books';
 import { IS_OPEN } from '../order-status';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
@@ -178,15 +177,4 @@ export async function storeRound(queryable: Queryable, close: RoundResult, hasAs
       isSettled,
     ],
   });
-}
-
-/** Returns true if the order is that of a close, and has ended without a total. */
-export async function isUnsettledSale(queryable: Queryable, key: OrderKey): Promise<boolean> {
-  const row = await firstRow(queryable, {
-    text: `
-      select from orders o, unsettled_sales(o.account_id, counted_symbol(o.account_id, o.client_order_id, o.symbol), o.side) u
-      where o.account_id = $1::text and o.client_order_id = $2::text and u.client_order_id = o.client_order_id`,
-    values: [key.accountId, key.clientOrderId],
-  });
-  return row !== undefined;
 }

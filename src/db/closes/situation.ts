@@ -10,7 +10,7 @@ import { IS_TRADING, millisecondsOf, REDEFINITIONS } from '../order-groups/situa
 import { IS_OPEN } from '../orders/open-orders';
 import { firstRow, rfc3339, type Queryable } from '../pool';
 import { BY_KEY, IS_PLAIN_STOP, SALES } from './closes';
-import { EXIT_ROOM } from './exit-room';
+import { EXIT_ROOM } from '../order-groups/exit-room';
 
 /** Reads a position with its orders in one snapshot. In the SQL, `c` is the close, or a draft of it. */
 

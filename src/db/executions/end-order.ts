@@ -7,7 +7,7 @@ import { canonicalTimestamp } from '../../domain/timestamp';
 import { bookExecutionsWithin } from './apply-executions';
 import { recordAction, subjectOfOrder, type Author } from '../audit-log';
 import { requireCompleteBooks } from '../books';
-import { isUnsettledSale } from '../closes/closes';
+import { firstRow, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { lockAcceptedOrder, type LockedOrder } from '../orders/order-updates';
 
@@ -60,4 +60,15 @@ function afterCancel({ reports }: LockedOrder): number {
 function endOf({ accountId, clientOrderId, symbol, side }: LockedOrder, executedAt: string): Execution {
   const executionId = `${accountId}:${clientOrderId}:${executedAt}`;
   return { ...OPERATOR_END, executionId, accountId, clientOrderId, symbol, side, executedAt };
+}
+
+/** Returns true if the order is that of a close, and has ended without a total. */
+export async function isUnsettledSale(queryable: Queryable, key: OrderKey): Promise<boolean> {
+  const row = await firstRow(queryable, {
+    text: `
+      select from orders o, unsettled_sales(o.account_id, counted_symbol(o.account_id, o.client_order_id, o.symbol), o.side) u
+      where o.account_id = $1::text and o.client_order_id = $2::text and u.client_order_id = o.client_order_id`,
+    values: [key.accountId, key.clientOrderId],
+  });
+  return row !== undefined;
 }

@@ -6,7 +6,7 @@ import { MAIN_VENUE } from '../../domain/venue';
 import { subjectOfScope } from '../audit-log';
 import { ARE_BOOKS_COMPLETE } from '../books';
 import { IS_LIVE } from '../order-groups/groups';
-import { remainingGroups } from '../order-groups/made-room';
+import { remainingGroups } from '../orders/remaining-groups';
 import { millisecondsOf } from '../order-groups/situation';
 import { IS_SALE } from '../orders/close-link';
 import { firstRow, type Queryable } from '../pool';

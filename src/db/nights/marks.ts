@@ -2,7 +2,7 @@ import { FIRM_SOURCE, TRADE_KINDS } from '../../domain/money';
 import { REVISED_NIGHTS, type Wait } from '../../domain/nights/night';
 import { ARE_BOOKS_COMPLETE, THIS_DATABASE } from '../books';
 import { allRows, type PoolClient, type Queryable } from '../pool';
-import { NIGHT_PRICES } from './doubtful-prices';
+import { NIGHT_PRICES } from '../valuation/closing-doubts';
 import type { Progress } from './revisions';
 
 /** An account's mark says what its last booking has seen, and so which nights have changed since. */

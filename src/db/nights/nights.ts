@@ -11,13 +11,13 @@ import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-d
 import { recordAction, type Action } from '../audit-log';
 import { findBooksState, requireCheckedBooks } from '../books';
 import { FieldRefusedError, type Noted } from '../known-names';
-import { findDecimals } from '../plans/decimals';
+import { findDecimals } from '../trading/plan-decimals';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { noteReplacedChanges } from '../replaced-changes';
 import { atomically, type Database } from '../transaction';
 import { namesOf } from '../valuation/guard';
 import { SYMBOLS_IN_USE } from '../valuation/prices';
-import { checkSampledPrices, NIGHT_AUTHOR, NIGHT_PRICES, SAMPLED_PRICES } from './doubtful-prices';
+import { checkSampledPrices, NIGHT_AUTHOR, NIGHT_PRICES, SAMPLED_PRICES } from '../valuation/closing-doubts';
 import { refuseRows, refuseUnknownSymbols } from './refusals';
 import { lockNights, reviseNightsFrom } from './revisions';
 

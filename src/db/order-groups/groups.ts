@@ -11,7 +11,7 @@ import { isOfKindThat } from '../orders/group-kinds';
 import { IS_MASS_CANCELLED } from '../orders/open-orders';
 import { listOrdersOfGroup, type OrderRow } from '../orders/orders';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
-import { remainingGroups } from './made-room';
+import { remainingGroups } from '../orders/remaining-groups';
 
 export interface GroupRow extends StoredGroup {
   /** Used for paging only. */

@@ -8,7 +8,7 @@ import { heldDuringClose, needsKept, quantitiesOf } from '../../domain/order-gro
 import { sharePosition, type PositionHistory } from '../../domain/order-groups/shares';
 import { incrementsOf, type KnownIncrements, type Situation } from '../../domain/order-groups/situation';
 import type { Route } from '../../domain/venue';
-import { PROFIT_ROOM } from '../closes/exit-room';
+import { PROFIT_ROOM } from './exit-room';
 import { cancellingSince, IS_OPEN } from '../orders/open-orders';
 import { ROUTE } from '../orders/orders';
 import { firstRow, type Queryable } from '../pool';

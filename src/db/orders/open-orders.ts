@@ -5,7 +5,7 @@ import type { OrderKey } from '../../domain/order';
 import { MAX_CANCEL_ATTEMPTS } from '../../domain/order-progress';
 import { MAIN_VENUE } from '../../domain/venue';
 import { isOfKindThat } from './group-kinds';
-import { remainingGroups } from '../order-groups/made-room';
+import { remainingGroups } from './remaining-groups';
 import { IS_OPEN } from '../order-status';
 import { allRows, firstRow, type Queryable } from '../pool';
 import { IS_SALE } from './close-link';

@@ -12,7 +12,7 @@ import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable 
 import { noteReplacedChanges } from '../replaced-changes';
 import { noteTerms } from '../trading/rule-checks';
 import { inTransaction } from '../transaction';
-import { findDecimals, noteDecimals } from './decimals';
+import { findDecimals, noteDecimals } from '../trading/plan-decimals';
 import {
   BATCH_ACCOUNTS,
   copyPlans,

@@ -9,7 +9,7 @@ import { findRates, importRates } from './rates';
 import { importTerms } from '../positions/change-terms';
 import { findTerms, markSampleTerms } from '../money/terms';
 import { IS_OPEN } from '../order-status';
-import { findDecimals, noteStoppedConversions } from '../plans/decimals';
+import { findDecimals, noteStoppedConversions } from './plan-decimals';
 import { allRows, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { withServerTimeZones } from './time-zones';

@@ -13,7 +13,7 @@ import { recordAction, subjectOfScope } from '../audit-log';
 import { requireCheckedBooks } from '../books';
 import { noteOtherSpellings, type FindQuotedSymbols, type Names, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
-import { doubtNightsByHalt } from '../nights/doubtful-prices';
+import { doubtNightsByHalt } from '../valuation/closing-doubts';
 import { Once } from '../once';
 import { draftOf, judgeRule } from '../valuation/change-checks';
 import { noteHalt, noteRule } from '../valuation/change-notes';

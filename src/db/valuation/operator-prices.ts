@@ -4,7 +4,7 @@ import { decimal, ZERO } from '../../domain/decimal';
 import { withOperatorPrice } from '../../domain/margin/readings';
 import { isRecorded, lockSubject, recordAction } from '../audit-log';
 import { didYouMean, FieldRefusedError, listKnown, UnknownNameError, type Noted } from '../known-names';
-import { doubtNightsByPrice } from '../nights/doubtful-prices';
+import { doubtNightsByPrice } from './closing-doubts';
 import { allRows, rfc3339, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { judgePrice } from './change-checks';

@@ -17,12 +17,11 @@ import {
 import { orderBody, orderResource } from '../../contracts/order-api';
 import { listActions, subjectOfOrder } from '../../db/audit-log';
 import { listCloseActions } from '../../db/closes/close-actions';
-import { isUnsettledSale } from '../../db/closes/closes';
 import { listSetAside } from '../../db/executions/set-aside-events';
 import { findOrderCheck } from '../../db/order-checks/views';
 import { findAttention, markOrderSeen } from '../../db/orders/attention';
 import { listDuplicates } from '../../db/orders/duplicates';
-import { endOrder } from '../../db/executions/end-order';
+import { endOrder, isUnsettledSale } from '../../db/executions/end-order';
 import {
   askVenueAsOperator,
   cancelOrderAsOperator,

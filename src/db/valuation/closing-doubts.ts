@@ -2,7 +2,7 @@ import { contradicts, isFarPrice, type PriceCorrection } from '../../domain/nigh
 import { REVISED_NIGHTS } from '../../domain/nights/night';
 import type { Names } from '../known-names';
 import { allRows, type Queryable } from '../pool';
-import { SYMBOLS_IN_USE } from '../valuation/prices';
+import { SYMBOLS_IN_USE } from './prices';
 
 /**
  * A sampled closing price stays open to doubt until its night is booked. A doubtful one counts as missing. The mark is in `day_prices`,

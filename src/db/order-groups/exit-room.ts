@@ -1,4 +1,4 @@
-import { IS_LIVE } from '../order-groups/groups';
+import { IS_LIVE } from './groups';
 
 /** The room that a close leaves the exits of a bracket `g`, as SQL. The youngest bracket gives way first. */
 
