@@ -17,7 +17,7 @@ export const orderSettings = {
     .string()
     .regex(/^(?=.*[1-9])\d+(\.\d+)?$/, 'must be a number above 0, e.g. 5 for 5 %')
     .optional(),
-  /** Time from such a jump until its price counts, if it hasn't returned. */
+  /** Time from such a jump until three fresh readings can end its doubt. */
   MARGIN_JUMP_DOUBT_MS: positiveInt.max(86_400_000).default(300_000),
   /** The end of the trading day, at which `day` orders expire: a local time and its IANA time zone. */
   TRADING_DAY_END: z

@@ -267,7 +267,8 @@ describe('a trailing stop', () => {
     const moveAt = await trail('EURUSD', side, stop);
     expect(await moveAt(far)).toEqual([]);
     await market.hold();
-    await ageSamples(market, DOUBT_SECONDS);
+    // The next quote is 15 ms old, and must have been made after the doubt's time.
+    await ageSamples(market, DOUBT_SECONDS + 1);
     await market.hold();
     expect(await moveAt(far)).toEqual([]);
     await market.read();

@@ -112,7 +112,7 @@ export const TASKS = {
     awaits: ['closeOuts'],
     alert: 'page',
   },
-  closes: { process: 'worker', work: 'close positions', pauseMs: 50, awaits: ['closes'], alert: 'page' },
+  closes: { process: 'worker', work: 'close positions', pauseMs: 100, awaits: ['closes'], alert: 'page' },
 
   submission_wakes: {
     process: 'order-api',
