@@ -6,25 +6,35 @@ export interface Repetition {
   readonly stop: () => Promise<void>;
 }
 
+export interface HurriedRepetition extends Repetition {
+  /** Ends the present pause, or skips the next one. */
+  readonly hurry: () => void;
+}
+
 /** Runs `work` again and again, with a pause after each run. It must not reject. */
 export function repeat(
   work: (signal: AbortSignal) => Promise<void>,
   pauseMs: number | (() => number),
-): Repetition {
+): HurriedRepetition {
   const stopping = new AbortController();
   const { signal } = stopping;
+  let pause = new AbortController();
   const run = async (): Promise<void> => {
     while (!signal.aborted) {
       await work(signal);
-      await setTimeout(typeof pauseMs === 'number' ? pauseMs : pauseMs(), undefined, { signal }).catch(
-        () => undefined,
-      );
+      const ms = typeof pauseMs === 'number' ? pauseMs : pauseMs();
+      await setTimeout(ms, undefined, { signal: pause.signal }).catch(() => undefined);
+      if (pause.signal.aborted) pause = new AbortController();
     }
   };
   const running = run();
   return {
+    hurry: () => {
+      pause.abort();
+    },
     stop: async () => {
       stopping.abort();
+      pause.abort();
       await running;
     },
   };

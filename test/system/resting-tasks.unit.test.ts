@@ -25,14 +25,14 @@ async function setup(name: TaskName = 'cancels') {
   const findDue = jest.fn((): Promise<readonly Work[]> => Promise.resolve([]));
   const run = jest.fn(() => Promise.resolve());
   const watch = startWorkWatch(lifecycle, logger, findDue);
-  startTask(lifecycle, { logger, metrics: createMetrics(), watch }, name, run);
+  const { hurry } = startTask(lifecycle, { logger, metrics: createMetrics(), watch }, name, run);
   const turnsIn = async (ms: number): Promise<number> => {
     run.mockClear();
     await jest.advanceTimersByTimeAsync(ms);
     return run.mock.calls.length;
   };
   await turnsIn(3_000);
-  return { lifecycle, findDue, run, turnsIn };
+  return { lifecycle, findDue, run, turnsIn, hurry };
 }
 
 const AWAITED = Object.entries(TASKS).flatMap(([name, task]) =>
@@ -48,6 +48,16 @@ test.each(AWAITED)('%s begins within its own pause when there are %s', async (na
     await turnsIn(4_000 + phaseMs);
     expect(await turnsIn(2_500)).toBe(0);
   }
+});
+
+test('a task that is hurried skips one pause, unless it rests', async () => {
+  const { findDue, turnsIn, hurry } = await setup('closes');
+  hurry();
+  expect(await turnsIn(500)).toBe(0);
+  findDue.mockResolvedValue(['closes']);
+  await turnsIn(500);
+  hurry();
+  expect([await turnsIn(0), await turnsIn(99), await turnsIn(1)]).toEqual([1, 0, 1]);
 });
 
 describe('a task without work', () => {

@@ -88,7 +88,7 @@ const POSITIONS = `
   ) g, cast(case g.side when 'buy' then 1 else -1 end as integer) sign, lateral (
     select sign * q.quantity as booked,
            coalesce(${HELD} + (reserved_for_closes(g.account_id, g.symbol, g.side, g.venue)).reserved, sign * q.quantity) as held
-    from venue_quantities(g.account_id, g.symbol) q where q.venue = g.venue offset 0) q`;
+    from venue_quantities(g.account_id, g.symbol) q where q.venue = g.venue and sign * q.quantity > 0 offset 0) q`;
 
 /**
  * What has changed the part of a position `p` that the brackets don't cover, and when. All purchases have the same origin here: whichever

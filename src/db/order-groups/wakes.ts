@@ -176,6 +176,16 @@ async function wakeForPosition(queryable: Queryable, keys: readonly GroupKey[]):
 
 const OPEN = `g.progress ->> 'openQuantity'`;
 
+/** The booked position of `g`. `HELD` is never more, and costs many times as much. */
+const BOOKED = `(
+  select coalesce(there, 0) from held_against(g.account_id, g.symbol, case g.side when 'buy' then 'sell' else 'buy' end, g.venue))`;
+
+/** True if `held_for_exits` or announced fills may take something off that. */
+const MAY_HOLD_LESS = `(
+  g.symbol in (select symbol from instrument_terms where settlement = 'spot')
+  or g.account_id in (select account_id from position_closes where status = 'OPEN' or is_overdue and not is_settled)
+  or g.account_id in (select account_id from orders where missing_quantity is not null))`;
+
 /** Wakes the brackets whose share of a position has become too small, and the groups whose position was split or renamed. */
 export async function wakeByPositions(queryable: Queryable): Promise<void> {
   const outdated = `
@@ -186,7 +196,7 @@ export async function wakeByPositions(queryable: Queryable): Promise<void> {
     text: `
       with outdated as (${wakingOnce('position', outdated)}), positions as materialized (
         select ${POSITION}, sum((${OPEN})::numeric) as open, ${HELD} - ${ANNOUNCED} as held
-        from order_groups g where ${isOpen} group by ${POSITION}
+        from order_groups g where ${isOpen} group by ${POSITION} having ${MAY_HOLD_LESS} or sum((${OPEN})::numeric) > ${BOOKED}
       )
       select account_id as "accountId", symbol as "item", trim_scale(held)::text as "held", (
         select json_agg(json_build_object(
@@ -230,7 +240,7 @@ function listSparePositions(queryable: Queryable): Promise<SparePosition[]> {
       with positions as materialized (
         select ${POSITION}, sum(claimed_quantity) as claimed, array_agg(group_id) filter (where ${RELEASED} <> '0') as shrunk
         from watched_brackets() g where ${IS_PLANNED} and g.status <> 'CANCELLED'
-        group by ${POSITION} having bool_or(${RELEASED} <> '0')
+        group by ${POSITION} having bool_or(${RELEASED} <> '0') and ${BOOKED} > sum(claimed_quantity)
       ), spare as materialized (
         select account_id, symbol, shrunk, ${IS_CHECKED} as is_checked, ${HISTORY} as history
         from positions g where ${HELD} - ${ANNOUNCED} > claimed

@@ -1,18 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listStopVenues, readVenueLoads } from '../../db/closes/admission';
 import type { Pool } from '../../db/pool';
+import { inTransaction } from '../../db/transaction';
 import { judgeAdmission } from '../../domain/closes/admission';
 import type { CloseRequest } from '../../domain/closes/close';
 import { createLimiter, type Limiter } from '../../platform/limiter';
 import type { KeyLookups } from '../orders/key-lookups';
 import { ProblemError, RETRY_AFTER_SECONDS } from '../responses';
 
-/** This many requests of a line look for a place at once. */
-const PARALLEL_ADMISSIONS = 3;
 const LOOK_PAUSE_MS = 100;
 /** Refused requests are asked to come back at this rate at least. All at once, they would take the time that the closes need. */
-const MIN_RETRIES_PER_SECOND = 25;
-const MAX_RETRY_AFTER_SECONDS = 20;
+const MIN_RETRIES_PER_SECOND = 8;
+const MAX_RETRY_AFTER_SECONDS = 60;
 
 export interface CloseQueueParts {
   readonly pool: Pool;
@@ -27,8 +26,9 @@ interface Line {
   readonly inTurn: Limiter;
   /** The account of each request that is being accepted. */
   readonly unstored: string[];
-  length: number;
   admitted: number;
+  /** The latest time at which a refused request was asked to come back. */
+  lastRetryAtMs: number;
 }
 
 /** Lets the closes that take a stop away wait for a place. The places are counted in the database, for all processes. */
@@ -45,32 +45,28 @@ export class CloseQueue {
     const { pool, maxWaitMs } = this.#parts;
     const { accountId } = request;
     const endsAtMs = performance.now() + maxWaitMs;
-    const venues = await lookups(accountId, () => listStopVenues(pool, request));
+    const venues = await lookups(accountId, () =>
+      inTransaction(pool, (connection) => listStopVenues(connection, request), { readsByKey: true }),
+    );
     if (venues.length === 0) return accept();
     const line = this.#lineOf(venues);
-    const before = { ...line };
-    line.length += 1;
-    try {
-      while (performance.now() < endsAtMs) {
-        const turn = await line.inTurn(() => this.#takeTurn(line, accountId, endsAtMs, accept));
-        if (turn !== undefined) return await turn.accepting;
-        await sleep(LOOK_PAUSE_MS);
-      }
-    } finally {
-      line.length -= 1;
+    const admittedBefore = line.admitted;
+    while (performance.now() < endsAtMs) {
+      const turn = await line.inTurn(() => this.#takeTurn(line, accountId, endsAtMs, accept));
+      if (turn !== undefined) return turn.accepting;
+      await sleep(LOOK_PAUSE_MS);
     }
-    const perSecond = ((line.admitted - before.admitted) * 1_000) / maxWaitMs;
-    const seconds = Math.floor(before.length / Math.max(2 * perSecond, MIN_RETRIES_PER_SECOND));
-    throw refusal('too many closes are under way', seconds);
+    const perSecond = ((line.admitted - admittedBefore) * 1_000) / maxWaitMs;
+    throw refusal('too many closes are under way', scheduleRetry(line, perSecond));
   }
 
   #lineOf(venues: readonly string[]): Line {
     const empty = {
       venues,
-      inTurn: createLimiter(PARALLEL_ADMISSIONS),
+      inTurn: createLimiter(1),
       unstored: [],
-      length: 0,
       admitted: 0,
+      lastRetryAtMs: 0,
     };
     const line = this.#lines.get(venues.join()) ?? empty;
     this.#lines.set(venues.join(), line);
@@ -104,6 +100,15 @@ export class CloseQueue {
     }
     return undefined;
   }
+}
+
+/** Gives a refused request the next free time to come back, in seconds from now. Retries then come at twice the pace of admissions. */
+function scheduleRetry(line: Line, admittedPerSecond: number): number {
+  const nowMs = performance.now();
+  const gapMs = 1_000 / Math.max(2 * admittedPerSecond, MIN_RETRIES_PER_SECOND);
+  const waitMs = Math.min(Math.max(line.lastRetryAtMs - nowMs, 0) + gapMs, MAX_RETRY_AFTER_SECONDS * 1_000);
+  line.lastRetryAtMs = nowMs + waitMs;
+  return Math.floor(waitMs / 1_000);
 }
 
 function refusal(cause: string, furtherSeconds = 0): ProblemError {

@@ -61,11 +61,22 @@ export function startGroupPlanner(lifecycle: Lifecycle, pool: Pool, parts: Group
   const gate = { url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS };
   const planning = { pool, askGate: createGateClient(gate).askGate, rules: orderWorkflowSettings(config) };
   const quotesOf = createQuoteReader(gate);
-  startTask(lifecycle, parts, 'group_wakes', () => planDueGroups(planning, publishMeanwhile));
+  // A close and its brackets take turns, and the position lacks an exit meanwhile.
+  const groups = startTask(lifecycle, parts, 'group_wakes', () =>
+    planDueGroups(planning, () => {
+      publishMeanwhile();
+      closes.hurry();
+    }),
+  );
+  const closes = startTask(lifecycle, parts, 'closes', () =>
+    planCloses(planning, () => {
+      publishMeanwhile();
+      groups.hurry();
+    }),
+  );
   startTask(lifecycle, parts, 'group_commands', turn);
   startTask(lifecycle, parts, 'group_markets', () => watchMarkets(pool, quotesOf));
   startTask(lifecycle, parts, 'close_outs', () => planCloseOuts(planning, publishMeanwhile));
-  startTask(lifecycle, parts, 'closes', () => planCloses(planning, publishMeanwhile));
   return { publish, publishMeanwhile };
 }
 

@@ -1,7 +1,7 @@
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
-import { repeat } from '../../platform/repeat';
+import { repeat, type HurriedRepetition } from '../../platform/repeat';
 import { TASKS, type TaskDeclaration, type TaskName } from './task-list';
 import type { WorkWatch } from './work-watch';
 
@@ -22,7 +22,7 @@ export function startTask(
   name: TaskName,
   run: (stopping: AbortSignal) => Promise<unknown>,
   { work, awaits, alert, pauseMs, maxPauseMs = pauseMs }: TaskDeclaration = TASKS[name],
-): void {
+): Pick<HurriedRepetition, 'hurry'> {
   const markAlive = (): void => {
     if (alert !== 'none') metrics.sampleTimestampSeconds.setToCurrentTime({ sample: name });
   };
@@ -45,5 +45,7 @@ export function startTask(
     }
   };
   markAlive();
-  lifecycle.started(name, repeat(turn, () => nextPauseMs).stop);
+  const { stop, hurry } = repeat(turn, () => nextPauseMs);
+  lifecycle.started(name, stop);
+  return { hurry };
 }
