@@ -45,7 +45,7 @@ describe('while reports are not being booked', () => {
     expect((await closing.finish()).status).toBe('DONE');
   });
 
-  test('a close that needs the room of no stop goes on', async () => {
+  test('a close that changes no stop goes on', async () => {
     const closing = await setup({ quantity: '30' });
     await desk.trade('more', 30);
     await setBooking(api.pool, 'main', false);
@@ -55,7 +55,7 @@ describe('while reports are not being booked', () => {
   test.each([
     ['a limit order', () => desk.trade('more', 50).then(() => desk.order('offer', -50))],
     ['a take profit', () => desk.enter({ ...BRACKET, groupId: 'h', quantity: '50', stopLoss: undefined })],
-  ])('a close that only needs the room of %s goes on', async (_, add) => {
+  ])('a close that only displaces %s goes on', async (_, add) => {
     const closing = await setup({ quantity: '50', cancelOrders: true });
     await add();
     await setBooking(api.pool, 'main', false);

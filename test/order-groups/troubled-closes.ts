@@ -259,7 +259,7 @@ class Day {
     await this.#desk.tekil.post('/v1/cancel-all', { cancelId: `all${this.log.length}`, side: 'sell' });
     for (const bracket of this.#brackets) {
       const entry = this.#desk.orders.get(`${bracket.groupId}:entry:1`)!;
-      // Whether a working entry goes on is no matter of closes.
+      // This model doesn't judge an entry that is still open, so it cancels the group.
       if (unfilled(entry) > 0) await this.#desk.tekil.post(`/v1/order-groups/${bracket.groupId}/cancel`);
       bracket.isCancelled = true;
     }
