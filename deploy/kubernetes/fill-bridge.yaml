@@ -40,6 +40,7 @@ spec:
   metrics:
     # Each process reports the lag of all partitions, and the autoscaler adds up what it gets. So this is the metric that
     # deploy/prometheus/recordings.yml makes of them, which counts each partition once.
+    # If installations share a Prometheus, give it a selector for the label `installation`.
     - type: External
       external:
         metric:

@@ -7,6 +7,6 @@ externalRules:
     resources:
       namespaced: false
   - seriesQuery: tekil_fill_bridge_total_lag_messages
-    metricsQuery: max(<<.Series>>)
+    metricsQuery: max(<<.Series>>{<<.LabelMatchers>>})
     resources:
       namespaced: false

@@ -1,8 +1,9 @@
 # Alert rules. Severity `page`: act now, money or orders may be affected. `ticket`: act within the working day.
 # `action` is the first thing to do, and `runbook` links to the rest. For each rule, the tests in `alerts*.test.yml` have a
-# case in which it fires and one in which it doesn't.
+# case in which it fires and one in which it doesn't. The rules that name the cause of an outage are in causes.yml.
 #
-# Two patterns recur:
+# Three patterns recur:
+# - Every rule keeps the targets' optional label `installation`, so that a healthy staging hides nothing of production.
 # - A labelled counter doesn't exist before its first event, so `increase` misses that event. `unless … offset` finds
 #   series that are new.
 # - Several workers measure the same database and get the same values, so rules use the maximum and not the sum.
@@ -11,7 +12,11 @@ groups:
   - name: processes
     rules:
       - alert: ProcessDown
-        expr: up == 0
+        # Tekil's targets have the name of a process, or an installation, or have served a metric that every process has.
+        expr: |
+          up{job=~"order-api|order-worker|fill-bridge|fill-relay|quote-health|console|codec-server|simulated-venue|fix-adapter|alpaca-adapter|temporal-sdk"} == 0
+          or up{installation!=""} == 0
+          or up == 0 and on (installation, job, instance) last_over_time(tekil_overfilled_orders_total[1d])
         for: 1m
         labels: { severity: page }
         annotations:
@@ -30,7 +35,7 @@ groups:
           runbook: docs/operations.md#a-process-cannot-work
 
       - alert: DataLost
-        expr: max by (store) (tekil_lost_data) > 0
+        expr: max by (installation, store) (tekil_lost_data) > 0
         for: 1m
         labels: { severity: page }
         annotations:
@@ -40,7 +45,7 @@ groups:
 
       - alert: TaskStalled
         expr: |
-          time() - max by (sample) (tekil_sample_timestamp_seconds{
+          time() - max by (installation, sample) (tekil_sample_timestamp_seconds{
             sample=~"cancels|mass_cancels|expiries|cancel_follow_ups|group_wakes|group_commands|group_workflows|group_markets|protection|margin_levels|close_outs|closes|order-events|operator-actions|repairs|overdue_replacements"
           }) > 60
         for: 1m
@@ -51,7 +56,7 @@ groups:
           runbook: docs/operations.md#a-background-task-stalls
 
       - alert: AccountFailing
-        expr: max(tekil_failing_accounts) > 0
+        expr: max by (installation) (tekil_failing_accounts) > 0
         for: 1m
         labels: { severity: page }
         annotations:
@@ -61,8 +66,12 @@ groups:
 
       - alert: MeasurementOld
         expr: |
-          time() - max by (sample) (tekil_sample_timestamp_seconds) > 120
+          time() - max by (installation, sample) (tekil_sample_timestamp_seconds) > 120
           or absent(tekil_sample_timestamp_seconds{sample="dedup"})
+          or label_replace(
+            group by (installation) (up{installation!=""}) unless on (installation) tekil_sample_timestamp_seconds{sample="dedup"},
+            "sample", "dedup", "", ""
+          )
         for: 2m
         labels: { severity: ticket }
         annotations:
@@ -80,7 +89,7 @@ groups:
           runbook: docs/operations.md#a-log-cannot-be-written
 
       - alert: SignOnProviderFails
-        expr: sum(increase(tekil_sign_on_checks_total{outcome="failed"}[2m])) > 0
+        expr: sum by (installation) (increase(tekil_sign_on_checks_total{outcome="failed"}[2m])) > 0
         for: 5m
         labels: { severity: ticket }
         annotations:
@@ -88,14 +97,54 @@ groups:
           action: Find the fault in the console's log, then check the provider and the client's secret.
           runbook: docs/sign-on.md#what-happens-while-the-provider-is-down
 
+      - alert: CertificateExpires
+        expr: min by (installation) (tekil_database_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: 'The certificate of PostgreSQL expires in {{ $value | humanizeDuration }}'
+          action: Renew it, and reload PostgreSQL; after that time, no process can open a connection.
+          runbook: docs/operations.md#postgresql-cannot-be-used
+
+  # What clients notice, whatever the cause. `for` is longer than the window, so a restart or a failover doesn't page.
+  - name: outcomes
+    rules:
+      - alert: OrdersFail
+        expr: |
+          sum by (installation) (rate(tekil_http_request_seconds_count{method="POST", route=~"/v1/(order|positions|cancel-all).*", status=~"5.."}[1m]))
+            / sum by (installation) (rate(tekil_http_request_seconds_count{method="POST", route=~"/v1/(order|positions|cancel-all).*"}[1m])) > 0.05
+          or sum by (installation) (rate(tekil_order_answer_seconds_count{outcome="pending"}[1m]))
+            / sum by (installation) (rate(tekil_order_answer_seconds_count[1m])) > 0.05
+        for: 90s
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the requests to trade get a 5xx, or no answer in time'
+          action: Run `tekil status`, and read the errors in the log of order-api; clients can repeat their requests.
+          runbook: docs/operations.md#orders-fail-or-expire
+
+      - alert: OrdersExpireUnsent
+        # Stops and close-outs also expire while no client sends an order, so the second number may be missing.
+        expr: |
+          sum by (installation) (rate(tekil_orders_expired_unsent_total[1m])) > 0
+            unless sum by (installation) (rate(tekil_orders_expired_unsent_total[1m]))
+              <= 0.05 * sum by (installation) (rate(tekil_orders_answered_total{outcome="accepted"}[1m]))
+          or sum by (installation) (rate(tekil_orders_answered_total{code="EXPIRED"}[1m]))
+            > 0.05 * sum by (installation) (rate(tekil_orders_answered_total[1m]))
+        for: 90s
+        labels: { severity: page }
+        annotations:
+          summary: '{{ $value | humanize }} orders per second expire before they reach the venue'
+          action: Run `tekil status`, and check the clocks, Kafka and the venue adapter; stops and close-outs may expire, too.
+          runbook: docs/operations.md#orders-fail-or-expire
+
   - name: duplicates
     rules:
       - alert: DuplicateExecutionsJump
         expr: |
-          sum by (source) (rate(tekil_duplicate_executions_total[10m])) > 0.1
+          sum by (installation, source) (rate(tekil_duplicate_executions_total[10m])) > 0.1
           unless
-          sum by (source) (rate(tekil_duplicate_executions_total[10m]))
-            <= 5 * sum by (source) (rate(tekil_duplicate_executions_total[1d] offset 10m))
+          sum by (installation, source) (rate(tekil_duplicate_executions_total[10m]))
+            <= 5 * sum by (installation, source) (rate(tekil_duplicate_executions_total[1d] offset 10m))
         for: 10m
         labels: { severity: ticket }
         annotations:
@@ -105,9 +154,10 @@ groups:
 
       - alert: DuplicateOrdersJump
         expr: |
-          sum(rate(tekil_duplicate_orders_total[10m])) > 0.1
+          sum by (installation) (rate(tekil_duplicate_orders_total[10m])) > 0.1
           unless
-          sum(rate(tekil_duplicate_orders_total[10m])) <= 5 * sum(rate(tekil_duplicate_orders_total[1d] offset 10m))
+          sum by (installation) (rate(tekil_duplicate_orders_total[10m]))
+            <= 5 * sum by (installation) (rate(tekil_duplicate_orders_total[1d] offset 10m))
         for: 10m
         labels: { severity: ticket }
         annotations:
@@ -117,8 +167,8 @@ groups:
 
       - alert: ConflictingExecutions
         expr: |
-          sum by (source) (increase(tekil_conflicting_executions_total[15m])) > 0
-          or sum by (source) (tekil_conflicting_executions_total unless tekil_conflicting_executions_total offset 15m)
+          sum by (installation, source) (increase(tekil_conflicting_executions_total[15m])) > 0
+          or sum by (installation, source) (tekil_conflicting_executions_total unless tekil_conflicting_executions_total offset 15m)
         labels: { severity: page }
         annotations:
           summary: '{{ $labels.source }} sent an execution with a known id but different content'
@@ -127,8 +177,8 @@ groups:
 
       - alert: ExecutionsOutsideWindow
         expr: |
-          sum by (source) (increase(tekil_outside_window_executions_total[1h])) > 0
-          or sum by (source) (tekil_outside_window_executions_total unless tekil_outside_window_executions_total offset 1h)
+          sum by (installation, source) (increase(tekil_outside_window_executions_total[1h])) > 0
+          or sum by (installation, source) (tekil_outside_window_executions_total unless tekil_outside_window_executions_total offset 1h)
         labels: { severity: ticket }
         annotations:
           summary: '{{ $labels.source }} sent executions again after their dedup rows were deleted'
@@ -138,7 +188,7 @@ groups:
   - name: books
     rules:
       - alert: OrderOverfilled
-        expr: sum(increase(tekil_overfilled_orders_total[15m])) > 0
+        expr: sum by (installation) (increase(tekil_overfilled_orders_total[15m])) > 0
         labels: { severity: page }
         annotations:
           summary: An order was filled for more than its quantity
@@ -147,10 +197,11 @@ groups:
 
       - alert: PositionsDiffer
         expr: |
-          max(
+          max by (installation) (
             tekil_positions_differing
-            and on (job, instance)
-            tekil_positions_verified_timestamp_seconds == scalar(max(tekil_positions_verified_timestamp_seconds))
+            and on (installation, job, instance)
+            tekil_positions_verified_timestamp_seconds
+              == on (installation) group_left max by (installation) (tekil_positions_verified_timestamp_seconds)
           ) > 0
         labels: { severity: page }
         annotations:
@@ -159,7 +210,7 @@ groups:
           runbook: docs/operations.md#positions-differ-from-their-fills
 
       - alert: PositionsNotVerified
-        expr: time() - max(max_over_time(tekil_positions_verified_timestamp_seconds[3d])) > 129600
+        expr: time() - max by (installation) (max_over_time(tekil_positions_verified_timestamp_seconds[3d])) > 129600
         labels: { severity: ticket }
         annotations:
           summary: The positions have not been verified for 36 hours
@@ -169,7 +220,7 @@ groups:
   - name: waiting
     rules:
       - alert: QuarantineNotEmpty
-        expr: max by (reason) (tekil_quarantined_events_open) > 0
+        expr: max by (installation, reason) (tekil_quarantined_events_open) > 0
         for: 5m
         labels: { severity: ticket }
         annotations:
@@ -178,7 +229,7 @@ groups:
           runbook: docs/operations.md#something-is-in-quarantine
 
       - alert: ParkedExecutionsOld
-        expr: max(tekil_parked_executions_oldest_open_age_seconds) > 3600
+        expr: max by (installation) (tekil_parked_executions_oldest_open_age_seconds) > 3600
         for: 5m
         labels: { severity: ticket }
         annotations:
@@ -187,7 +238,7 @@ groups:
           runbook: docs/operations.md#executions-are-parked
 
       - alert: ParkedFillOfPosition
-        expr: max(tekil_parked_fills_of_positions) > 0
+        expr: max by (installation) (tekil_parked_fills_of_positions) > 0
         for: 1m
         labels: { severity: page }
         annotations:
@@ -196,7 +247,7 @@ groups:
           runbook: docs/operations.md#the-broker-has-made-a-trade-itself
 
       - alert: OrdersWithOldReports
-        expr: max by (reason) (tekil_attention_orders{reason=~"old_report|may_be_live"}) > 0
+        expr: max by (installation, reason) (tekil_attention_orders{reason=~"old_report|may_be_live"}) > 0
         labels: { severity: page }
         annotations:
           summary: '{{ $value }} orders have a report that is older than they are ({{ $labels.reason }})'
@@ -204,7 +255,7 @@ groups:
           runbook: docs/operations.md#an-order-has-an-old-report
 
       - alert: FillsCopied
-        expr: max(tekil_attention_orders{reason="copied_fill"}) > 0
+        expr: max by (installation) (tekil_attention_orders{reason="copied_fill"}) > 0
         labels: { severity: page }
         annotations:
           summary: '{{ $value }} orders have the same fill from two sources'
@@ -212,7 +263,7 @@ groups:
           runbook: docs/operations.md#two-sources-report-the-same-fill-or-fee
 
       - alert: MovementsCopied
-        expr: sum(increase(tekil_copied_movements_total[1d])) > 0
+        expr: sum by (installation) (increase(tekil_copied_movements_total[1d])) > 0
         labels: { severity: ticket }
         annotations:
           summary: Two sources have reported the same fee or other movement
@@ -220,7 +271,7 @@ groups:
           runbook: docs/operations.md#two-sources-report-the-same-fill-or-fee
 
       - alert: OrdersUnacknowledged
-        expr: max(tekil_unacknowledged_orders) > 0
+        expr: max by (installation) (tekil_unacknowledged_orders) > 0
         labels: { severity: page }
         annotations:
           summary: '{{ $value }} orders are neither acknowledged nor rejected by the venue'
@@ -228,7 +279,7 @@ groups:
           runbook: docs/operations.md#an-order-is-unacknowledged
 
       - alert: OrderAtTwoVenues
-        expr: max(tekil_attention_orders{reason="two_sources"}) > 0
+        expr: max by (installation) (tekil_attention_orders{reason="two_sources"}) > 0
         labels: { severity: page }
         annotations:
           summary: '{{ $value }} orders were acknowledged by two sources'
@@ -236,7 +287,7 @@ groups:
           runbook: docs/operations.md#two-sources-acknowledge-an-order
 
       - alert: CancelUnanswered
-        expr: max(tekil_attention_orders{reason="cancel_unanswered"}) > 0
+        expr: max by (installation) (tekil_attention_orders{reason="cancel_unanswered"}) > 0
         labels: { severity: page }
         annotations:
           summary: '{{ $value }} orders are still open after repeated cancels'
@@ -244,7 +295,7 @@ groups:
           runbook: docs/operations.md#a-cancel-gets-no-answer
 
       - alert: OrdersUnresolved
-        expr: max by (reason) (tekil_attention_orders{reason=~"silent|fills_missing|set_aside|misdated|uncovered"}) > 0
+        expr: max by (installation, reason) (tekil_attention_orders{reason=~"silent|fills_missing|set_aside|misdated|uncovered"}) > 0
         for: 5m
         labels: { severity: page }
         annotations:
@@ -253,7 +304,7 @@ groups:
           runbook: docs/operations.md#an-order-needs-attention
 
       - alert: GroupsNeedAttention
-        expr: max by (reason) (tekil_attention_orders{reason=~"exit_missing|stop_missing|stop_unworkable|stop_stuck|stop_unfunded|overclosed|total_unknown|group_outdated|group_incomplete"}) > 0
+        expr: max by (installation, reason) (tekil_attention_orders{reason=~"exit_missing|stop_missing|stop_unworkable|stop_stuck|stop_unfunded|overclosed|total_unknown|group_outdated|group_incomplete"}) > 0
         labels: { severity: page }
         annotations:
           summary: '{{ $value }} order groups need attention ({{ $labels.reason }})'
@@ -261,7 +312,7 @@ groups:
           runbook: docs/order-groups.md#a-group-needs-attention
 
       - alert: PositionsUnprotected
-        expr: max(tekil_unprotected_groups or tekil_attention_orders{reason="unprotected"}) > 0
+        expr: max by (installation) (tekil_unprotected_groups or tekil_attention_orders{reason="unprotected"}) > 0
         labels: { severity: page }
         annotations:
           summary: 'The positions of {{ $value }} order groups or closes lack a confirmed stop'
@@ -269,7 +320,7 @@ groups:
           runbook: docs/order-groups.md#a-position-is-unprotected
 
       - alert: GroupsLate
-        expr: max(tekil_late_groups) > 0
+        expr: max by (installation) (tekil_late_groups) > 0
         for: 1m
         labels: { severity: page }
         annotations:
@@ -278,7 +329,7 @@ groups:
           runbook: docs/order-groups.md#groups-are-late
 
       - alert: BalanceNegative
-        expr: max(tekil_negative_balances) > 0
+        expr: max by (installation) (tekil_negative_balances) > 0
         for: 1m
         labels: { severity: ticket }
         annotations:
@@ -287,7 +338,7 @@ groups:
           runbook: docs/money.md#a-balance-is-negative
 
       - alert: MarginUnresolved
-        expr: max(tekil_margin_trouble_seconds) > 60
+        expr: max by (installation) (tekil_margin_trouble_seconds) > 60
         labels: { severity: page }
         annotations:
           summary: 'A margin account has been below its maintenance margin, or without figures, for over a minute'
@@ -295,15 +346,24 @@ groups:
           runbook: docs/margin.md#an-account-stays-at-close_out-or-unknown
 
       - alert: PriceJumped
-        expr: max(tekil_jumped_prices) > 0
+        expr: max by (installation) (tekil_jumped_prices) > 0
         labels: { severity: page }
         annotations:
           summary: 'The prices of {{ $value }} symbols have jumped, and close accounts out unless they return'
           action: Find them with `tekil price list`, and halt each symbol whose price is wrong.
           runbook: docs/margin.md#a-price-has-jumped
 
+      - alert: PricesLate
+        expr: max by (installation) (max_over_time(tekil_price_age_seconds[1m])) > 2.4
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: Prices are renewed so late that they are about to expire
+          action: Check the load of quote-health, order-worker and PostgreSQL; without prices, margin accounts cannot trade.
+          runbook: docs/operations.md#prices-are-late
+
       - alert: TermsMissing
-        expr: max(tekil_accounts_without_terms) > 0
+        expr: max by (installation) (tekil_accounts_without_terms) > 0
         for: 1m
         labels: { severity: ticket }
         annotations:
@@ -312,7 +372,7 @@ groups:
           runbook: docs/operations.md#an-account-has-no-terms
 
       - alert: EquityNegative
-        expr: max(tekil_negative_equities) > 0
+        expr: max by (installation) (tekil_negative_equities) > 0
         for: 1m
         labels: { severity: ticket }
         annotations:
@@ -321,7 +381,7 @@ groups:
           runbook: docs/margin.md#an-equity-is-negative
 
       - alert: NightWaiting
-        expr: max(tekil_night_waiting_seconds) > 3600
+        expr: max by (installation) (tekil_night_waiting_seconds) > 3600
         for: 1m
         labels: { severity: ticket }
         annotations:
@@ -330,7 +390,7 @@ groups:
           runbook: docs/plans.md#a-night-waits
 
       - alert: TransactionLong
-        expr: max(tekil_oldest_snapshot_seconds) > 1800
+        expr: max by (installation) (tekil_oldest_snapshot_seconds) > 1800
         for: 1m
         labels: { severity: ticket }
         annotations:
@@ -339,7 +399,7 @@ groups:
           runbook: docs/operations.md#a-transaction-stays-open
 
       - alert: StatementDiffers
-        expr: max(tekil_statement_differences_open) > 0
+        expr: max by (installation) (tekil_statement_differences_open) > 0
         for: 15m
         labels: { severity: ticket }
         annotations:
@@ -348,7 +408,7 @@ groups:
           runbook: docs/operations.md#the-books-differ-from-a-statement
 
       - alert: StatementRefused
-        expr: max(tekil_refused_statements) > 0
+        expr: max by (installation) (tekil_refused_statements) > 0
         labels: { severity: ticket }
         annotations:
           summary: '{{ $value }} statements could not be read and were not compared'
@@ -359,7 +419,7 @@ groups:
     rules:
       - alert: DedupPurgeLag
         # In the partitioned layout, whole days are deleted at once, so a row can stay up to a day longer than its window.
-        expr: max by (table) (tekil_dedup_purge_lag_seconds) > 108000
+        expr: max by (installation, table) (tekil_dedup_purge_lag_seconds) > 108000
         for: 30m
         labels: { severity: ticket }
         annotations:
@@ -368,7 +428,7 @@ groups:
           runbook: docs/cleanup.md#the-cleanup-is-behind
 
       - alert: DedupGuardRefuses
-        expr: max(tekil_dedup_guard_refusing) == 1
+        expr: max by (installation) (tekil_dedup_guard_refusing) == 1
         for: 5m
         labels: { severity: ticket }
         annotations:
@@ -379,7 +439,7 @@ groups:
   - name: fill-bridge
     rules:
       - alert: FillBridgeBehind
-        expr: max by (partition) (tekil_fill_bridge_lag_messages) > 10000
+        expr: max by (installation, partition) (tekil_fill_bridge_lag_messages) > 10000
         for: 5m
         labels: { severity: page }
         annotations:
@@ -387,11 +447,26 @@ groups:
           action: Check if its committed offset still moves; if so, start a second fill-bridge, otherwise treat it as stuck.
           runbook: docs/operations.md#fill-bridge-is-behind
 
+      - alert: FillsWait
+        # A message that waited a minute ago is still unread. This is sooner than FillBridgeStuck, and one alert for all partitions.
+        expr: |
+          count by (installation) (
+            max by (installation, partition) (tekil_fill_bridge_lag_messages offset 1m) > 0
+            and max by (installation, partition) (tekil_fill_bridge_committed_offset)
+              == min by (installation, partition) (tekil_fill_bridge_committed_offset offset 1m)
+          )
+        for: 15s
+        labels: { severity: page }
+        annotations:
+          summary: 'fill-bridge has booked nothing for a minute in {{ $value }} partitions where messages wait'
+          action: Read its log, which names the server that does not answer or the order that blocks the partition; nothing is lost.
+          runbook: docs/operations.md#fill-bridge-is-behind
+
       - alert: FillBridgeStuck
         expr: |
-          max by (partition) (tekil_fill_bridge_lag_messages) > 0
-          and on (partition)
-          max by (partition) (changes(tekil_fill_bridge_committed_offset[5m])) == 0
+          max by (installation, partition) (tekil_fill_bridge_lag_messages) > 0
+          and on (installation, partition)
+          max by (installation, partition) (changes(tekil_fill_bridge_committed_offset[5m])) == 0
         for: 5m
         labels: { severity: page }
         annotations:
@@ -401,7 +476,7 @@ groups:
 
       - alert: FillBridgeLagUnknown
         # While a partition has no leader, fill-bridge stays ready, and the two rules above have no data.
-        expr: time() - max(tekil_sample_timestamp_seconds{sample="fill_bridge_lag"}) > 120
+        expr: time() - max by (installation) (tekil_sample_timestamp_seconds{sample="fill_bridge_lag"}) > 120
         for: 1m
         labels: { severity: page }
         annotations:
@@ -412,7 +487,7 @@ groups:
   - name: fill-relay
     rules:
       - alert: FillRelayStuck
-        expr: max by (topic, partition) (tekil_fill_relay_stuck_offset)
+        expr: max by (installation, topic, partition) (tekil_fill_relay_stuck_offset)
         for: 1m
         labels: { severity: page }
         annotations:
@@ -423,9 +498,9 @@ groups:
       - alert: FillRelayBehind
         # The lag is large, doesn't move, or is unknown.
         expr: |
-          max by (topic) (tekil_fill_relay_lag_messages) > 10000
-          or max by (topic) (tekil_fill_relay_lag_messages > 0 and changes(tekil_fill_relay_committed_offset[5m]) == 0)
-          or time() - max by (job) (tekil_sample_timestamp_seconds{sample="fill_relay_lag"}) > 120
+          max by (installation, topic) (tekil_fill_relay_lag_messages) > 10000
+          or max by (installation, topic) (tekil_fill_relay_lag_messages > 0 and changes(tekil_fill_relay_committed_offset[5m]) == 0)
+          or time() - max by (installation, job) (tekil_sample_timestamp_seconds{sample="fill_relay_lag"}) > 120
         for: 5m
         labels: { severity: page }
         annotations:
@@ -436,7 +511,7 @@ groups:
   - name: temporal
     rules:
       - alert: OrdersOverloaded
-        expr: sum(rate(tekil_order_answer_seconds_count{outcome="overloaded"}[5m])) > 0.1
+        expr: sum by (installation) (rate(tekil_order_answer_seconds_count{outcome="overloaded"}[5m])) > 0.1
         for: 2m
         labels: { severity: page }
         annotations:
@@ -445,7 +520,10 @@ groups:
           runbook: docs/operations.md#order-api-is-overloaded
 
       - alert: ActivitiesRetried
-        expr: sum by (activity) (increase(tekil_activity_retries_total[10m])) > 20
+        # Retries that have stopped, as after a restart, need nobody.
+        expr: |
+          sum by (installation, activity) (increase(tekil_activity_retries_total[10m])) > 20
+          unless sum by (installation, activity) (increase(tekil_activity_retries_total[2m])) == 0
         for: 5m
         labels: { severity: page }
         annotations:
@@ -455,8 +533,8 @@ groups:
 
       - alert: WorkflowTasksFail
         expr: |
-          sum by (workflow_type, failure_reason) (increase(temporal_workflow_task_execution_failed_total[10m])) > 0
-          or sum by (workflow_type, failure_reason) (
+          sum by (installation, workflow_type, failure_reason) (increase(temporal_workflow_task_execution_failed_total[10m])) > 0
+          or sum by (installation, workflow_type, failure_reason) (
             temporal_workflow_task_execution_failed_total
             unless temporal_workflow_task_execution_failed_total offset 10m
           )
@@ -468,7 +546,7 @@ groups:
           runbook: docs/operations.md#workflow-tasks-fail
 
       - alert: WorkflowsStopped
-        expr: max by (state) (tekil_stopped_workflows{state=~"exhausted|unreadable"}) > 0
+        expr: max by (installation, state) (tekil_stopped_workflows{state=~"exhausted|unreadable"}) > 0
         labels: { severity: page }
         annotations:
           summary: '{{ $value }} workflows of orders have stopped and cannot be repaired: {{ $labels.state }}'
@@ -476,7 +554,7 @@ groups:
           runbook: docs/operations.md#a-workflow-cannot-be-repaired
 
       - alert: OrdersOverdue
-        expr: max(tekil_stopped_workflows{state="overdue"}) > 0
+        expr: max by (installation) (tekil_stopped_workflows{state="overdue"}) > 0
         labels: { severity: page }
         annotations:
           summary: '{{ $value }} orders are overdue, and Tekil cannot get them going'
@@ -484,7 +562,7 @@ groups:
           runbook: docs/operations.md#an-order-is-overdue
 
       - alert: RepairsWait
-        expr: sum(max by (state) (tekil_stopped_workflows{state=~"stopped|begun"})) > 0
+        expr: sum by (installation) (max by (installation, state) (tekil_stopped_workflows{state=~"stopped|begun"})) > 0
         for: 5m
         labels: { severity: page }
         annotations:
@@ -496,8 +574,8 @@ groups:
     rules:
       - alert: GateClosed
         expr: |
-          sum(rate(tekil_gate_verdicts_total{verdict="closed"}[5m])) > 0
-          unless sum(rate(tekil_gate_verdicts_total{verdict="open"}[5m])) > 0
+          sum by (installation) (rate(tekil_gate_verdicts_total{verdict="closed"}[5m])) > 0
+          unless sum by (installation) (rate(tekil_gate_verdicts_total{verdict="open"}[5m])) > 0
         for: 5m
         labels: { severity: page }
         annotations:
@@ -506,7 +584,13 @@ groups:
           runbook: docs/operations.md#orders-are-refused-with-a-quote-code
 
       - alert: GateUnreachable
-        expr: sum by (job) (rate(tekil_gate_requests_total{verdict="none"}[5m])) > 0
+        # Failures that have stopped, as after a restart of quote-health, need nobody.
+        expr: |
+          sum by (installation, job) (rate(tekil_gate_requests_total{verdict="none"}[5m])) > 0
+          unless (
+            sum by (installation, job) (rate(tekil_gate_requests_total{verdict="none"}[1m])) == 0
+            and sum by (installation, job) (rate(tekil_gate_requests_total{verdict!="none"}[5m])) > 0
+          )
         for: 2m
         labels: { severity: page }
         annotations:
@@ -515,9 +599,12 @@ groups:
           runbook: docs/operations.md#the-quote-gate-does-not-answer
 
       - alert: QuoteFeedSilent
+        # The longer window is for a Prometheus that scrapes less than twice a minute.
         expr: |
-          sum by (feed) (rate(tekil_quote_packets_total[5m])) == 0
-          or sum by (feed) (rate(tekil_quote_stream_frames_total[5m])) == 0
+          sum by (installation, feed) (rate(tekil_quote_packets_total[1m])) == 0
+          or sum by (installation, feed) (rate(tekil_quote_stream_frames_total[1m])) == 0
+          or sum by (installation, feed) (rate(tekil_quote_packets_total[5m])) == 0
+          or sum by (installation, feed) (rate(tekil_quote_stream_frames_total[5m])) == 0
         for: 1m
         labels: { severity: page }
         annotations:
@@ -526,7 +613,7 @@ groups:
           runbook: docs/operations.md#orders-are-refused-with-a-quote-code
 
       - alert: QuoteLineDead
-        expr: min by (feed, line) (tekil_quote_line_alive) == 0
+        expr: min by (installation, feed, line) (tekil_quote_line_alive) == 0
         for: 1m
         labels: { severity: ticket }
         annotations:
@@ -536,8 +623,8 @@ groups:
 
       - alert: QuoteLinesDisagree
         expr: |
-          sum by (feed) (increase(tekil_quote_content_conflicts_total[15m])) > 0
-          or sum by (feed) (tekil_quote_content_conflicts_total unless tekil_quote_content_conflicts_total offset 15m)
+          sum by (installation, feed) (increase(tekil_quote_content_conflicts_total[15m])) > 0
+          or sum by (installation, feed) (tekil_quote_content_conflicts_total unless tekil_quote_content_conflicts_total offset 15m)
         labels: { severity: page }
         annotations:
           summary: 'The lines of the feed {{ $labels.feed }} carry different content under the same sequence number'
@@ -547,7 +634,7 @@ groups:
   - name: venues
     rules:
       - alert: VenueDown
-        expr: min by (venue) (tekil_venue_up) == 0
+        expr: min by (installation, venue) (tekil_venue_up) == 0
         for: 1m
         labels: { severity: page }
         annotations:
@@ -556,7 +643,7 @@ groups:
           runbook: docs/venues.md#a-venue-is-down
 
       - alert: OrdersUnchecked
-        expr: max by (venue) (tekil_unchecked_orders) > 0
+        expr: max by (installation, venue) (tekil_unchecked_orders) > 0
         for: 5m
         labels: { severity: ticket }
         annotations:

@@ -5,4 +5,4 @@ groups:
     rules:
       # Every process reports the lag of all partitions.
       - record: tekil_fill_bridge_total_lag_messages
-        expr: sum(max by (partition) (tekil_fill_bridge_lag_messages))
+        expr: sum by (installation) (max by (installation, partition) (tekil_fill_bridge_lag_messages))

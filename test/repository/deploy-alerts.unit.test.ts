@@ -5,16 +5,11 @@ import { loadConfig } from '../../src/config/config';
 import { SERVICE_NAMES } from '../../src/dev/running-system';
 import { packageRoot } from '../../src/platform/package-root';
 import { anchorsOf } from '../support/documentation';
-import { alertRules, readYaml, RULE_TESTS } from '../support/deployed-rules';
+import { alertRules, readYaml, RULE_TESTS, ruleTestsIn } from '../support/deployed-rules';
 
 const rules = alertRules();
 
-interface RuleTest {
-  readonly name: string;
-  readonly promql_expr_test: readonly { readonly expr: string; readonly exp_samples: readonly unknown[] }[];
-}
-
-const ruleTests = RULE_TESTS.flatMap((file) => (readYaml(file) as { tests: readonly RuleTest[] }).tests);
+const ruleTests = RULE_TESTS.flatMap((file) => ruleTestsIn(file));
 
 describe('the alert rules', () => {
   test('have unique names', () => {
@@ -43,6 +38,15 @@ describe('the alert rules', () => {
     for (const { name, promql_expr_test: checks } of own) {
       expect(checks.map(({ expr }) => expr)).toEqual([`ALERTS{alertname="${alert}", alertstate="firing"}`]);
       expect([name, checks[0]!.exp_samples.length > 0]).toEqual([name, name.includes(' fires ')]);
+    }
+  });
+
+  // The record has the cases with which alerts were released: series of the released scrape configuration, and the alert's labels.
+  test('still have the cases in which released alerts fire', () => {
+    const record = readFileSync(join(packageRoot(), 'test', 'releases', 'released-alerts.jsonl'), 'utf8');
+    for (const line of record.trim().split('\n')) {
+      const released = JSON.parse(line) as { name: string };
+      expect(ruleTests.find(({ name }) => name === released.name)).toEqual(released);
     }
   });
 
@@ -81,8 +85,8 @@ describe('prometheus.yml', () => {
   };
   const configOf = (name: string) => loadConfig(compose.services[name]!.environment);
 
-  test('loads all rules', () => {
-    expect(config.rule_files).toEqual(['alerts.yml', 'recordings.yml']);
+  test('loads all rules but the one that always fires', () => {
+    expect(config.rule_files).toEqual(['alerts.yml', 'causes.yml', 'recordings.yml']);
   });
 
   test.each(SERVICE_NAMES)('scrapes %s on its admin port', (name) => {

@@ -2,11 +2,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { packageRoot } from '../../src/platform/package-root';
-import { grafanaDashboard, readYaml, type Panel } from '../support/deployed-rules';
+import { alertRules, grafanaDashboard, readYaml, type Panel } from '../support/deployed-rules';
 import { namesUsedBy } from '../support/promql';
 
 const { panels, uid, title } = grafanaDashboard();
 const drawn = panels.filter(({ type }) => type !== 'row');
+const shown = drawn.flatMap(({ targets = [] }) => targets.flatMap(({ expr }) => namesUsedBy(expr).selectors));
 
 function provisioned(file: string): unknown {
   return parse(readFileSync(join(packageRoot(), 'deploy', 'grafana', 'provisioning', file), 'utf8'));
@@ -35,6 +36,24 @@ describe('the Grafana dashboard', () => {
       const overlapping = panels.slice(index + 1).filter((other) => overlap(gridPos, other.gridPos));
       expect([one, overlapping.map((other) => other.title)]).toEqual([one, []]);
     }
+  });
+
+  test('begins with whether clients can trade, by alerts that exist', () => {
+    expect(panels[0]).toMatchObject({ type: 'row', title: 'Can clients trade?', gridPos: { y: 0 } });
+    const named = /alertname=~"(.*?)"/.exec(panels[1]!.targets![0]!.expr)![1]!.split('|');
+    expect(alertRules().map(({ alert }) => alert)).toEqual(expect.arrayContaining(named));
+  });
+
+  test.each(alertRules().filter(({ labels }) => labels['severity'] === 'page'))(
+    'shows each metric of the page $alert',
+    ({ expr }) => {
+      const used = namesUsedBy(expr).selectors.map(({ metric }) => metric);
+      expect(used.filter((name) => !shown.some(({ metric }) => metric === name))).toEqual([]);
+    },
+  );
+
+  test('shows only the chosen installation', () => {
+    expect(shown.filter(({ labels }) => !labels.includes('installation'))).toEqual([]);
   });
 
   test('uses the provisioned data source', () => {

@@ -3,14 +3,22 @@ import { alertRules, grafanaDashboard } from '../support/deployed-rules';
 import { namesUsedBy } from '../support/promql';
 
 /** The labels that Prometheus adds to every series. */
-const TARGET_LABELS = ['job', 'instance'];
+const TARGET_LABELS = ['job', 'instance', 'installation'];
 
 /** Metrics that src/platform/metrics.ts doesn't declare, and their labels. */
 const FOREIGN: Readonly<Record<string, readonly string[]>> = {
   // Created by Prometheus for each target.
   up: [],
-  // From the Temporal SDK. test/system/worker-metrics.workflow.test.ts reads it from a real worker.
+  ALERTS: ['alertname', 'alertstate', 'severity'],
+  // From the Temporal SDK. test/system/worker-metrics.workflow.test.ts reads them from a real worker.
   temporal_workflow_task_execution_failed_total: ['workflow_type', 'failure_reason'],
+  temporal_request_total: [],
+  temporal_long_request_total: [],
+  temporal_workflow_task_schedule_to_start_latency_seconds_bucket: ['le'],
+  temporal_worker_task_slots_available: ['worker_type'],
+  // The SDK has these only after Temporal has refused a request.
+  temporal_request_failure_total: ['status_code'],
+  temporal_long_request_failure_total: ['status_code'],
 };
 
 interface Declared {

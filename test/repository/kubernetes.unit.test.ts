@@ -89,7 +89,9 @@ describe('deploy/kubernetes', () => {
     const rule = recordings.groups[0]?.rules.find(
       ({ record }) => record === scaler?.spec.metrics?.[0]?.external?.metric.name,
     );
-    expect(rule?.expr).toBe('sum(max by (partition) (tekil_fill_bridge_lag_messages))');
+    expect(rule?.expr).toBe(
+      'sum by (installation) (max by (installation, partition) (tekil_fill_bridge_lag_messages))',
+    );
   });
 
   test('lets a process answer until all nodes know that it stops, and then finish its work', () => {

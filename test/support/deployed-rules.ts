@@ -14,13 +14,15 @@ export interface AlertRule {
 
 /** Reads a file of deploy/prometheus. */
 export function readYaml(file: string): unknown {
-  return parse(readFileSync(join(PROMETHEUS_FOLDER, file), 'utf8'));
+  return parse(readFileSync(join(PROMETHEUS_FOLDER, file), 'utf8'), { merge: true });
 }
 
-/** Returns the rules of alerts.yml in order. */
-export function alertRules(): readonly AlertRule[] {
-  const { groups } = readYaml('alerts.yml') as { groups: readonly { rules: readonly AlertRule[] }[] };
-  return groups.flatMap(({ rules }) => rules);
+/** Returns the rules of these files in order. */
+export function alertRules(files = ['alerts.yml', 'causes.yml']): readonly AlertRule[] {
+  return files.flatMap((file) => {
+    const { groups } = readYaml(file) as { groups: readonly { rules: readonly AlertRule[] }[] };
+    return groups.flatMap(({ rules }) => rules);
+  });
 }
 
 export interface Panel {
@@ -44,4 +46,23 @@ export function grafanaDashboard(): Dashboard {
 }
 
 /** The files in which promtool finds the tests of the rules. */
-export const RULE_TESTS = ['alerts.test.yml', 'alerts.days.test.yml'];
+export const RULE_TESTS = [
+  'alerts.test.yml',
+  'alerts.days.test.yml',
+  'alerts.seconds.test.yml',
+  'causes.test.yml',
+];
+
+export interface RuleTest {
+  /** Begins with the name of the alert, and "fires" or "is quiet". */
+  readonly name: string;
+  readonly input_series: readonly { readonly series: string }[];
+  readonly promql_expr_test: readonly {
+    readonly expr: string;
+    readonly exp_samples: readonly { readonly labels: string }[];
+  }[];
+}
+
+export function ruleTestsIn(file: string): readonly RuleTest[] {
+  return (readYaml(file) as { tests: readonly RuleTest[] }).tests;
+}

@@ -107,8 +107,13 @@ describe('the metrics of a worker', () => {
             line.startsWith('temporal_workflow_task_execution_failed_total{') && line.includes(taskQueue),
         );
     });
+    const served = await (await fetch(`http://${HOST}:${port}/metrics`)).text();
     await handle.terminate();
     await stop();
+    expect(served).toContain('temporal_request_total{');
+    expect(served).toContain('temporal_long_request_total{');
+    expect(served).toContain('temporal_workflow_task_schedule_to_start_latency_seconds_bucket{');
+    expect(served).toMatch(/^temporal_worker_task_slots_available\{.*\bworker_type=/m);
     // The alert groups by these labels.
     expect(failed).toMatch(/\bfailure_reason="WorkflowError"/);
     expect(failed).toMatch(/\bworkflow_type="unknownWorkflow"/);

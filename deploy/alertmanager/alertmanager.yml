@@ -1,0 +1,136 @@
+# One cause gives one page. Replace the four webhooks with your own pager, tracker and dead man's switch.
+# docs/operations.md#set-up-paging explains the rest.
+
+receivers:
+  - name: page
+    webhook_configs: [{ url: 'http://127.0.0.1:5001/page' }]
+  - name: money
+    webhook_configs: [{ url: 'http://127.0.0.1:5001/money' }]
+  - name: ticket
+    webhook_configs: [{ url: 'http://127.0.0.1:5001/ticket' }]
+  - name: watchdog
+    webhook_configs: [{ url: 'http://127.0.0.1:5001/watchdog', send_resolved: false }]
+
+route:
+  receiver: page
+  group_by: [installation]
+  group_wait: 10s
+  group_interval: 1m
+  # The pager reminds and escalates. This is as long as Alertmanager remembers a notification.
+  repeat_interval: 5d
+  routes:
+    - matchers: ['alertname="Watchdog"']
+      receiver: watchdog
+      repeat_interval: 1m
+
+    - matchers: ['severity="ticket"']
+      receiver: ticket
+      group_by: [installation, alertname]
+      group_wait: 5m
+      group_interval: 1h
+
+    # Pages about money. No rule below inhibits them. First, unprotected positions and margin:
+    - &money
+      matchers:
+        - alertname=~"PositionsUnprotected|GroupsNeedAttention|GroupsLate|ParkedFillOfPosition|MarginUnresolved|PriceJumped|PricesLate|AccountFailing"
+      receiver: money
+      group_by: [installation, alertname]
+      repeat_interval: 1h
+    - <<: *money
+      matchers: ['alertname="TaskStalled"', 'sample=~"protection|margin_levels|close_outs"']
+    # Lost data, and books that may be wrong:
+    - <<: *money
+      matchers:
+        - alertname=~"DataLost|PositionsDiffer|OrdersUnresolved|OrderOverfilled|OrderAtTwoVenues|OrdersWithOldReports|ConflictingExecutions|FillsCopied|FixTotalsDiffer|FixNumbersLost"
+
+    # These can fire before their cause does, so they wait for it.
+    - matchers: ['alertname=~"OrdersUnacknowledged|CancelUnanswered|OrdersOverdue"']
+      group_wait: 1m
+
+# Each rule lists its targets by name, so a new alert is never inhibited by accident.
+inhibit_rules:
+  # Without a server, or without a process that every order passes, all work waits.
+  - source_matchers:
+      - alertname=~"DatabaseUnusable|DatabaseLocked|KafkaUnreachable|TemporalUnreachable|TemporalLimitsRequests|AnotherInstallation"
+    target_matchers: &work
+      - alertname=~"OrdersFail|OrdersExpireUnsent|OrdersOverloaded|OrdersUnacknowledged|CancelUnanswered|OrdersOverdue|OrdersUnchecked|ActivitiesRetried|RepairsWait|TaskStalled|MeasurementOld|NightWaiting|FillsWait|FillBridgeStuck|FillBridgeBehind|DuplicateOrdersJump|DuplicateExecutionsJump"
+      - sample!~"protection|margin_levels|close_outs"
+    equal: [installation]
+  - source_matchers: ['alertname="ProcessMissing"', 'job=~"order-api|order-worker|fill-bridge"']
+    target_matchers: *work
+    equal: [installation]
+  - source_matchers: ['alertname="ProcessCannotWork"', 'job=~"order-api|order-worker|fill-bridge"']
+    target_matchers: *work
+    equal: [installation]
+
+  # A server's outage also fails the checks of that server, and the adapters that need it.
+  - source_matchers: ['alertname="DatabaseUnusable"']
+    target_matchers: ['alertname="ProcessCannotWork"', 'check=~"database|journal|executions|commands"']
+    equal: [installation]
+  - source_matchers: ['alertname="KafkaUnreachable"']
+    target_matchers: ['alertname="ProcessCannotWork"', 'check=~"kafka|executions|commands|fills"']
+    equal: [installation]
+  - source_matchers: ['alertname=~"TemporalUnreachable|TemporalLimitsRequests"']
+    target_matchers: ['alertname="ProcessCannotWork"', 'check="temporal"']
+    equal: [installation]
+  - source_matchers: ['alertname="TemporalLimitsRequests"']
+    target_matchers: ['alertname="TemporalUnreachable"']
+    equal: [installation]
+  - source_matchers: ['alertname="DatabaseUnusable"']
+    target_matchers: ['alertname=~"VenueDown|FixLineDown|VenueReportsWait|VenueFeesWait"']
+    equal: [installation]
+  - source_matchers: ['alertname="KafkaUnreachable"']
+    target_matchers:
+      - alertname=~"VenueDown|VenueReportsWait|VenueFeesWait|FillBridgeLagUnknown|FillRelayBehind"
+    equal: [installation]
+  - source_matchers: ['alertname=~"DatabaseLocked|DatabaseUnusable"']
+    target_matchers: ['alertname="TransactionLong"']
+    equal: [installation]
+
+  # One page for a kind of process, instead of one for each instance and port.
+  - source_matchers: ['alertname="ProcessMissing"']
+    target_matchers: ['alertname="ProcessDown"']
+    equal: [installation, job]
+  - source_matchers: ['alertname="ProcessMissing"', 'job=~"order-api|order-worker"']
+    target_matchers: ['alertname="ProcessDown"', 'job="temporal-sdk"']
+    equal: [installation]
+
+  # Orders don't reach the venue, or its answers don't come back.
+  - source_matchers: ['alertname=~"VenueDown|FixLineDown|VenueReportsWait|FillsWait|FillRelayStuck"']
+    target_matchers: &answers
+      - alertname=~"OrdersFail|OrdersExpireUnsent|OrdersUnacknowledged|CancelUnanswered|OrdersOverdue|OrdersUnchecked"
+    equal: [installation]
+  - source_matchers: ['alertname="ProcessMissing"', 'job=~".*adapter.*|fill-relay"']
+    target_matchers: *answers
+    equal: [installation]
+  - source_matchers: ['alertname="FillsWait"']
+    target_matchers: ['alertname=~"FillBridgeStuck|FillBridgeBehind"']
+    equal: [installation]
+
+  # There are no quotes.
+  - source_matchers: ['alertname="ProcessMissing"', 'job="quote-health"']
+    target_matchers: ['alertname=~"GateUnreachable|QuoteFeedSilent"']
+    equal: [installation]
+  - source_matchers: ['alertname="ProcessMissing"', 'job="quote-health"']
+    target_matchers: &quotes
+      - alertname=~"GateClosed|OrdersFail|OrdersExpireUnsent|OrdersOverloaded|ActivitiesRetried|TaskStalled|MeasurementOld"
+      - sample=~"|group_markets|group_wakes|closes|margin_prices|quote_minutes"
+    equal: [installation]
+  - source_matchers: ['alertname="GateUnreachable"']
+    target_matchers: *quotes
+    equal: [installation]
+  - source_matchers: ['alertname="QuoteFeedSilent"']
+    target_matchers: ['alertname=~"GateClosed|QuoteLineDead"']
+    equal: [installation]
+
+  # A clock that is ahead expires orders. One that is behind makes tasks look old.
+  - source_matchers: ['alertname="ClockWrong"']
+    target_matchers:
+      - alertname=~"OrdersExpireUnsent|GateClosed|TaskStalled|MeasurementOld|FillBridgeLagUnknown"
+      - sample!~"protection|margin_levels|close_outs"
+    equal: [installation]
+
+  # After a restore, orders get 503 until `tekil recover` has run. An overload gives 503, too.
+  - source_matchers: ['alertname=~"DataLost|OrdersOverloaded"']
+    target_matchers: ['alertname="OrdersFail"']
+    equal: [installation]
