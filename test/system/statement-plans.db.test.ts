@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { Client } from 'pg';
 import { acceptClose } from '../../src/db/closes/accept-close';
 import { advanceClose } from '../../src/db/closes/advance-close';
-import { takeDueCloses } from '../../src/db/closes/closes';
 import { findDueWork } from '../../src/db/due-work';
 import { applyAcknowledgements } from '../../src/db/executions/acknowledgements';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
@@ -227,7 +226,6 @@ describe('no statement of a hot path scans a table:', () => {
     const close = { accountId, closeId: 'c', symbol: 'EURUSD' };
     const outcome = await acceptClose(market.parts, close, { keyId: 'k', requestId: '1' });
     expect(outcome).toMatchObject({ kind: 'accepted' });
-    await takeDueCloses(market.pool, 1);
     await advanceClose(market.parts, close);
     await findAccountSnapshot(own.pool, accountId);
     await market.hold({ EURUSD: '1.07' });

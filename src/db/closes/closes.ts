@@ -134,7 +134,7 @@ interface DueClose extends CloseKey {
 /** Takes the closes that need a round, the longest waiting first. A time that is too far ahead is from before a change of the clock. */
 export function takeDueCloses(queryable: Queryable, limit: number): Promise<DueClose[]> {
   return allRows<DueClose>(queryable, {
-    name: 'take-due-closes',
+    // Not prepared: it has no key to look up, and a plan that was made for a small table could read all ended closes.
     text: `
       with next as materialized (
         select account_id, close_id from position_closes c
