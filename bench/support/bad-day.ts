@@ -310,6 +310,9 @@ async function closes(day: Day): Promise<Aim[]> {
   // The aftermath of a build without admission would slow the next round.
   const measured = await inPhases({ ...day, other: undefined }, title, () => measureCloses(rig, orders));
   const valuesOf = (key: string): number[] => ofPhase(measured, 'closes', key);
+  const untilFlat = valuesOf('seconds').map((seconds, round) =>
+    valuesOf(CLOSES.flat)[round] === orders ? seconds : Infinity,
+  );
   return [
     always(orders, `${title}: ${CLOSES.flat}`, valuesOf(CLOSES.flat)),
     always(0, `${title}: ${CLOSES.inVain}`, valuesOf(CLOSES.inVain)),
@@ -317,7 +320,7 @@ async function closes(day: Day): Promise<Aim[]> {
     atMost(
       3,
       `${title}: until the last is flat, divided by plain sells`,
-      divide(valuesOf('seconds'), ofPhase(measured, 'plain sells')),
+      divide(untilFlat, ofPhase(measured, 'plain sells')),
     ),
   ];
 }
