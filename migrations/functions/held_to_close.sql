@@ -7,7 +7,7 @@ declare
   withheld numeric := (
     select coalesce(sum(quantity), 0) from unsettled_sales(account, traded, closing_side) where has_close_ended and venue = at_venue);
 begin
-  if closing_side = 'buy' then
+  if closing_side = 'buy' or not exists (select from instrument_terms where symbol = traded and settlement = 'spot') then
     return held - withheld;
   end if;
   return least(held - unbooked_fees_at(account, traded, at_venue), (

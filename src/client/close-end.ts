@@ -18,7 +18,8 @@ export async function repeatUntilEnd(
   const endsAtMs = performance.now() + timeoutMs;
   const leftMs = (): number => endsAtMs - performance.now();
   let answer = await send(timeoutMs);
-  let pauseMs = FIRST_PAUSE_MS;
+  // A server that was slow to answer is asked less often.
+  let pauseMs = Math.min(Math.max(timeoutMs - leftMs(), FIRST_PAUSE_MS), MAX_PAUSE_MS);
   while (answer.data?.status === 'OPEN' && leftMs() > pauseMs) {
     await sleep(pauseMs);
     pauseMs = Math.min(pauseMs * 2, MAX_PAUSE_MS);

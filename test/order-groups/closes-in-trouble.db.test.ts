@@ -3,6 +3,7 @@ import { takeDueCloses } from '../../src/db/closes/closes';
 import { recordHeartbeat } from '../../src/db/executions/booking-heartbeats';
 import { endOrder } from '../../src/db/executions/end-order';
 import { bookMovements } from '../../src/db/executions/movements';
+import { takeUnshownGroups } from '../../src/db/order-groups/wakes';
 import { findAttention } from '../../src/db/orders/attention';
 import { recordBacklogs } from '../../src/db/orders/backlogs';
 import { inTransaction } from '../../src/db/transaction';
@@ -205,6 +206,25 @@ describe('the places of closes', () => {
       return readVenueLoads(connection, 'own', ['main']);
     });
     expect(judgeAdmission(loads)).toBe(admission);
+  });
+
+  test.each([
+    ['waits while they are taken', {}, '1 min', 0],
+    ['waits five minutes at most', {}, '6 min', 1],
+    ['does not wait for the closes of one account', { count: MIN_PLACES / 2 }, '1 min', 1],
+    ['does not wait for stuck closes', { age: '6 s' }, '1 min', 1],
+    ['does not wait for closes that are done', { status: 'DONE' }, '1 min', 1],
+  ])('the workflow of a group %s', async (_, closes, age, count) => {
+    await setup();
+    const taken = await inTransaction(api.pool, async (connection) => {
+      await connection.query(`${insertOf(closes)}; delete from group_wakes`);
+      await connection.query(
+        `insert into group_wakes (account_id, group_id, cause, due_at) values ($1, 'g', 'workflow', now() - $2::interval)`,
+        [desk.tekil.accountId, age],
+      );
+      return takeUnshownGroups(connection, 10);
+    });
+    expect(taken).toHaveLength(count);
   });
 
   test('a request has one while it is being accepted, and gives it back if that fails', async () => {

@@ -23,6 +23,7 @@ function positionValues({ request, side, holdings, acceptedAt }: CloseLink): unk
 /** Makes the brackets plan with the present reservation. An earlier wake doesn't do, because a running plan may have deleted it. */
 export async function wakeBrackets(queryable: Queryable, close: CloseLink): Promise<void> {
   await queryable.query({
+    name: 'wake-brackets',
     text: `
       insert into group_wakes (account_id, group_id, cause)
       select account_id, group_id, 'position' from order_groups g where ${ON_POSITION} and (g.${IS_LIVE} or ${HAS_MADE_ROOM})`,

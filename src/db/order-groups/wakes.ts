@@ -1,4 +1,5 @@
 import { REASONS } from '../../domain/attention';
+import { MIN_PLACES, PACE_WINDOW_MS } from '../../domain/closes/admission';
 import type { GroupKey, GroupRequest } from '../../domain/order-groups/group';
 import {
   findTooLarge,
@@ -122,14 +123,22 @@ export interface UnshownGroup {
   readonly wakeIds: readonly string[];
 }
 
-/** Takes the groups whose workflows have a change to show, unless others have to plan. */
+/** True while closes take more than half of the places that a venue always has, as SQL. */
+const ARE_CLOSES_RUSHING = `exists (
+  select from position_closes
+  where stop_venues <> '{}' and accepted_at between now() - interval '${PACE_WINDOW_MS} ms' and now()
+  having count(*) filter (where status = 'OPEN') > ${MIN_PLACES / 2})`;
+const MAX_SHOW_DELAY = `interval '5 min'`;
+const SHOWN_UNTIL = `now() - case when ${ARE_CLOSES_RUSHING} then ${MAX_SHOW_DELAY} else '0' end`;
+
+/** Takes the groups whose workflows have a change to show, unless others have to plan, or a rush of closes needs the time. */
 export function takeUnshownGroups(queryable: Queryable, limit: number): Promise<UnshownGroup[]> {
   return allRows<UnshownGroup>(queryable, {
     name: 'take-unshown-groups',
     text: `
       with next as materialized (
         select account_id, group_id from group_wakes
-        where due_at <= now() and cause = 'workflow' and not ${hasDuePlans()} and ${ARE_BOOKS_COMPLETE}
+        where due_at <= (select ${SHOWN_UNTIL}) and cause = 'workflow' and not ${hasDuePlans()} and ${ARE_BOOKS_COMPLETE}
         order by due_at limit $1::integer for update skip locked
       ), taken as (
         update group_wakes set ${TAKEN}

@@ -2,16 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { listStopVenues, readVenueLoads } from '../../db/closes/admission';
 import type { Pool } from '../../db/pool';
 import { inTransaction } from '../../db/transaction';
-import { judgeAdmission } from '../../domain/closes/admission';
+import { judgeAdmission, scheduleRetry } from '../../domain/closes/admission';
 import type { CloseRequest } from '../../domain/closes/close';
 import { createLimiter, type Limiter } from '../../platform/limiter';
 import type { KeyLookups } from '../orders/key-lookups';
 import { ProblemError, RETRY_AFTER_SECONDS } from '../responses';
 
 const LOOK_PAUSE_MS = 100;
-/** Refused requests are asked to come back at this rate at least. All at once, they would take the time that the closes need. */
-const MIN_RETRIES_PER_SECOND = 8;
-const MAX_RETRY_AFTER_SECONDS = 60;
 
 export interface CloseQueueParts {
   readonly pool: Pool;
@@ -51,13 +48,19 @@ export class CloseQueue {
     if (venues.length === 0) return accept();
     const line = this.#lineOf(venues);
     const admittedBefore = line.admitted;
+    let isAtOwnLimit = false;
     while (performance.now() < endsAtMs) {
       const turn = await line.inTurn(() => this.#takeTurn(line, accountId, endsAtMs, accept));
-      if (turn !== undefined) return turn.accepting;
+      if (typeof turn === 'object') return turn.accepting;
+      isAtOwnLimit ||= turn === 'account full';
       await sleep(LOOK_PAUSE_MS);
     }
     const perSecond = ((line.admitted - admittedBefore) * 1_000) / maxWaitMs;
-    throw refusal('too many closes are under way', scheduleRetry(line, perSecond));
+    const nowMs = performance.now();
+    const { waitMs, bookedMs } = scheduleRetry(line.lastRetryAtMs - nowMs, perSecond, Math.random());
+    // An account's own limit must not make others wait longer.
+    if (!isAtOwnLimit) line.lastRetryAtMs = nowMs + bookedMs;
+    throw refusal('too many closes are under way', waitMs);
   }
 
   #lineOf(venues: readonly string[]): Line {
@@ -73,13 +76,13 @@ export class CloseQueue {
     return line;
   }
 
-  /** Returns undefined if the time is over, or the account has to let others pass. */
+  /** With `account full`, the account has to let others pass. */
   async #takeTurn<T>(
     line: Line,
     accountId: string,
     endsAtMs: number,
     accept: () => Promise<T>,
-  ): Promise<{ readonly accepting: Promise<T> } | undefined> {
+  ): Promise<{ readonly accepting: Promise<T> } | 'account full' | 'late'> {
     const { pool, checkTemporal } = this.#parts;
     const { venues, unstored } = line;
     while (performance.now() < endsAtMs) {
@@ -87,7 +90,7 @@ export class CloseQueue {
       const own = unstored.filter((each) => each === accountId).length;
       const admission = judgeAdmission(loads, { all: unstored.length, own });
       if (admission === 'not booking') throw refusal('the reports of the venue are not being booked');
-      if (admission === 'account full') return undefined;
+      if (admission === 'account full') return admission;
       if (admission === 'free') {
         line.admitted += 1;
         unstored.push(accountId);
@@ -98,21 +101,12 @@ export class CloseQueue {
       }
       await sleep(LOOK_PAUSE_MS);
     }
-    return undefined;
+    return 'late';
   }
 }
 
-/** Gives a refused request the next free time to come back, in seconds from now. Retries then come at twice the pace of admissions. */
-function scheduleRetry(line: Line, admittedPerSecond: number): number {
-  const nowMs = performance.now();
-  const gapMs = 1_000 / Math.max(2 * admittedPerSecond, MIN_RETRIES_PER_SECOND);
-  const waitMs = Math.min(Math.max(line.lastRetryAtMs - nowMs, 0) + gapMs, MAX_RETRY_AFTER_SECONDS * 1_000);
-  line.lastRetryAtMs = nowMs + waitMs;
-  return Math.floor(waitMs / 1_000);
-}
-
-function refusal(cause: string, furtherSeconds = 0): ProblemError {
-  const seconds = Math.min(RETRY_AFTER_SECONDS + furtherSeconds, MAX_RETRY_AFTER_SECONDS);
+function refusal(cause: string, waitMs = 0): ProblemError {
+  const seconds = Math.max(RETRY_AFTER_SECONDS, Math.ceil(waitMs / 1_000));
   return new ProblemError('OVERLOADED', `${cause}, so the stop stays; send the same request again`, {
     headers: { 'Retry-After': String(seconds) },
   });
