@@ -22,6 +22,7 @@ import {
   type Rest,
 } from '../client/tekil';
 import type { TradingDayEnd } from '../domain/deadlines';
+import { reasonInDetail } from '../domain/outage-detail';
 import { recordAnswer, recordDayEnd, recordTime, serverTimeMs } from './clock';
 import { recordNotes } from './notes';
 import { sendChange } from './retries';
@@ -51,8 +52,8 @@ const SERVERS: Readonly<Record<string, string>> = {
 class OutageError extends Error {
   override readonly name = 'OutageError';
 
-  constructor(server: string) {
-    super(`${server} does not answer`);
+  constructor(server: string, problem?: Schemas['Problem']) {
+    super(reasonInDetail(problem?.detail) ?? `${server} does not answer`);
   }
 }
 
@@ -67,7 +68,7 @@ async function read<T>(
     const answer = await send(CONNECTION, { ...input, method: 'GET', path }, leftMs);
     if ('cause' in answer) return outcome.take(answer);
     const server = answer.status >= 500 ? SERVERS[(answer.body as Schemas['Problem']).code] : undefined;
-    if (server !== undefined) throw new OutageError(server);
+    if (server !== undefined) throw new OutageError(server, answer.body as Schemas['Problem']);
     onNotes?.(answer.notes ?? []);
     return outcome.take(answer);
   });
@@ -141,7 +142,8 @@ export function isSignedOut(error: unknown): boolean {
 
 /** What went wrong, for people. */
 export function messageOf(error: unknown): string {
-  if (error instanceof OutcomeUnknownError) return 'there was no answer in time';
+  if (error instanceof OutcomeUnknownError)
+    return reasonInDetail(error.cause) ?? 'there was no answer in time';
   return error instanceof Error ? error.message : String(error);
 }
 
@@ -323,7 +325,7 @@ export async function callSession(method: 'GET' | 'POST' | 'DELETE', key?: strin
 /** A session needs nothing but the database, so that is what takes too long. */
 function sessionError(problem: Schemas['Problem']): Error {
   const isDown = ['DATABASE_UNAVAILABLE', 'DEADLINE_EXCEEDED'].includes(problem.code);
-  return isDown ? new OutageError(DATABASE) : new ApiError(problem);
+  return isDown ? new OutageError(DATABASE, problem) : new ApiError(problem);
 }
 
 export const SESSION_KEY = ['session'] as const;

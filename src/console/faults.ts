@@ -47,13 +47,24 @@ export function faultsIn(checks: readonly Check[], quotes: readonly Quote[]): re
   return checks.filter((check) => !check.isGood && !isTold(check));
 }
 
+/** The probe's findings, each as `cause: text`. They are listed first, because other tasks may only be their consequences. */
+export function causeTasks(checks: readonly Check[]): readonly Task[] {
+  const probe = checks.find(({ name, isGood }) => name === 'probe' && !isGood);
+  return (probe?.detail.split(/; (?=\w+: )/) ?? []).map((finding) => {
+    const [cause, ...text] = finding.split(': ');
+    const [title = '', ...evidence] = cause === 'clock' ? ['a clock is wrong', ...text] : text;
+    const about = evidence.join(': ') || 'Orders, fills and halts may not be stored';
+    return { path: '/system', title: capitalised(title), about, isUrgent: true };
+  });
+}
+
 /** Closed quotes and faults of the system need a person as well. */
 export function faultTasks(checks: readonly Check[], quotes: readonly Quote[]): readonly Task[] {
   const closed = closedIn(quotes);
   const codes = [...new Set(closed.map(({ code }) => code))];
   return [
     ...codes.map((code) => closedTask(closed.filter((quote) => quote.code === code))),
-    ...checkTasks(faultsIn(checks, quotes)),
+    ...checkTasks(faultsIn(checks, quotes).filter(({ name }) => name !== 'probe')),
   ];
 }
 

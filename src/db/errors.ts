@@ -53,14 +53,19 @@ const UNREACHABLE_MESSAGES = [
   'Client was closed and is not queryable',
 ];
 
+/** An operator's urgent change has run out of time. The message says what it has waited for. */
+export class HeldUpError extends Error {
+  override readonly name = 'HeldUpError';
+}
+
 type DatabaseFault = 'retryable' | 'unreachable' | 'permanent';
 
 /** Classifies an error thrown by a database call. Errors that don't come from the database are permanent. */
 export function databaseFault(error: unknown): DatabaseFault {
   // In Jest, errors of Node itself belong to another realm, where instanceof fails.
   if (!types.isNativeError(error)) return 'permanent';
-  const code = 'code' in error && typeof error.code === 'string' ? error.code : '';
-  if (code in RETRYABLE) return 'retryable';
+  const code = codeOf(error);
+  if (code in RETRYABLE || error instanceof HeldUpError) return 'retryable';
   if (isUnreachable(error, code)) return 'unreachable';
   if ('errors' in error && Array.isArray(error.errors)) return databaseFault(error.errors[0]);
   if (UNREACHABLE_MESSAGES.some((message) => error.message.includes(message))) return 'unreachable';
@@ -72,6 +77,10 @@ export function isDatabaseOutage(error: unknown): boolean {
   const fault = databaseFault(error);
   if (fault !== 'retryable') return fault === 'unreachable';
   return EXHAUSTED.has((error as { readonly code?: unknown }).code);
+}
+
+function codeOf(error: Error): string {
+  return 'code' in error && typeof error.code === 'string' ? error.code : '';
 }
 
 function isUnreachable(error: Error, code: string): boolean {

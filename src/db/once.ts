@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { databaseFault } from './errors';
+import { watchDelay } from '../platform/probe/watch';
+import { databaseFault, HeldUpError } from './errors';
 import type { Pool, PoolClient } from './pool';
 import { findReceipt, storeReceipt, type Receipt, type ReceiptHead } from './receipts';
 import { inTransaction, withoutDeferring } from './transaction';
@@ -79,8 +80,13 @@ export class Once {
     return this.runSteps(pool, { prepare: () => Promise.resolve(), change });
   }
 
-  /** A retry skips both steps. @throws {KeyReusedError} */
-  async runSteps<Prepared, Result>(pool: Pool, steps: Steps<Prepared, Result>): Promise<Result> {
+  /** A retry skips both steps. @throws {KeyReusedError | HeldUpError} */
+  runSteps<Prepared, Result>(pool: Pool, steps: Steps<Prepared, Result>): Promise<Result> {
+    const running = this.#runSteps(pool, steps);
+    return steps.isUrgent === true ? explainingDelay(pool, running) : running;
+  }
+
+  async #runSteps<Prepared, Result>(pool: Pool, steps: Steps<Prepared, Result>): Promise<Result> {
     const request = this.#request;
     if (request === undefined) return carryOut(pool, steps);
     const id = idOf(request);
@@ -102,6 +108,21 @@ export class Once {
     }
     if (steps.isUrgent === true) return carryOut(pool, steps);
     throw new KeyReusedError(`was used at ${receipt.at} for a request with other content; use a new one`);
+  }
+}
+
+/** PostgreSQL's own error names neither a blocking session nor a missing standby. */
+async function explainingDelay<Result>(pool: Pool, work: Promise<Result>): Promise<Result> {
+  const endWatch = watchDelay(pool);
+  try {
+    return await work;
+  } catch (error) {
+    const fault = endWatch();
+    const isHeldUp = fault?.cause === 'lock' || fault?.cause === 'standby';
+    if (!isHeldUp || databaseFault(error) === 'permanent') throw error;
+    throw new HeldUpError(`the change is not confirmed, because ${fault.detail}`, { cause: error });
+  } finally {
+    endWatch();
   }
 }
 

@@ -1,12 +1,14 @@
 import type { ErrorRequestHandler, Request, RequestHandler, Response } from 'express';
 import { ERROR_CODES, problemOf, type ErrorCode } from '../contracts/error-codes';
 import { IncompleteBooksError } from '../db/books';
-import { databaseFault } from '../db/errors';
+import { databaseFault, HeldUpError, isLockTimeout } from '../db/errors';
 import type { KeyHolder } from '../db/operators/api-keys';
 import type { OrderRow } from '../db/orders/orders';
 import { requireWritable, type Pool } from '../db/pool';
+import { outageDetail } from '../domain/outage-detail';
 import { LineBudget } from '../platform/line-budget';
 import type { Logger } from '../platform/logger';
+import { CAUSES, faultOfError } from '../platform/probe/findings';
 import { TemporalNotReadyError, TemporalUnavailableError } from '../temporal/interfaces';
 
 /** Set for each request before any route runs. */
@@ -142,7 +144,7 @@ export function errorAnswers(
   const budget = new LineBudget();
   return (error, { method, path }, response) => {
     const problem =
-      knownProblem(error) ??
+      knownProblem(error, path) ??
       new ProblemError('INTERNAL', 'the error was logged with the requestId', { cause: error });
     const { requestId } = contextOf(response);
     if (problem.code === 'INTERNAL' || budget.take(problem.code)) {
@@ -174,7 +176,7 @@ async function findCause(error: unknown, pool: Pool): Promise<unknown> {
   );
 }
 
-function knownProblem(error: unknown): ProblemError | undefined {
+function knownProblem(error: unknown, path: string): ProblemError | undefined {
   if (error instanceof ProblemError) return error;
   if (error instanceof IncompleteBooksError) return new ProblemError('ORDERS_MISSING', error.message);
   if (error instanceof TemporalNotReadyError) return new ProblemError('TEMPORAL_UNAVAILABLE', error.message);
@@ -189,9 +191,18 @@ function knownProblem(error: unknown): ProblemError | undefined {
     );
   }
   if (databaseFault(error) !== 'permanent') {
-    return new ProblemError('DATABASE_UNAVAILABLE', 'it is safe to send the same request again');
+    const reason = path.startsWith('/v1/operator/') ? reasonOfOutage(error) : undefined;
+    return new ProblemError('DATABASE_UNAVAILABLE', outageDetail(reason));
   }
   return bodyProblem(error);
+}
+
+/** The overview needs the database, too, so this may be all that an operator gets. */
+function reasonOfOutage(error: unknown): string | undefined {
+  if (error instanceof HeldUpError) return error.message;
+  if (isLockTimeout(error)) return CAUSES.lock;
+  const { cause } = faultOfError(error);
+  return ['unreachable', 'slow', 'other'].includes(cause) ? undefined : CAUSES[cause];
 }
 
 /** Translates the errors of Express's body parser. */

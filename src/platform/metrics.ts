@@ -2,6 +2,7 @@ import { Registry, type Counter, type Gauge, type Histogram } from 'prom-client'
 import { CHECK_METRICS } from './check-metrics';
 import { HTTP_METRICS } from './http-metrics';
 import { countDroppedLines } from './logger';
+import { PROBE_METRICS } from './probe-metrics';
 import { ProcessRegistry } from './process-registry';
 import { counter, create, histogram, sampled, tallied, type Declared } from './metric-kinds';
 import { RELAY_METRICS } from './relay-metrics';
@@ -18,6 +19,7 @@ const METRICS = {
   ),
   duplicateOrders: counter('tekil_duplicate_orders_total', 'Orders with a known idempotency key', 'outcome'),
   orderAnswerSeconds: histogram('tekil_order_answer_seconds', 'Time to answer a new order', 'outcome'),
+  ordersExpiredUnsent: counter('tekil_orders_expired_unsent_total', 'Orders that expired unsent', 'at'),
   ...HTTP_METRICS,
   signOnChecks: counter('tekil_sign_on_checks_total', 'Checks of sessions at the provider', 'outcome'),
   gateRequests: counter('tekil_gate_requests_total', 'Requests to the quote gate', 'verdict', 'code'),
@@ -287,6 +289,7 @@ const METRICS = {
     '1 while the process cannot do this part of its work, otherwise 0',
     'check',
   ),
+  ...PROBE_METRICS,
   samplesTaken: counter('tekil_samples_total', 'Attempts to take a sample', 'sample', 'outcome'),
   sampleTimestampSeconds: sampled(
     'tekil_sample_timestamp_seconds',

@@ -1,5 +1,5 @@
 import { Client, type ClientConfig } from 'pg';
-import { noteConnectionAttempt } from './connection-failures';
+import { noteConnectionAttempt, noteStatementFailure } from './connection-failures';
 
 /**
  * A connection whose `query_timeout` counts from the previous answer. pg counts from the sending, so the statements of a pipeline
@@ -43,6 +43,7 @@ class PipelinedClient extends Client {
     const settle = (error: unknown, result?: unknown): void => {
       this.#unanswered -= 1;
       this.#restartTimer();
+      if (error !== undefined) noteStatementFailure(this.#address, error);
       callback?.(error, result);
     };
     answer.then((result) => {

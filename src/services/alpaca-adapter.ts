@@ -2,6 +2,7 @@ import { loadAdapterConfig } from '../config/config';
 import { runProcess } from '../platform/lifecycle';
 import { createLogger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
+import { showProbeIn } from '../platform/probe/show-result';
 import { startSampler } from '../platform/sampler';
 import { ALPACA_SOURCE, startAlpacaAdapter } from '../venues/alpaca/alpaca-adapter';
 import { OutageError } from '../venues/alpaca/http';
@@ -40,6 +41,7 @@ export async function runAlpacaAdapter(): Promise<void> {
       },
       logger,
       onFatal: fail,
+      onProbe: showProbeIn(metrics),
     };
     const adapter = await awaitServers(() => startAlpacaAdapter(options), logger);
     lifecycle.started('Alpaca adapter', adapter.stop);

@@ -31,7 +31,7 @@ export async function runConsole(): Promise<void> {
   const logger = createLogger('console', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
-    const pool = await openDatabase(lifecycle, { config, logger, fail }, 'tekil console', {
+    const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil console', {
       size: CONNECTIONS,
     });
     const temporal = await connectClient(temporalServer(config), logger);

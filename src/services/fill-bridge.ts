@@ -48,7 +48,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
   const logger = createLogger('fill-bridge', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
-    const pool = await openDatabase(lifecycle, { config, logger, fail }, 'tekil fill-bridge', {
+    const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil fill-bridge', {
       readsByKey: true,
     });
     const temporal = await connectClient(temporalServer(config), logger);

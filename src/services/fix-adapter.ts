@@ -3,6 +3,7 @@ import { openEngineDatabase } from '../fix/engine-database';
 import { runProcess } from '../platform/lifecycle';
 import { createLogger } from '../platform/logger';
 import { createMetrics, type Metrics } from '../platform/metrics';
+import { showProbeIn } from '../platform/probe/show-result';
 import { startSampler, type Sample } from '../platform/sampler';
 import { readFixSettings, startFixAdapter, type FixAdapter } from '../venues/fix';
 import { awaitServers } from './shared/await-servers';
@@ -66,6 +67,7 @@ export async function runFixAdapter(): Promise<void> {
       },
       logger,
       onFatal: fail,
+      onProbe: showProbeIn(metrics),
       onDifferingTotal: () => {
         metrics.fixDifferingTotals.inc({ source });
       },

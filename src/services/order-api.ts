@@ -42,7 +42,7 @@ export async function runOrderApi(
   const metrics = createMetrics({ processMetrics: true });
   installRuntime(logger, { host: config.ADMIN_HOST, port: config.TEMPORAL_METRICS_PORT });
   await runProcess(logger, async (lifecycle, fail) => {
-    const pool = await openDatabase(lifecycle, { config, logger, fail }, 'tekil order-api');
+    const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil order-api');
     const keyPool = openPool(lifecycle, config, logger, 'tekil order-api keys', { size: KEY_CONNECTIONS });
     const commands = config.ORDER_API_WORKER
       ? startVenueCommands(lifecycle, { config, logger, metrics })

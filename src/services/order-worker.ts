@@ -44,7 +44,7 @@ export async function runOrderWorker(
   const metrics = createMetrics({ processMetrics: true });
   installRuntime(logger, { host: config.ADMIN_HOST, port: config.TEMPORAL_METRICS_PORT });
   await runProcess(logger, async (lifecycle, fail) => {
-    const pool = await openDatabase(lifecycle, { config, logger, fail }, 'tekil order-worker');
+    const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil order-worker');
     startTask(lifecycle, { metrics, logger }, 'settings', async () => {
       await storeDayEnd(pool, config.TRADING_DAY_END);
       await storeGuardSetting(pool, config.STRICT_CLOSE_OUT_GUARD);

@@ -8,6 +8,7 @@ import { topicNames } from '../kafka/topics';
 import { runProcess } from '../platform/lifecycle';
 import { createLogger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
+import { showProbeIn } from '../platform/probe/show-result';
 import { startControlApi, type RawMessage } from '../venues/simulated/control-api';
 import { serveSimulatedVenue, type ServedVenueOptions } from '../venues/simulated/serve-venue';
 import type { VenueRecords } from '../venues/simulated/venue-records';
@@ -57,6 +58,7 @@ export async function runSimulatedVenue(): Promise<void> {
         ),
       logger,
       onFatal: fail,
+      onProbe: showProbeIn(metrics),
     };
     const served = await awaitServers(() => serveSimulatedVenue(options), logger);
     lifecycle.started('venue', served.stop);

@@ -58,6 +58,11 @@ test('a certificate that can no longer be read is an outage, also for a caller t
   expect(await waiting).toBe('unreachable');
 });
 
+test('a refused login that a pooler passes on to a statement is an outage', async () => {
+  const refused = database.pool.query('do $$ begin raise invalid_password; end $$');
+  expect(await refused.catch(databaseFault)).toBe('unreachable');
+});
+
 test("a protocol violation that PostgreSQL itself reports is Tekil's fault", async () => {
   const error: unknown = await database.pool
     .query('select $1::text', ['a', 'b'])

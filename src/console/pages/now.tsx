@@ -5,7 +5,7 @@ import { orderPath } from '../address';
 import { api, useLive, useRead } from '../api';
 import { useFeatures, useKnownQuotes, useNightState, useOpenCount, useOverview, useRisks } from '../books';
 import { useOrderColumns } from '../columns';
-import { faultTasks } from '../faults';
+import { causeTasks, faultTasks } from '../faults';
 import { quantityText } from '../figures';
 import { useAwaited } from '../known';
 import { Age, Card, Data, Figure, Title } from '../parts';
@@ -75,6 +75,7 @@ function Tasks(): ReactElement {
   });
   const stops = found.filter(({ kind }) => kind === 'NO_STOP').flatMap(riskTasks);
   const tasks = [
+    ...causeTasks(checks),
     ...found.flatMap(riskTasks),
     ...closedAccountTasks(closedAccounts),
     ...(night.data === undefined ? [] : nightTasks(night.data)),

@@ -4,6 +4,12 @@ import { firstRow, type Queryable } from '../pool';
 /** More than any desk has. The ones that end first are deleted. */
 const MAX_SESSIONS = 1_000;
 
+/**
+ * SQL with which a statement's commit doesn't wait for the standby, so that operators can see that it is gone. If a failover loses
+ * such a commit, somebody has to sign in again.
+ */
+export const WITHOUT_STANDBY = `set_config('synchronous_commit', 'local', true)`;
+
 interface ConsoleSession {
   /** The API key of the session, which only its browser can decrypt. */
   readonly sealedKey: Buffer;
@@ -25,7 +31,8 @@ export async function storeSession(
           or id_hash in (select id_hash from console_sessions order by ends_at desc offset ${MAX_SESSIONS - 1})
       )
       insert into console_sessions (id_hash, sealed_key, ends_at)
-      values ($1::bytea, $2::bytea, now() + $3::bigint * interval '1 millisecond') returning ends_at as "endsAt"`,
+      values ($1::bytea, $2::bytea, now() + $3::bigint * interval '1 millisecond')
+      returning ends_at as "endsAt", ${WITHOUT_STANDBY}`,
     values: [idHash, sealedKey, lengthMs],
   });
   assert(row !== undefined, 'an insert returns its row');

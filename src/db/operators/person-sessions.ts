@@ -1,6 +1,7 @@
 import type { Person } from '../../domain/sign-on';
 import { firstRow, type Queryable } from '../pool';
 import type { KeyHolder } from './api-keys';
+import { WITHOUT_STANDBY } from './console-sessions';
 
 const MAX_SESSIONS_OF_PERSON = 20;
 const IS_CONFIRMED = `confirmed_at > now() - interval '5 minutes'`;
@@ -61,7 +62,7 @@ export async function claimCheck(queryable: Queryable, idHash: Buffer): Promise<
   const row = await firstRow<{ token: Buffer }>(queryable, {
     text: `
       update person_sessions set asked_at = now(), is_asking = true
-      where id_hash = $1::bytea and ${IS_DUE} returning sealed_token as "token"`,
+      where id_hash = $1::bytea and ${IS_DUE} returning sealed_token as "token", ${WITHOUT_STANDBY}`,
     values: [idHash],
   });
   return row?.token;
@@ -69,7 +70,7 @@ export async function claimCheck(queryable: Queryable, idHash: Buffer): Promise<
 
 export async function replaceToken(queryable: Queryable, idHash: Buffer, sealed: Buffer): Promise<void> {
   await queryable.query({
-    text: 'update person_sessions set sealed_token = $2::bytea where id_hash = $1::bytea',
+    text: `update person_sessions set sealed_token = $2::bytea where id_hash = $1::bytea returning ${WITHOUT_STANDBY}`,
     values: [idHash, sealed],
   });
 }
@@ -78,7 +79,7 @@ export async function finishCheck(queryable: Queryable, idHash: Buffer, isConfir
   await queryable.query({
     text: `
       update person_sessions set is_asking = false, confirmed_at = case when $2::boolean then now() else confirmed_at end
-      where id_hash = $1::bytea`,
+      where id_hash = $1::bytea returning ${WITHOUT_STANDBY}`,
     values: [idHash, isConfirmed],
   });
 }

@@ -13,6 +13,8 @@ import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { CONNECTION_CHECK_INTERVAL_MS, type PoolOptions } from '../../platform/postgres-pool';
+import { showProbeIn } from '../../platform/probe/show-result';
+import { startProbe } from '../../platform/probe/watch';
 import { repeat } from '../../platform/repeat';
 import { warnOfFewConnections } from './connection-budget';
 
@@ -53,7 +55,12 @@ export function openPool(
 /** Opens the main pool of a process, and checks that it may run with this database. A fault that shows later goes to `fail`. */
 export async function openDatabase(
   lifecycle: Lifecycle,
-  parts: { readonly config: Config; readonly logger: Logger; readonly fail: (error: unknown) => void },
+  parts: {
+    readonly config: Config;
+    readonly logger: Logger;
+    readonly metrics: Metrics;
+    readonly fail: (error: unknown) => void;
+  },
   applicationName: string,
   options: PoolChoices = {},
 ): Promise<Pool> {
@@ -63,6 +70,8 @@ export async function openDatabase(
   await watchMigrations(lifecycle, pool, logger, fail);
   const database = { pool, venues: config.VENUES, poolSize: config.DATABASE_POOL_SIZE };
   await requireSafeDatabase(lifecycle, database, logger, fail);
+  const program = applicationName.replace('tekil ', '');
+  lifecycle.started('probe', startProbe(pool, program, logger, showProbeIn(parts.metrics)).stop);
   return pool;
 }
 

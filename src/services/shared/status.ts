@@ -26,6 +26,7 @@ import {
 import { movementTopics, topicConfigs, topicNames } from '../../kafka/topics';
 import { Lifecycle } from '../../platform/lifecycle';
 import { silentLogger } from '../../platform/logger';
+import { checkProbe } from '../../platform/probe/watch';
 import { findSequenceFaults, listSequences } from '../../platform/sequences';
 import { dataConverterOf, serverOptions } from '../../temporal/connection';
 import { listJournals } from '../../venues/kit/stored-messages';
@@ -64,8 +65,9 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<S
   const lifecycle = new Lifecycle(logger, CLOSE_TIMEOUT_MS);
   const pool = openPool(lifecycle, config, logger, 'tekil status', { size: CONNECTIONS });
   const temporal = openTemporal(lifecycle, config);
+  const journals = openJournals(lifecycle, config, pool, logger);
   const lines = await Promise.all([
-    checkPostgres(pool, openJournals(lifecycle, config, pool, logger)),
+    checkPostgres(pool, journals),
     inspect('Temporal', config.TEMPORAL_ADDRESS, inspectTemporal(temporal, backupAgeMs)),
     inspect('Kafka', config.KAFKA_BROKERS.join(','), inspectKafka(config, backupAgeMs)),
     ...[
@@ -76,6 +78,7 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<S
         processes: () => checkProcesses(pool),
       }),
     ].map(async (checks) => (await checks).map(lineOf)),
+    journals === pool ? [] : probeJournals(journals),
     nameMassCancels(pool),
     nameUncheckedVenues(pool),
   ]);
@@ -112,6 +115,12 @@ function checkSequences(pool: Pool, setting: string, schemas: readonly string[])
     ];
   };
   return answerInTime(check()).catch((error: unknown) => unchecked(failureText(error)));
+}
+
+/** Adapters with a database of their own show their findings there. Its address may be closed to this machine, so nothing fails. */
+async function probeJournals(journals: Pool): Promise<StatusLine[]> {
+  const { isGood, detail } = await checkProbe(journals);
+  return isGood ? [] : [{ state: 'pending', name: 'probe', detail: `VENUE_DATABASE_URL: ${detail}` }];
 }
 
 /** A running cancel-all is no fault: an operator has decided it. If PostgreSQL doesn't answer, its own line says so. */

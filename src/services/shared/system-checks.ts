@@ -14,6 +14,7 @@ import { withAdmin } from '../../kafka/connections';
 import { readConsumerLag, readMovementLag } from '../../kafka/consumer-lag';
 import type { Logger } from '../../platform/logger';
 import { settleWithin } from '../../platform/deadline';
+import { checkProbe } from '../../platform/probe/watch';
 import { listPollers } from '../../temporal/pollers';
 import { readSchedules } from '../../temporal/schedules';
 import type { Pool } from '../../db/pool';
@@ -42,7 +43,7 @@ export async function checkSystem(
   config: Config,
   { temporal, pool, logger }: SystemParts,
 ): Promise<CheckBody[]> {
-  return runChecks({
+  const others = runChecks({
     'quote gate': () => checkQuotes(config),
     'fill-bridge': () => checkLag(config, logger),
     ...(config.FIX_ADAPTER_URLS.length === 0 ? {} : { 'FIX sessions': () => checkFixSessions(config) }),
@@ -56,6 +57,8 @@ export async function checkSystem(
     schedules: () => checkSchedules(temporal, config),
     positions: () => checkPositions(temporal, config),
   });
+  // The probe has its own time limits, after which it names the cause.
+  return [{ name: 'probe', ...(await checkProbe(pool)) }, ...(await others)];
 }
 
 /** Runs checks at the same time. Never rejects. */

@@ -15,7 +15,7 @@ export const ALPACA_SOURCE = 'ALPACA';
 
 type KitOptions = Pick<
   VenueAdapterOptions,
-  'groupId' | 'databaseUrl' | 'kafka' | 'keepEndedOrdersMs' | 'onFatal'
+  'groupId' | 'databaseUrl' | 'kafka' | 'keepEndedOrdersMs' | 'onFatal' | 'onProbe'
 >;
 
 export interface AlpacaAdapterOptions extends KitOptions {

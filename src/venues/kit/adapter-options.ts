@@ -4,6 +4,7 @@ import type { VenueCommand } from '../../contracts/venue-command';
 import { TIMES_IN_FORCE } from '../../domain/order';
 import { VENUE_ORDER_TYPES } from '../../domain/venue-command';
 import type { Logger } from '../../platform/logger';
+import type { ProbeResult } from '../../platform/probe/findings';
 import type { AdapterKafka } from './adapter-kafka';
 import type { IdentifiedCommand } from './journal-commands';
 import type { IdFormat } from './order-ids';
@@ -50,6 +51,8 @@ export interface VenueAdapterOptions {
   readonly onReceived?: (command: VenueCommand, isNew: boolean) => void;
   /** Called if the adapter can't continue. The process should end and be started again. */
   readonly onFatal?: (error: unknown) => void;
+  /** For monitoring. Called with each result of the probe of the journal's database. */
+  readonly onProbe?: ((result: ProbeResult) => void) | undefined;
   readonly logger?: Logger;
 }
 

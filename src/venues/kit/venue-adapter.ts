@@ -3,6 +3,7 @@ import type { GroupMember } from '../../kafka/group-member';
 import { movementTopicOf } from '../../kafka/topics';
 import { settleWithin } from '../../platform/deadline';
 import { createLogger, type Logger } from '../../platform/logger';
+import { startProbe } from '../../platform/probe/watch';
 import { repeat, type Repetition } from '../../platform/repeat';
 import { connectToKafka, type AdapterConnection } from './adapter-kafka';
 import { declarationsOf, type Report, type VenueAdapterOptions } from './adapter-options';
@@ -128,7 +129,7 @@ async function startParts(options: VenueAdapterOptions, stops: Stop[]): Promise<
   };
   const journal = await openJournal({ databaseUrl, schema, onFatal: onTakenOver }, logger);
   const { pool, lock } = journal;
-  stops.push(journal.close);
+  stops.push(journal.close, startProbe(pool, schema, logger, options.onProbe).stop);
 
   const report: Report = (reports, readTo) => writer.write(reports, readTo);
   const publisher = startPublishers(pool, connection, logger);
