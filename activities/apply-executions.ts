@@ -3,7 +3,7 @@ import { isLockTimeout } from '../src/db/errors';
 import type { ApplyExecutionsOutcome, ExecutionVerdict } from '../src/db/executions/order-effect';
 import type { BookingQueue } from '../src/db/executions/booking-queue';
 import { isSurprising } from '../src/domain/attention';
-import { OPERATOR_END } from '../src/domain/execution';
+import { isUnsentExpiry, OPERATOR_END } from '../src/domain/execution';
 import { nounFor } from '../src/domain/noun-for';
 import { quarantinedNames } from '../src/domain/order-story/steps';
 import type { Metrics } from '../src/platform/metrics';
@@ -43,6 +43,7 @@ function countVerdict(
   switch (verdict) {
     case 'applied':
       metrics.executionsApplied.inc({ source, type });
+      if (isUnsentExpiry(execution)) metrics.ordersExpiredUnsent.inc({ at: 'adapter' });
       return;
     case 'duplicate':
       metrics.duplicateExecutions.inc({ source, type });

@@ -120,8 +120,10 @@ export async function giveUpCommand(
 
 /** Ends an order that never reached the venue. */
 export async function endUnsentOrder(
-  deps: ActivityDependencies,
+  deps: Pick<ActivityDependencies, 'pool' | 'metrics'>,
   end: UnsentOrder,
 ): Promise<OrderStatusResult> {
-  return runNamed('ending the order', () => storeEnd(deps.pool, end));
+  const result = await runNamed('ending the order', () => storeEnd(deps.pool, end));
+  if (result.status === 'EXPIRED') deps.metrics.ordersExpiredUnsent.inc({ at: 'tekil' });
+  return result;
 }

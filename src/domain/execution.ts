@@ -83,9 +83,17 @@ export const OPERATOR_END = {
 /** The reason with which the adapter kit of 0.2.0 and 0.3.0 rejects a cancel that the venue has never seen. */
 export const TOO_LATE = 'the command arrived after its sendBy, so the venue adapter did not act on it';
 
+/** The end of the reason with which the adapter kit gives up a command while its venue is away. */
+export const NOT_SENT_IN_TIME = 'so the command could not be sent before its sendBy';
+
 /** True if a cancel was rejected only because it reached the adapter too late. It still counts as unanswered. */
 export function isLateCancel({ type, reason }: Pick<Execution, 'type' | 'reason'>): boolean {
   return type === 'CANCEL_REJECTED' && reason === TOO_LATE;
+}
+
+/** True if the adapter kit has expired an order because its `sendBy` had passed. */
+export function isUnsentExpiry({ type, reason }: Pick<Execution, 'type' | 'reason'>): boolean {
+  return type === 'EXPIRED' && (reason === TOO_LATE || reason?.endsWith(NOT_SENT_IN_TIME) === true);
 }
 
 /** True if the venue itself has refused a cancel. */

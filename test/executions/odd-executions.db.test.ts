@@ -174,6 +174,17 @@ describe('unexpected executions', () => {
     expect(await rowsOf(flip)).toMatchObject({ positions: [{ quantity: '3', average_price: '1.2' }] });
   });
 
+  test.each([
+    ['the command arrived after its sendBy, so the venue adapter did not act on it', 1],
+    ['ACME is down, so the command could not be sent before its sendBy', 1],
+    ['the day has ended', 0],
+  ])('an expiry because "%s" counts as %i unsent, however often it arrives', async (reason, count) => {
+    const command = await anAcceptedOrder(database.pool);
+    const expiry = anExecutionOf(command, 'EXPIRED', { reason });
+    await apply(command, expiry, expiry);
+    expect(await countOf(metrics.ordersExpiredUnsent, { at: 'adapter' })).toBe(count);
+  });
+
   // https://github.com/quickfix-j/quickfixj/issues/1254
   test('a resent execution that was never seen before is booked, and the copies that follow are not', async () => {
     const command = await anAcceptedOrder(database.pool);

@@ -1,7 +1,10 @@
+import { endUnsentOrder as endAndCount } from '../../activities/order-lifecycle';
 import { findOrder, listOrderEvents } from '../../src/db/orders/orders';
 import { findReplacement, storeReplacement } from '../../src/db/orders/replacements';
 import { endUnsentOrder, recordCancelRequest, recordGivenUp } from '../../src/db/orders/venue-commands';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
+import { createMetrics } from '../../src/platform/metrics';
+import { counted } from '../support/counted';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { aVerdict } from '../support/quote-source';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -81,6 +84,13 @@ describe('the record of venue commands', () => {
     const known = await anAcceptedOrder(pool);
     await applyTo(pool, known, anExecutionOf(known, 'NEW'));
     expect(await endUnsentOrder(pool, { ...keyOf(known), ...end })).toEqual({ status: 'NEW' });
+  });
+
+  test('counts an unsent order that expires, and none that is cancelled', async () => {
+    const deps = { pool: database.pool, metrics: createMetrics() };
+    for (const status of ['EXPIRED', 'CANCELLED'] as const)
+      await endAndCount(deps, { ...keyOf(await anAcceptedOrder(deps.pool)), status, reason: 'unsent' });
+    expect(await counted(deps.metrics.ordersExpiredUnsent)).toEqual({ tekil: 1 });
   });
 
   test('settles an unanswered replacement when the venue reports the status of its order', async () => {

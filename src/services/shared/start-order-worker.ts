@@ -50,6 +50,8 @@ export async function startOrderWorker(
   const { config, logger, metrics, pool, answers, duplicates, temporal } = parts;
   const wrap = parts.wrap ?? ((deps: ActivityDependencies) => deps);
   const { producer, cancels, watch } = parts.commands;
+  // Prometheus sees no increase in the first value of a series.
+  for (const at of ['tekil', 'adapter']) metrics.ordersExpiredUnsent.inc({ at }, 0);
   const gate = createGateClient({
     url: config.QUOTE_GATE_URL,
     timeoutMs: config.QUOTE_GATE_TIMEOUT_MS,

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { NOT_SENT_IN_TIME } from '../../domain/execution';
 import { withDeadline } from '../../platform/deadline';
 import { createLimiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
@@ -221,7 +222,7 @@ export class CommandSender {
     }
     if (failure === undefined) return LATE;
     this.#logger.warn({ err: failure, ...namesOf(command) }, 'a command could not be sent before its sendBy');
-    return `${failure.reason ?? LINE_DOWN}, so the command could not be sent before its sendBy`;
+    return `${failure.reason ?? LINE_DOWN}, ${NOT_SENT_IN_TIME}`;
   }
 
   async #call(command: IdentifiedCommand, sieve: Sieve = (all) => all): Promise<Outcome> {
