@@ -1,4 +1,4 @@
--- Creates a role for a venue adapter that can only use the adapter's own schema, and no table of Tekil. Run this file for each
+-- Creates a role for a venue adapter that can only use the adapter's own schema, and read Tekil's pin. Run this file for each
 -- adapter, as a user that may create roles and schemas, and set VENUE_DATABASE_URL (or `databaseUrl`) to the new role:
 --
 --   psql --set=schema=acme_adapter --set=role=acme_adapter --set=password='…' --file=venue-role.sql

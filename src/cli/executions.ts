@@ -175,7 +175,7 @@ async function carryOut(
     }
     // Connect first: without Temporal the order's workflow could not be informed of the decision.
     const config = loadConfig();
-    await withTemporal(config, createLogger('executions', 'warn'), async (client) => {
+    await withTemporal({ ...config, databaseUrl }, createLogger('executions', 'warn'), async (client) => {
       const decided = await decide();
       report({ json }, command, decided);
       printNotes(decided.notes);

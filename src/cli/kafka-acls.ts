@@ -6,6 +6,7 @@ import { relayAcls, requiredAcls, type KafkaUsers } from '../kafka/acls';
 import { withAdmin } from '../kafka/connections';
 import { topicNames } from '../kafka/topics';
 import { createLogger } from '../platform/logger';
+import { guardCommand } from '../services/shared/installation-pin';
 import { commandTopics, createKafkaClient, executionFeeds } from '../services/shared/kafka-settings';
 import { relayGroupId } from '../services/shared/relay-settings';
 import { jsonOption, printOne, type OutputOptions } from './output';
@@ -60,6 +61,7 @@ export function registerKafkaAcls(program: Command): void {
           ...relayAcls(fillRelay, { topic, groupId: relayGroupId(config, topic, own.topic) }, own.topic),
         );
       }
+      await guardCommand(config);
       const kafka = createKafkaClient(config, createLogger('kafka-acls', 'warn'), 'tekil-acls');
       await withAdmin(kafka, (admin) => admin.createAcls({ acl: acls }));
       printOne({ json }, grantsOf(acls), (grants) => [

@@ -59,7 +59,7 @@ async function repair({ databaseUrl, json, by, reason }: ActionOptions): Promise
       printProgress({ json }, `${workflowId}: ${TEXTS[outcome]}`);
     },
   };
-  await withTemporal(config, createLogger('order', 'warn'), (client) =>
+  await withTemporal({ ...config, databaseUrl }, createLogger('order', 'warn'), (client) =>
     withPool('order', databaseUrl, (pool) => repairOnRequest(connectRepairs(config, client, pool), request)),
   );
   const left = new Set([...found.unreadable, ...found.unanswered, ...found.overdue]).size;

@@ -120,8 +120,10 @@ function cellsOfOrder(order: OrderBody): Cells {
 async function verify(options: VerifyOptions): Promise<void> {
   if (!options.mend) return compareAll(options);
   const config = loadConfig();
-  await withTemporal(config, createLogger('order', 'warn'), (client) =>
-    compareAll(options, (pool, key) => connectOrderWorkflows(config, client, pool).resume(key)),
+  await withTemporal(
+    { ...config, databaseUrl: options.databaseUrl },
+    createLogger('order', 'warn'),
+    (client) => compareAll(options, (pool, key) => connectOrderWorkflows(config, client, pool).resume(key)),
   );
 }
 

@@ -13,6 +13,7 @@ import { registerFirm } from './firm';
 import { registerFix } from './fix';
 import { registerGroup } from './group';
 import { registerHolidays } from './holidays';
+import { registerInstallation } from './installation';
 import { registerInstruments } from './instruments';
 import { registerKafkaAcls } from './kafka-acls';
 import { registerLocal } from './local';
@@ -68,6 +69,7 @@ const GROUPS: Readonly<Record<string, readonly ((program: Command) => void)[]>> 
   'Installation:': [
     registerMigrate,
     registerBootstrap,
+    registerInstallation,
     registerRun,
     registerStatus,
     registerKafkaAcls,

@@ -100,7 +100,7 @@ async function decide(
     printNotes(notes);
     if (adopted === undefined) return;
     const config = loadConfig();
-    await withTemporal(config, createLogger('reconcile', 'warn'), async (client) => {
+    await withTemporal({ ...config, databaseUrl }, createLogger('reconcile', 'warn'), async (client) => {
       await connectExecutionDelivery(config, client, pool).deliver(adopted);
     });
   });

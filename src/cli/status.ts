@@ -2,6 +2,7 @@ import { Option, type Command } from 'commander';
 import { z } from 'zod';
 import { loadConfig } from '../config/config';
 import { noteMissingDefault } from '../db/plans/default-plan';
+import { noteMissingPin } from '../services/shared/installation-pin';
 import { readStatus, type StatusLine } from '../services/shared/status';
 import { cellsIn, jsonOption, printRows, tableOption, type OutputOptions } from './output';
 import { parseField, printNotes, withPool } from './shared';
@@ -40,6 +41,7 @@ export function registerStatus(program: Command): void {
         // A note never changes the exit code.
         await withPool('status', config.DATABASE_URL, async (pool) => {
           printNotes(await noteMissingDefault(pool).catch(() => []));
+          printNotes(await noteMissingPin(pool, config).catch(() => []));
         });
       }
       // Connections to a silent server would keep the process alive.

@@ -95,7 +95,7 @@ export async function findPendingMigrations(queryable: Queryable): Promise<strin
   return (await listKnownMigrations()).filter((name) => !applied.includes(name));
 }
 
-async function hasMigrationsTable(queryable: Queryable): Promise<boolean> {
+export async function hasMigrationsTable(queryable: Queryable): Promise<boolean> {
   const found = await allRows(queryable, {
     text: 'select where to_regclass($1::text) is not null',
     values: [`public.${MIGRATIONS_TABLE}`],

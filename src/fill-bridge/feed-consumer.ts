@@ -10,6 +10,7 @@ import { keepAdmin, type KeptClient } from '../kafka/connections';
 import type { ExecutionPorts, Server, Slice, SliceControl } from './execution-slice';
 import { GroupMember, type GroupMemberOptions } from '../kafka/group-member';
 import { fetchedOffsetOf } from '../kafka/internals/hidden-batches';
+import { markingAssigner } from '../kafka/member-marks';
 import type { ExecutionFeed } from '../kafka/topics';
 import { OffsetKeeper } from './offset-keeper';
 
@@ -31,6 +32,8 @@ export interface FeedConsumerOptions
   readonly onCommitted?: () => Promise<void>;
   /** Without them, only the consumer group knows how far the topic was read. */
   readonly offsets?: ReadOffsets | undefined;
+  /** Shows the other members of the group which installation this one belongs to. */
+  readonly mark?: string | undefined;
   /** Tests shorten these. */
   readonly timings?: Partial<ConsumerTimings>;
 }
@@ -129,6 +132,7 @@ export class FeedConsumer {
         topic: options.topic,
         consumer: {
           groupId: options.groupId,
+          partitionAssigners: [markingAssigner(options.mark ?? '')],
           sessionTimeout: this.#timings.sessionTimeoutMs,
           heartbeatInterval: this.#timings.heartbeatIntervalMs,
           maxWaitTimeInMs: this.#timings.fetchWaitMs,

@@ -89,6 +89,7 @@ export function requiredAcls(
       operations: [Operation.WRITE],
     },
     { user: venueAdapter, resource: Resource.GROUP, name: adapter.groupId, operations: [Operation.READ] },
+    { user: orders, resource: Resource.GROUP, name: adapter.groupId, operations: [Operation.DESCRIBE] },
   ];
   return entriesOf(grants);
 }

@@ -38,9 +38,13 @@ export function topicNames(prefix: string): TopicNames {
   };
 }
 
+export function venuePrefix(prefix: string, venue: string): string {
+  return venue === MAIN_VENUE ? prefix : `${prefix}${venue}.`;
+}
+
 /** The topics that each venue has for itself. Its adapter only needs their prefix. */
 export function venueTopics(prefix: string, venue: string): Pick<TopicNames, 'executions' | 'venueCommands'> {
-  const { executions, venueCommands } = topicNames(venue === MAIN_VENUE ? prefix : `${prefix}${venue}.`);
+  const { executions, venueCommands } = topicNames(venuePrefix(prefix, venue));
   return { executions, venueCommands };
 }
 

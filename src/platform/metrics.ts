@@ -1,6 +1,7 @@
 import { Registry, type Counter, type Gauge, type Histogram } from 'prom-client';
 import { CHECK_METRICS } from './check-metrics';
 import { HTTP_METRICS } from './http-metrics';
+import { INSTALLATION_METRICS } from './installation-metrics';
 import { countDroppedLines } from './logger';
 import { PROBE_METRICS } from './probe-metrics';
 import { ProcessRegistry } from './process-registry';
@@ -86,6 +87,7 @@ const METRICS = {
   fillBridgeBatchSeconds: histogram('tekil_fill_bridge_batch_seconds', 'Time to process a batch of messages'),
   fillBridgeRetries: counter('tekil_fill_bridge_retries_total', 'Retries of a batch', 'cause'),
   ...RELAY_METRICS,
+  ...INSTALLATION_METRICS,
 
   // Venue adapters
   venueOutgoingExecutions: sampled(

@@ -1,4 +1,4 @@
-import { escapeIdentifier, Pool, type PoolClient } from 'pg';
+import { escapeIdentifier, Pool, type ClientBase, type PoolClient } from 'pg';
 import type { Logger } from './logger';
 import { PoolConnection } from './pipelined-client';
 
@@ -8,6 +8,8 @@ export interface PoolOptions {
   readonly statementTimeoutMs: number;
   readonly connectTimeoutMs: number;
   readonly applicationName: string;
+  /** Runs on each new connection, which is closed unused if it rejects. */
+  readonly admit?: (connection: ClientBase) => Promise<void> | undefined;
   /** The schema of all tables; `public` by default. */
   readonly schema?: string;
   /** True if all statements find their rows by key, see `planByKey`. */
@@ -73,6 +75,7 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
     // eslint-disable-next-line typescript/no-misused-promises -- the pool waits for it, although its type says otherwise
     onConnect: async (connection) => {
       await connection.query(sessionSettings(options));
+      await options.admit?.(connection);
       // Without the present sizes, the first check would discard new plans. A standby may refuse this before the isolation is set.
       if (options.checkIntervalMs !== undefined) await connection.query(REFRESH_PLANS);
     },

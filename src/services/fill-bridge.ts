@@ -24,6 +24,7 @@ import { createMetrics } from '../platform/metrics';
 import { connectClient } from '../temporal/connection';
 import { TemporalUnavailableError, type ExecutionDelivery } from '../temporal/interfaces';
 import { awaitServers } from './shared/await-servers';
+import { findMark } from './shared/foreign-clients';
 import { awaitTopics, createKafkaClient, executionFeeds, movementFeeds } from './shared/kafka-settings';
 import { connectExecutionDelivery } from './shared/order-workflows';
 import { databaseCheck, openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
@@ -72,6 +73,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
       maxBackoffMs: config.FILL_BRIDGE_MAX_BACKOFF_MS,
       onFatal: fail,
       offsets: readOffsetsOf(pool, 'complete'),
+      mark: await findMark(pool, config),
       timings,
     };
     const readFeeds = feeds.map((feed) => ({

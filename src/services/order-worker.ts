@@ -17,6 +17,7 @@ import { startOrderChecks } from './tasks/order-checks';
 import { startTask } from './tasks/start-task';
 import { startProtectionCheck } from './tasks/protection';
 import { startEventPublisher } from './tasks/event-publisher';
+import { startForeignSampling } from './tasks/foreign-sampling';
 import { startLossSampling } from '../recovery/loss-sampling';
 import { startMaintenance } from './shared/maintenance';
 import { startQuoteRecorder } from './tasks/quote-recorder';
@@ -82,6 +83,7 @@ export async function runOrderWorker(
     const guard = startEventPublisher(lifecycle, config, { ...servers, watch: commands.watch });
     const stores = storesOf(config, 'tekil-losses', { ...servers, pool });
     startLossSampling(lifecycle, { ...stores, guard, intervalMs: config.SAMPLE_INTERVAL_MS });
+    startForeignSampling(lifecycle, { ...servers, config, pool });
     const others = { ...workerChecks, temporal: temporalCheck(temporal.client, config) };
     await openAdminServer(lifecycle, config, { logger, metrics }, { database: databaseCheck(pool) }, others);
   });

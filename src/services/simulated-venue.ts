@@ -9,6 +9,7 @@ import { runProcess } from '../platform/lifecycle';
 import { createLogger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
 import { showProbeIn } from '../platform/probe/show-result';
+import { refuseCopiedJournal } from '../venues/kit/open-journal';
 import { startControlApi, type RawMessage } from '../venues/simulated/control-api';
 import { serveSimulatedVenue, type ServedVenueOptions } from '../venues/simulated/serve-venue';
 import type { VenueRecords } from '../venues/simulated/venue-records';
@@ -28,7 +29,6 @@ export async function runSimulatedVenue(): Promise<void> {
   await runProcess(logger, async (lifecycle, fail) => {
     const feed = await openSimulatedFeed(lifecycle, config);
 
-    await awaitTopics(config, logger);
     const topics = topicNames(config.KAFKA_TOPIC_PREFIX);
     const kafka = createKafkaClient(config, logger, 'tekil-simulated-venue');
     const producer = createAcknowledgedProducer(kafka, config.KAFKA_REQUEST_TIMEOUT_MS);
@@ -60,6 +60,12 @@ export async function runSimulatedVenue(): Promise<void> {
       onFatal: fail,
       onProbe: showProbeIn(metrics),
     };
+    // The kit checks this, too, but only after the topics were created.
+    await awaitServers(
+      () => refuseCopiedJournal(options.databaseUrl, options.groupId, options.kafka),
+      logger,
+    );
+    await awaitTopics(config, logger);
     const served = await awaitServers(() => serveSimulatedVenue(options), logger);
     lifecycle.started('venue', served.stop);
 

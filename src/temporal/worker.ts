@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { ApplicationFailure, CancelledFailure, type DataConverter } from '@temporalio/common';
@@ -44,6 +45,8 @@ export interface OrderWorkerOptions extends WorkerParts<Activities & Partial<Gro
   readonly taskSlots: TaskSlots | FixedSizeSlotSupplier;
   /** Maximum number of workflows kept in memory. Others are replayed from their history when they continue. */
   readonly maxCachedWorkflows: number;
+  /** The mark of the installation, which is appended to the SDK's usual identity. */
+  readonly mark?: string | undefined;
 }
 
 /**
@@ -74,9 +77,10 @@ const ORDER_WORKER_POLLS = { maxConcurrentWorkflowTaskPolls: 12, nonStickyToStic
 export async function createOrderWorker(options: OrderWorkerOptions): Promise<Worker> {
   // Local activities get half of the pool. Bookings, which their queue limits, and the rare regular activities use the rest.
   const slots = Math.max(1, Math.floor(options.poolSize / 2));
-  const { taskSlots, maxCachedWorkflows } = options;
+  const { taskSlots, maxCachedWorkflows, mark } = options;
   const all = {
     ...workerOptions(options, [limitLocalActivities(slots)]),
+    ...(mark === undefined ? {} : { identity: `${process.pid}@${hostname()} ${mark}` }),
     tuner: {
       workflowTaskSlotSupplier: taskSlots,
       // A workflow runs one local activity at a time, so none waits in the SDK.

@@ -31,7 +31,7 @@ const NO_ACTIONS = `
   fix install, fix status, openapi, schemas, api-key list, trading show, trading explain, trading list-cancel-all, instruments list, instruments names list,
   holidays list, order list, plan list, positions list, price list, order show, executions list, executions show, positions adjustments, positions verify, statement day, statement month,
   statement fills, statement positions, statement profits, reconcile preview, reconcile statements, reconcile list, venues show,
-  firm income, firm exposure`
+  firm income, firm exposure, installation pin, installation show, installation unpin`
   .split(',')
   .map((command) => command.trim());
 

@@ -496,6 +496,14 @@ comment on column idempotency_keys.request_id is 'Id of the first HTTP request; 
 comment on column idempotency_keys.answer is 'json instead of jsonb, because it keeps the text byte for byte';
 comment on column idempotency_keys.received_at is 'When the first request was received, by the database clock';
 
+create table installation_pin (
+  only_row boolean not null default true,
+  pin jsonb,
+  constraint installation_pin_pkey PRIMARY KEY (only_row),
+  constraint installation_pin_only_row_check CHECK (only_row)
+);
+comment on column installation_pin.pin is 'The addresses of this database, with its Kafka and Temporal. Null after "tekil installation unpin"';
+
 create table instrument_names (
   source text not null default ''::text,
   name text not null,

@@ -8,6 +8,7 @@ import type { Logger } from '../../platform/logger';
 import { pollUntil } from '../../platform/repeat';
 import { applySchedules, maintenanceTaskQueue, type AppliedSchedule } from '../../temporal/schedules';
 import { ensureSearchAttributes } from '../../temporal/search-attributes';
+import { guardCommand } from './installation-pin';
 import { topicOptions } from './kafka-settings';
 import { temporalServer } from './temporal-server';
 import { withTemporal } from './temporal-client';
@@ -17,6 +18,7 @@ import { withTemporal } from './temporal-client';
  * @param dedupLayout see `migrate`.
  */
 export async function bootstrap(config: Config, logger: Logger, dedupLayout?: DedupLayout): Promise<void> {
+  await guardCommand(config, config.DATABASE_URL);
   await migrate({ connectionString: config.DATABASE_URL, dedupLayout }, logger);
   await ensureSearchAttributes(temporalServer(config));
   await ensureTopics(topicOptions(config), logger);

@@ -8,6 +8,7 @@ import type { Logger } from '../../platform/logger';
 import { askVenue } from '../../temporal/ask-venue';
 import { ensureSearchAttributes } from '../../temporal/search-attributes';
 import { ensureSchedules, ensureVenues } from './bootstrap';
+import { guardCommand } from './installation-pin';
 import { commandTopics, topicOptions } from './kafka-settings';
 import { connectExecutionDelivery, connectOrderWorkflows } from './order-workflows';
 import { temporalServer } from './temporal-server';
@@ -31,6 +32,7 @@ export async function connectRecovery<T>(
   repairs: boolean,
   work: (parts: RecoveryParts) => Promise<T>,
 ): Promise<T> {
+  await guardCommand(config, config.DATABASE_URL);
   const pool = createPool(
     {
       connectionString: config.DATABASE_URL,

@@ -17,12 +17,14 @@ import { showProbeIn } from '../../platform/probe/show-result';
 import { startProbe } from '../../platform/probe/watch';
 import { repeat } from '../../platform/repeat';
 import { warnOfFewConnections } from './connection-budget';
+import { ProcessGuard } from './installation-pin';
 
 const DATABASE_CHECK_INTERVAL_MS = 5_000;
 const MIGRATION_CHECK_INTERVAL_MS = 2_000;
 
 /** The sum of the sizes of a process's pools. */
 const connections = new WeakMap<Lifecycle, number>();
+const guards = new WeakMap<Lifecycle, ProcessGuard>();
 
 type PoolChoices = Partial<Pick<PoolOptions, 'size' | 'readsByKey'>>;
 
@@ -42,6 +44,7 @@ export function openPool(
       connectTimeoutMs: config.DATABASE_CONNECT_TIMEOUT_MS,
       applicationName,
       checkIntervalMs: CONNECTION_CHECK_INTERVAL_MS,
+      admit: (connection) => guards.get(lifecycle)?.admit(connection, config.DATABASE_URL),
       ...options,
     },
     logger,
@@ -65,11 +68,14 @@ export async function openDatabase(
   options: PoolChoices = {},
 ): Promise<Pool> {
   const { config, logger, fail } = parts;
+  const guard = new ProcessGuard(config);
+  guards.set(lifecycle, guard);
   const pool = openPool(lifecycle, config, logger, applicationName, options);
   // This comes first, because the other checks read tables that a later release may have changed.
   await watchMigrations(lifecycle, pool, logger, fail);
   const database = { pool, venues: config.VENUES, poolSize: config.DATABASE_POOL_SIZE };
   await requireSafeDatabase(lifecycle, database, logger, fail);
+  guard.enforce(fail);
   const program = applicationName.replace('tekil ', '');
   lifecycle.started('probe', startProbe(pool, program, logger, showProbeIn(parts.metrics)).stop);
   return pool;

@@ -20,6 +20,7 @@ import {
 import { watchTaskFailures } from '../../temporal/worker-failures';
 import { startGroupWorkflows } from '../tasks/group-workflows';
 import { startFailureLog } from '../tasks/repairs';
+import { findMark } from './foreign-clients';
 import { connectGroupActivities, connectOrderWorkflows } from './order-workflows';
 import type { VenueCommands } from './venue-commands';
 
@@ -88,6 +89,7 @@ export async function startOrderWorker(
     sandbox: config.WORKFLOW_SANDBOX,
     activities: { ...activities, ...createGroupActivities(groups) },
     metrics,
+    mark: await findMark(pool, config),
     poolSize: config.DATABASE_POOL_SIZE,
     taskSlots: parts.taskSlots,
     maxCachedWorkflows: config.WORKER_MAX_CACHED_WORKFLOWS,

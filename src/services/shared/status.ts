@@ -30,6 +30,7 @@ import { checkProbe } from '../../platform/probe/watch';
 import { findSequenceFaults, listSequences } from '../../platform/sequences';
 import { dataConverterOf, serverOptions } from '../../temporal/connection';
 import { listJournals } from '../../venues/kit/stored-messages';
+import { findRefusal } from './installation-pin';
 import { createKafkaClient, topicOptions } from './kafka-settings';
 import { openJournals } from './operator-connections';
 import { openPool } from './process-resources';
@@ -79,6 +80,7 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<S
       }),
     ].map(async (checks) => (await checks).map(lineOf)),
     journals === pool ? [] : probeJournals(journals),
+    nameRefusal(pool, config),
     nameMassCancels(pool),
     nameUncheckedVenues(pool),
   ]);
@@ -121,6 +123,12 @@ function checkSequences(pool: Pool, setting: string, schemas: readonly string[])
 async function probeJournals(journals: Pool): Promise<StatusLine[]> {
   const { isGood, detail } = await checkProbe(journals);
   return isGood ? [] : [{ state: 'pending', name: 'probe', detail: `VENUE_DATABASE_URL: ${detail}` }];
+}
+
+/** No process would start with these settings. The other checks only read, so they run all the same. */
+async function nameRefusal(pool: Pool, config: Config): Promise<StatusLine[]> {
+  const detail = await answerInTime(findRefusal(pool, config)).catch(() => undefined);
+  return detail === undefined ? [] : [{ state: 'FAILED', name: 'pin', detail }];
 }
 
 /** A running cancel-all is no fault: an operator has decided it. If PostgreSQL doesn't answer, its own line says so. */

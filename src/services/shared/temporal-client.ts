@@ -2,18 +2,23 @@ import type { Client } from '@temporalio/client';
 import type { Config } from '../../config/config';
 import type { Logger } from '../../platform/logger';
 import { callTemporal, connectClient } from '../../temporal/connection';
+import { guardCommand } from './installation-pin';
 import { temporalServer } from './temporal-server';
 
 /** A command gives up sooner than a process, because somebody waits for it. */
 const CONNECT_TIMEOUT_MS = 60_000;
 
-/** Runs `work` with a Temporal client and closes it afterwards. */
+/**
+ * Runs `work` with a Temporal client and closes it afterwards.
+ * @param settings with `databaseUrl` if `work` uses a database, see `guardCommand`
+ */
 export async function withTemporal<T>(
-  config: Config,
+  settings: Config & { readonly databaseUrl?: string },
   logger: Logger,
   work: (client: Client) => Promise<T>,
 ): Promise<T> {
-  const temporal = await connectClient(temporalServer(config), logger, CONNECT_TIMEOUT_MS);
+  await guardCommand(settings, settings.databaseUrl);
+  const temporal = await connectClient(temporalServer(settings), logger, CONNECT_TIMEOUT_MS);
   try {
     return await work(temporal.client);
   } finally {

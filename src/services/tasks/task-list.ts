@@ -253,6 +253,8 @@ export const SAMPLES = {
     'snapshots',
     'night',
     'lost_data',
+    'foreign_consumers',
+    'foreign_workers',
   ],
   'fill-bridge': ['fill_bridge_lag'],
   'fill-relay': ['fill_relay_lag'],

@@ -1,14 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  AssignerProtocol,
-  PartitionAssigners,
-  type Admin,
-  type Kafka,
-  type MemberDescription,
-  type PartitionAssigner,
-} from 'kafkajs';
+import type { Admin, Kafka, MemberDescription } from 'kafkajs';
 import { withAdmin } from '../../kafka/connections';
 import { protocolErrorType } from '../../kafka/errors';
+import { markingAssigner, subscriptionOf } from '../../kafka/member-marks';
 import { READER_GROUP_PREFIX } from '../../kafka/topic-reader';
 import { forEachLimited } from '../../platform/limiter';
 import { schemaOf } from './open-journal';
@@ -28,7 +22,7 @@ export interface ConsumerGroup {
   readonly kind: 'adapter' | 'possible adapter' | 'other' | 'silent';
 }
 
-const ADAPTER_MARK = Buffer.from('tekil venue adapter');
+const ADAPTER_MARK = 'tekil venue adapter';
 /** The default groups of Tekil's own adapters, which carry no mark up to 0.3.0. */
 const OWN_GROUPS: ReadonlySet<string> = new Set(['fix-adapter', 'simulated-venue']);
 const MAX_PARALLEL_REQUESTS = 8;
@@ -39,18 +33,7 @@ const COORDINATOR_NOT_READY =
 const MAX_COORDINATOR_ATTEMPTS = 120;
 const COORDINATOR_PAUSE_MS = 250;
 
-/** The default assigner of kafkajs. Its subscription also says that the member is a venue adapter. */
-export const adapterAssigner: PartitionAssigner = (config) => {
-  const assigner = PartitionAssigners.roundRobin(config);
-  const { name, version } = assigner;
-  return {
-    ...assigner,
-    protocol: ({ topics }) => ({
-      name,
-      metadata: AssignerProtocol.MemberMetadata.encode({ version, topics, userData: ADAPTER_MARK }),
-    }),
-  };
-};
+export const adapterAssigner = markingAssigner(ADAPTER_MARK);
 
 /** Names a stream of commands. Two installations may have the same topic on different clusters. */
 export async function readStreamName(kafka: Kafka, topic: string): Promise<string> {
@@ -83,19 +66,10 @@ function kindOf(
   topic: string,
 ): ConsumerGroup['kind'] {
   if (members.every(({ memberMetadata }) => memberMetadata.length === 0)) return 'silent';
-  const readers = members.filter((member) => topicsOf(member).includes(topic));
+  const readers = members.filter((member) => subscriptionOf(member).topics.includes(topic));
   if (readers.some(({ memberMetadata }) => memberMetadata.includes(ADAPTER_MARK))) return 'adapter';
   if (!readers.some(({ clientId }) => clientId === groupId)) return 'other';
   return OWN_GROUPS.has(groupId) ? 'adapter' : 'possible adapter';
-}
-
-function topicsOf({ memberMetadata }: MemberDescription): readonly string[] {
-  try {
-    return AssignerProtocol.MemberMetadata.decode(memberMetadata)?.topics ?? [];
-  } catch {
-    // Groups of other programs, such as Kafka Connect, have other formats.
-    return [];
-  }
 }
 
 /** Returns for each partition the first offset that none of the groups has committed. Unread partitions are left out. */

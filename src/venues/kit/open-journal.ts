@@ -6,6 +6,8 @@ import { applyMigrations } from '../../platform/migrator';
 import { packageRoot } from '../../platform/package-root';
 import { CONNECTION_CHECK_INTERVAL_MS, createPool } from '../../platform/postgres-pool';
 import { findSequenceFaults, listSequences } from '../../platform/sequences';
+import { refuseCopy } from '../../platform/stored-pin';
+import type { AdapterKafka } from './adapter-kafka';
 import { JournalLock, type LockOptions } from './journal-lock';
 
 export interface OpenJournal {
@@ -51,6 +53,15 @@ export async function openJournal(options: LockOptions, logger: Logger): Promise
       await lock.release();
     },
   };
+}
+
+/** @throws {PinError} if the journal may be a copy of the one that belongs to these topics */
+export function refuseCopiedJournal(
+  databaseUrl: string,
+  groupId: string,
+  { brokers, topicPrefix = '' }: AdapterKafka,
+): Promise<void> {
+  return refuseCopy(databaseUrl, { brokers, topicPrefixes: [topicPrefix] }, schemaOf(groupId));
 }
 
 /** The adapter starts anyway: it can still cancel orders, and its reports are tried again. */

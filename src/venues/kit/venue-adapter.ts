@@ -24,7 +24,7 @@ import {
 } from './journal';
 import { pruneOrders, type IdentifiedCommand } from './journal-commands';
 import type { Queryable } from './journal-lock';
-import { openJournal, schemaOf } from './open-journal';
+import { openJournal, refuseCopiedJournal, schemaOf } from './open-journal';
 import { createOrderChecker } from './order-checker';
 import { createOrderReader, type OrderReader } from './order-reader';
 import { Predecessors } from './predecessors';
@@ -81,7 +81,7 @@ type Stop = () => Promise<void>;
 
 /**
  * Connects a venue to Tekil. Does every duty of docs/venue-adapters.md but the conversation with the venue.
- * @throws if an option is invalid, a server can't be reached, or the adapter is `exclusive` and another one is trading
+ * @throws if an option is invalid, a server can't be reached, the journal is pinned to another address, or the adapter is `exclusive` and another one is trading
  */
 export async function startVenueAdapter(options: VenueAdapterOptions): Promise<AdapterKit> {
   const stops: Stop[] = [];
@@ -107,6 +107,7 @@ async function startParts(options: VenueAdapterOptions, stops: Stop[]): Promise<
     logger = createLogger(groupId, 'info'),
     onFatal = endProcess(logger, () => consumer.stop()),
   } = options;
+  await refuseCopiedJournal(databaseUrl, groupId, options.kafka);
   const schema = schemaOf(groupId);
   const connection = connectToKafka(options.kafka, groupId, logger);
   const { kafka, producer, commandTopic: topic } = connection;

@@ -1,0 +1,68 @@
+import { InvalidArgumentError, Option, type Command } from 'commander';
+import { loadConfig } from '../config/config';
+import { addressOf, type Pin } from '../platform/pin';
+import { findPin, withDatabase } from '../platform/stored-pin';
+import { pinInstallation, replacePin } from '../services/shared/installation-pin';
+import { jsonOption, printOne, type OutputOptions, type ReadOptions } from './output';
+import { databaseUrlOption } from './shared';
+
+const ADDRESS = /^([\w.%-]+|\[[\da-f:.]+\])(:\d+)?\/[^/,?#]+$/i;
+
+/** `tekil installation pin|show|unpin` */
+export function registerInstallation(program: Command): void {
+  const group = program
+    .command('installation')
+    .description("keep copies of the database away from this installation's topics and namespace");
+  group
+    .command('pin')
+    .description(
+      'add the addresses of DATABASE_URL and VENUE_DATABASE_URL to the pin, and store the topics and namespace',
+    )
+    .addOption(
+      new Option(
+        '--address <host:port/database>',
+        "a further address, such as a standby's; repeatable",
+      ).argParser(addAddress),
+    )
+    .addOption(jsonOption())
+    .action(async ({ address = [], json }: OutputOptions & { readonly address?: readonly string[] }) => {
+      printPin({ json }, await pinInstallation(loadConfig(), address));
+    });
+  group
+    .command('show')
+    .description('show the pin')
+    .addOption(databaseUrlOption())
+    .addOption(jsonOption())
+    .action(async (options: ReadOptions) => {
+      printPin(options, await withDatabase(options.databaseUrl, findPin));
+    });
+  group
+    .command('unpin')
+    .description('remove the pin with all its addresses, so that nothing is refused')
+    .addOption(jsonOption())
+    .action(async (options: OutputOptions) => {
+      await replacePin(loadConfig(), undefined);
+      printPin(options, undefined);
+    });
+}
+
+function addAddress(text: string, earlier: readonly string[] = []): string[] {
+  const url = `postgres://${text}`;
+  if (ADDRESS.test(text) && URL.canParse(url)) return [...earlier, addressOf(url)];
+  throw new InvalidArgumentError(
+    'It must be one address without a login, such as standby.example.com:5432/tekil.',
+  );
+}
+
+function printPin(options: OutputOptions, pin: Pin | undefined): void {
+  printOne(options, { pinned: pin !== undefined, ...pin }, () =>
+    pin === undefined
+      ? 'the database is not pinned'
+      : [
+          `addresses  ${pin.addresses.join(', ')}`,
+          `brokers    ${pin.brokers.join(', ')}`,
+          `prefixes   ${pin.topicPrefixes.map((prefix) => `"${prefix}"`).join(', ')}`,
+          `namespace  ${pin.temporal.namespace} at ${pin.temporal.address}`,
+        ],
+  );
+}

@@ -1,0 +1,131 @@
+/** The pin, for programs that have Tekil's settings. */
+import type { ClientBase } from 'pg';
+import type { Config } from '../../config/config';
+import type { Pool } from '../../db/pool';
+import { MAIN_VENUE } from '../../domain/venue';
+import { venuePrefix } from '../../kafka/topics';
+import {
+  addressOf,
+  covers,
+  explainPin,
+  PinError,
+  refusalOf,
+  type Pin,
+  type Servers,
+} from '../../platform/pin';
+import { findPin, listPinSchemas, refuseCopy, storePin, withDatabase } from '../../platform/stored-pin';
+
+/** The SQLSTATE of a rejected connection, which counts as an outage. Any other error could fail a workflow of the original. */
+const CONNECTION_REJECTED = '08004';
+
+function serversOf(config: Config): Required<Servers> {
+  const { KAFKA_TOPIC_PREFIX: prefix, VENUES = [] } = config;
+  return {
+    brokers: config.KAFKA_BROKERS,
+    topicPrefixes: [MAIN_VENUE, ...VENUES].map((venue) => venuePrefix(prefix, venue)),
+    temporal: { address: config.TEMPORAL_ADDRESS, namespace: config.TEMPORAL_NAMESPACE },
+  };
+}
+
+export async function findRefusal(database: Pool | ClientBase, config: Config): Promise<string | undefined> {
+  return refusalOf(await findPin(database), addressOf(config.DATABASE_URL), serversOf(config));
+}
+
+/**
+ * Guards a command that uses Kafka or Temporal.
+ * @param databaseUrl the database that it works on. A command without one also runs while DATABASE_URL doesn't answer
+ * @throws {PinError}
+ */
+export async function guardCommand(config: Config, databaseUrl?: string): Promise<void> {
+  try {
+    await refuseCopy(databaseUrl ?? config.DATABASE_URL, serversOf(config));
+  } catch (error) {
+    if (databaseUrl !== undefined || error instanceof PinError) throw error;
+  }
+}
+
+/**
+ * Guards a process, which may start while PostgreSQL is away: none of its pools hands out a connection before the pin was read.
+ * The first verdict is final, so neither a changed pin nor a restored one stops a running process.
+ */
+export class ProcessGuard {
+  readonly #config: Config;
+  #verdict: 'admitted' | PinError | undefined;
+  #fail: ((error: unknown) => void) | undefined;
+
+  constructor(config: Config) {
+    this.#config = config;
+  }
+
+  async admit(connection: ClientBase, databaseUrl: string): Promise<void> {
+    // A process only displays what it reads from the journals' database.
+    if (databaseUrl !== this.#config.DATABASE_URL) return;
+    if (this.#verdict === undefined) this.#decide(await findRefusal(connection, this.#config));
+    if (this.#verdict instanceof PinError)
+      throw Object.assign(new Error(this.#verdict.message), { code: CONNECTION_REJECTED });
+  }
+
+  /** Passes a later refusal to `fail`. @throws {PinError} if the process was refused already */
+  enforce(fail: (error: unknown) => void): void {
+    if (this.#verdict instanceof PinError) throw this.#verdict;
+    this.#fail = fail;
+  }
+
+  #decide(refusal: string | undefined): void {
+    if (this.#verdict !== undefined) return;
+    this.#verdict = refusal === undefined ? 'admitted' : new PinError(refusal);
+    if (refusal !== undefined) this.#fail?.(this.#verdict);
+  }
+}
+
+/** Adds the addresses of the settings and the `named` ones to the pin, and replaces its servers. */
+export async function pinInstallation(config: Config, named: readonly string[]): Promise<Pin> {
+  const earlier = await withDatabase(config.DATABASE_URL, findPin);
+  const known = [...(earlier?.addresses ?? []), ...named];
+  const address = addressOf(config.DATABASE_URL);
+  // Otherwise an installation script that runs on a copy would remove the protection.
+  if (earlier !== undefined && !known.includes(address))
+    throw new PinError(explainPin(earlier, address, 'leave its pin as it is'));
+  const pin = { addresses: [...new Set([...known, ...urlsOf(config).map(addressOf)])], ...serversOf(config) };
+  await replacePin(config, pin);
+  return pin;
+}
+
+/** Writes or removes the pin in Tekil's schema, and in each journal that the users of the settings may change. */
+export async function replacePin(config: Config, pin: Pin | undefined): Promise<void> {
+  for (const url of urlsOf(config)) {
+    await withDatabase(url, async (pool) => {
+      const schemas = await listPinSchemas(pool, 'update');
+      const isMain = url === config.DATABASE_URL;
+      if (isMain && !schemas.includes('public'))
+        throw new Error(`DATABASE_URL can't store a pin; run "tekil bootstrap" and service-role.sql first`);
+      for (const schema of schemas) if (isMain || schema !== 'public') await storePin(pool, schema, pin);
+    });
+  }
+}
+
+function urlsOf({ DATABASE_URL, VENUE_DATABASE_URL = DATABASE_URL }: Config): string[] {
+  return [...new Set([DATABASE_URL, VENUE_DATABASE_URL])];
+}
+
+/** Returns a note if a copy of this database, or of a journal, could use the servers of these settings. */
+export async function noteMissingPin(pool: Pool, config: Config): Promise<string[]> {
+  const gap = await findGap(pool, config);
+  return gap === undefined
+    ? []
+    : [`${gap}, so a copy could trade at your venues; run "tekil installation pin"`];
+}
+
+async function findGap(pool: Pool, config: Config): Promise<string | undefined> {
+  const pin = await findPin(pool);
+  if (pin === undefined) return 'the database is not pinned';
+  // A staging copy keeps the pin of its original.
+  if (!pin.addresses.includes(addressOf(config.DATABASE_URL))) return undefined;
+  if (!covers(pin, serversOf(config))) return 'the pin lacks some of these topics, or this namespace';
+  if (config.VENUE_DATABASE_URL === undefined) return undefined;
+  return withDatabase(config.VENUE_DATABASE_URL, async (journals) => {
+    for (const schema of await listPinSchemas(journals, 'select'))
+      if ((await findPin(journals, schema)) === undefined) return `the journal ${schema} is not pinned`;
+    return undefined;
+  });
+}

@@ -1,0 +1,122 @@
+import { hostname } from 'node:os';
+import { registerBootstrap } from '../../src/cli/bootstrap';
+import { loadConfig } from '../../src/config/config';
+import { Lifecycle } from '../../src/platform/lifecycle';
+import { silentLogger } from '../../src/platform/logger';
+import {
+  findForeignConsumers,
+  findForeignWorkers,
+  noteForeignClients,
+} from '../../src/services/shared/foreign-clients';
+import { connectClient, type TemporalClient } from '../../src/temporal/connection';
+import { listAllPollers } from '../../src/temporal/pollers';
+import { readSchedules } from '../../src/temporal/schedules';
+import { createTestTopics, type TestTopics } from '../support/kafka-topics';
+import { runTekil } from '../support/run-tekil';
+import type { ServiceProcess } from '../support/service-process';
+import { startSystem, type TestSystem } from '../support/system';
+import { startTcpRelay } from '../support/tcp-relay';
+import { createEmptyDatabase, type TestDatabase } from '../support/test-database';
+import { waitFor } from '../support/wait-for';
+
+const logger = silentLogger();
+const lifecycle = new Lifecycle(logger);
+let system: TestSystem;
+let worker: ServiceProcess;
+let temporal: TemporalClient;
+let second: { database: TestDatabase; topics: TestTopics };
+
+beforeAll(async () => {
+  system = await startSystem({ services: [], env: { SAMPLE_INTERVAL_MS: '1000' } });
+  second = { database: await createEmptyDatabase(), topics: await createTestTopics() };
+  temporal = await connectClient({ address: system.env['TEMPORAL_ADDRESS']!, namespace: 'default' }, logger);
+  const url = new URL(system.database.url);
+  const relay = await startTcpRelay(Number(url.port));
+  lifecycle.started('relay', relay.stop);
+  url.port = String(relay.port);
+  const env = { DATABASE_URL: url.href, FIX_GROUP_ID: groupOf('fix') };
+  [worker] = await Promise.all([system.start('order-worker', env), system.start('fill-bridge', env)]);
+});
+afterAll(async () => {
+  await system.stop();
+  await Promise.all([lifecycle.stop(), temporal.close(), second.database.drop(), second.topics.drop()]);
+});
+
+const groupOf = (name: string) => `${system.topics.prefix}${name}`;
+const configOf = (change: NodeJS.ProcessEnv = {}) =>
+  loadConfig({ ...system.env, FIX_GROUP_ID: groupOf('fix'), ...change });
+const ownName = () => new URL(system.database.url).pathname.slice(1);
+
+/** Joins without a mark, like a process of 0.8.0. */
+async function join(group: string, topic: string) {
+  const consumer = system.topics.kafka.consumer({
+    groupId: groupOf(group),
+    heartbeatInterval: 200,
+    maxWaitTimeInMs: 100,
+  });
+  lifecycle.started('consumer', () => consumer.disconnect());
+  await consumer.subscribe({ topics: [topic] });
+  await consumer.run({ eachMessage: () => Promise.resolve() });
+  return consumer;
+}
+
+// Each test continues where the last one stopped.
+test('processes of 0.8.0, and those that reach the database under a second address, are not foreign', async () => {
+  await join('bridge', system.topics.names.executions);
+  const { client } = temporal;
+  const poll = { namespace: 'default', taskQueue: { name: system.taskQueue }, identity: '1@old' };
+  // Temporal refuses a poll without a deadline.
+  const ask = () =>
+    client.withDeadline(Date.now() + 70_000, () => client.workflowService.pollWorkflowTaskQueue(poll));
+  const abort = new AbortController();
+  client.withAbortSignal(abort.signal, ask).catch(() => undefined);
+  await waitFor('both workers', async () => (await listAllPollers(client, system.taskQueue)).length === 2);
+  abort.abort();
+  const search = { config: configOf(), pool: system.database.pool };
+  expect(await findForeignWorkers(client, search)).toEqual([]);
+  expect(await findForeignConsumers(system.topics.admin, search)).toEqual([]);
+});
+
+test('the first bootstrap of a second installation names what it shares', async () => {
+  const { prefix } = second.topics;
+  const env = jest.replaceProperty(process, 'env', {
+    ...system.env,
+    DATABASE_URL: second.database.url,
+    KAFKA_TOPIC_PREFIX: prefix,
+    TEMPORAL_SCHEDULE_PREFIX: prefix,
+    LOG_LEVEL: 'error',
+  });
+  const { err } = await runTekil(registerBootstrap, ['bootstrap']).finally(() => {
+    env.restore();
+  });
+  for (const { id } of await readSchedules(temporal.client, prefix))
+    await temporal.client.schedule.getHandle(id).delete();
+  expect(err).toContain(
+    `(${system.topics.names.executions} on 127.0.0.1) uses the consumer group ${groupOf('bridge')};`,
+  );
+  expect(err).toContain(`(${ownName()} on ${hostname()}) uses the task queue ${system.taskQueue};`);
+  expect(err).toContain('(a process on old) uses the task queue');
+});
+
+test('another database with the same topics is foreign, and so is a copy with another prefix', async () => {
+  expect(await noteForeignClients({ config: configOf(), pool: second.database.pool }, logger)).toContainEqual(
+    expect.stringContaining(`(${ownName()} on 127.0.0.1) uses the consumer group ${groupOf('bridge')};`),
+  );
+  const copy = { config: configOf({ KAFKA_TOPIC_PREFIX: 'staging.' }), pool: system.database.pool };
+  expect(await findForeignWorkers(temporal.client, copy)).toMatchObject([
+    { other: `${ownName()} on ${hostname()}` },
+  ]);
+});
+
+test("the metric names another installation's adapter only while it shares a group with this one's", async () => {
+  const { venueCommands } = second.topics.names;
+  const foreign = await join('fix', venueCommands);
+  expect(
+    await findForeignConsumers(system.topics.admin, { config: configOf(), pool: system.database.pool }),
+  ).toEqual([]);
+  await join('fix', system.topics.names.venueCommands);
+  const labels = { kind: 'consumer_group', name: groupOf('fix'), other: `${venueCommands} on 127.0.0.1` };
+  await waitFor('its name', async () => (await worker.metric('tekil_foreign_clients', labels)) === 1);
+  await foreign.disconnect();
+  await waitFor('no foreign client', async () => (await worker.metric('tekil_foreign_clients')) === 0);
+});

@@ -1,0 +1,192 @@
+import { loadConfig } from '../../src/config/config';
+import { databaseFault } from '../../src/db/errors';
+import { Lifecycle } from '../../src/platform/lifecycle';
+import { silentLogger } from '../../src/platform/logger';
+import { addressOf, PinError } from '../../src/platform/pin';
+import { noteMissingPin } from '../../src/services/shared/installation-pin';
+import { openDatabase, openPool } from '../../src/services/shared/process-resources';
+import { startVenueAdapter } from '../../src/venues/kit';
+import { openJournal, refuseCopiedJournal } from '../../src/venues/kit/open-journal';
+import { registerAll } from '../operators/desk';
+import { runTekil } from '../support/run-tekil';
+import { grantServiceRole } from '../support/service-role';
+import { startTcpRelay, type TcpRelay } from '../support/tcp-relay';
+import { createEmptyDatabase, createTestDatabase, type TestDatabase } from '../support/test-database';
+
+const logger = silentLogger();
+const REFUSAL = /is pinned to .* run "tekil installation pin --address /;
+
+let database: TestDatabase;
+/** Leads to the same rows under another address, which is all that tells a copy. */
+let relay: TcpRelay;
+/** Stands in for Kafka and Temporal, and counts the attempts to reach them. */
+let servers: TcpRelay;
+let lifecycle: Lifecycle;
+
+beforeAll(async () => {
+  database = await createTestDatabase();
+  await grantServiceRole(database.pool);
+  relay = await startTcpRelay(Number(new URL(database.url).port));
+  servers = await startTcpRelay(relay.port);
+  servers.turn('off');
+});
+beforeEach(async () => {
+  lifecycle = new Lifecycle(logger);
+  await tekil('installation unpin');
+  await tekil('installation pin', { DATABASE_URL: asRole('tekil_service', database.url) });
+});
+afterEach(() => lifecycle.stop());
+afterAll(() => Promise.all([relay.stop(), servers.stop(), database.drop()]));
+
+const copyOf = (url: string) => Object.assign(new URL(url), { port: relay.port }).href;
+const asRole = (role: string, url: string) =>
+  Object.assign(new URL(url), { search: `options=-c role=${role}` }).href;
+const onCopy = () => ({ DATABASE_URL: copyOf(database.url) });
+
+function settings(change: NodeJS.ProcessEnv = {}) {
+  const address = `127.0.0.1:${servers.port}`;
+  return {
+    DATABASE_URL: database.url,
+    DATABASE_CONNECT_TIMEOUT_MS: '20000',
+    KAFKA_BROKERS: address,
+    TEMPORAL_ADDRESS: address,
+    QUOTE_GATE_URL: `http://${address}`,
+    ...change,
+  };
+}
+
+async function tekil(line: string, change: NodeJS.ProcessEnv = {}) {
+  const env = jest.replaceProperty(process, 'env', { ...process.env, ...settings(change) });
+  try {
+    return await runTekil(registerAll, line.split(' '));
+  } finally {
+    env.restore();
+  }
+}
+
+function startProcess(change: NodeJS.ProcessEnv, fail = jest.fn()) {
+  return openDatabase(lifecycle, { config: loadConfig(settings(change)), logger, fail }, 'test');
+}
+
+const notes = (change: NodeJS.ProcessEnv = {}) => noteMissingPin(database.pool, loadConfig(settings(change)));
+
+describe('a command', () => {
+  test.each([
+    'bootstrap',
+    'recover',
+    'recover --dry-run',
+    'order repair',
+    'order verify --mend',
+    'schedules apply',
+    'kafka-acls',
+    'installation pin',
+  ])('"%s" on a copy reaches neither Kafka nor Temporal', async (line) => {
+    await expect(tekil(line, onCopy())).rejects.toThrow(REFUSAL);
+    expect(servers.connections()).toBe(0);
+  });
+
+  test('is refused if only --database-url names the copy', async () => {
+    await expect(tekil(`order repair --database-url ${copyOf(database.url)}`)).rejects.toThrow(REFUSAL);
+  });
+
+  test('can halt trading under any address', async () => {
+    expect((await tekil('trading set --state HALTED --reason test', onCopy())).out).toContain('HALTED');
+  });
+
+  test.each(['db', 'db:99999/tekil', 'postgres://db/tekil', 'user:secret@db/tekil', 'a/tekil,b/tekil'])(
+    'refuses to pin %s',
+    async (address) => {
+      await expect(tekil(`installation pin --address ${address}`)).rejects.toThrow('It must be one address');
+    },
+  );
+});
+
+describe('a process', () => {
+  test('starts under a new address after the remedy that its refusal names, and still under the old one', async () => {
+    const refusal = await startProcess(onCopy()).then(() => '', String);
+    expect(refusal).toMatch(REFUSAL);
+    await tekil(/"tekil (.*)"/.exec(refusal)![1]!, onCopy());
+    await startProcess(onCopy());
+    expect(JSON.parse((await tekil('installation show --json')).out)).toMatchObject({
+      addresses: [database.url, copyOf(database.url)].map(addressOf),
+    });
+  });
+
+  test('starts on a copy with its own prefix and namespace, and is not asked to pin it', async () => {
+    const staging = { ...onCopy(), KAFKA_TOPIC_PREFIX: 'staging.', TEMPORAL_NAMESPACE: 'staging' };
+    await startProcess(staging);
+    expect(await notes(staging)).toEqual([]);
+  });
+
+  test('that runs is not stopped by a pin without its address', async () => {
+    await tekil('installation unpin');
+    await startProcess(onCopy());
+    await tekil('installation pin');
+    const pool = openPool(lifecycle, loadConfig(settings(onCopy())), logger, 'test');
+    await expect(pool.query('select')).resolves.toBeDefined();
+  });
+
+  test.each([
+    ['goes on with the original', true, 'works', []],
+    ['reads nothing of a copy, and ends', false, 'unreachable', [[expect.any(PinError)]]],
+  ])('starts while PostgreSQL is away, and then %s', async (_, isPinned, outcome, failures) => {
+    if (isPinned) await tekil(`installation pin --address ${addressOf(copyOf(database.url))}`);
+    const fail = jest.fn();
+    relay.turn('off');
+    const pools = [
+      await startProcess(onCopy(), fail),
+      openPool(lifecycle, loadConfig(settings(onCopy())), logger, 'test'),
+    ];
+    relay.turn('on');
+    for (const pool of pools.toReversed())
+      expect(await pool.query('select').then(() => 'works', databaseFault)).toBe(outcome);
+    expect(fail.mock.calls).toEqual(failures);
+  });
+});
+
+describe('an adapter', () => {
+  const kafka = (topicPrefix = '') => ({ brokers: [settings().KAFKA_BROKERS], topicPrefix });
+
+  test("on a copy of Tekil's database is refused, also for a second venue and with a role without grants", async () => {
+    await tekil('installation pin', { VENUES: 'b' });
+    const databaseUrl = asRole('pg_read_all_settings', copyOf(database.url));
+    const options = { source: 'B', groupId: 'b', databaseUrl, kafka: kafka('b.'), send: jest.fn(), logger };
+    await expect(startVenueAdapter({ ...options, remembersEndedOrders: true })).rejects.toThrow(REFUSAL);
+    expect(servers.connections()).toBe(0);
+    await refuseCopiedJournal(databaseUrl, 'b', kafka('staging.b.'));
+  });
+
+  test('with a database of its own is refused on a copy of it, from the pin until its removal', async () => {
+    const own = await createEmptyDatabase();
+    lifecycle.started('database', () => own.drop());
+    await (await openJournal({ databaseUrl: own.url, schema: 'acme', onFatal: jest.fn() }, logger)).close();
+    const journal = { VENUE_DATABASE_URL: own.url };
+    expect(await notes(journal)).toEqual([expect.stringContaining('the journal acme is not pinned')]);
+    await tekil('installation pin', journal);
+    expect(await notes(journal)).toEqual([]);
+    await refuseCopiedJournal(own.url, 'acme', kafka());
+    await expect(refuseCopiedJournal(copyOf(own.url), 'acme', kafka())).rejects.toThrow(REFUSAL);
+    await tekil('installation unpin', journal);
+    await refuseCopiedJournal(copyOf(own.url), 'acme', kafka());
+  });
+
+  test("follows Tekil's pin if that of its journal is older", async () => {
+    await (
+      await openJournal({ databaseUrl: database.url, schema: 'acme', onFatal: jest.fn() }, logger)
+    ).close();
+    await tekil('installation pin');
+    const moved = copyOf(database.url);
+    await tekil(`installation pin --address ${addressOf(moved)}`, {
+      DATABASE_URL: asRole('tekil_service', moved),
+    });
+    await expect(refuseCopiedJournal(moved, 'acme', kafka())).resolves.toBeUndefined();
+  });
+});
+
+test('the status notes a pin that is missing, or older than the settings', async () => {
+  expect(await notes()).toEqual([]);
+  for (const change of [{ VENUES: 'b' }, { KAFKA_BROKERS: 'moved:9092' }, { TEMPORAL_NAMESPACE: 'moved' }])
+    expect(await notes(change)).toEqual([expect.stringContaining('the pin lacks')]);
+  await tekil('installation unpin');
+  expect(await notes()).toEqual([expect.stringContaining('the database is not pinned')]);
+});
