@@ -30,18 +30,21 @@ route:
       group_interval: 1h
 
     # Pages about money. No rule below inhibits them. First, unprotected positions and margin:
-    - &money
-      matchers:
+    - matchers:
         - alertname=~"PositionsUnprotected|GroupsNeedAttention|GroupsLate|ParkedFillOfPosition|MarginUnresolved|PriceJumped|PricesLate|AccountFailing"
       receiver: money
       group_by: [installation, alertname]
       repeat_interval: 1h
-    - <<: *money
-      matchers: ['alertname="TaskStalled"', 'sample=~"protection|margin_levels|close_outs"']
+    - matchers: ['alertname="TaskStalled"', 'sample=~"protection|margin_levels|close_outs"']
+      receiver: money
+      group_by: [installation, alertname]
+      repeat_interval: 1h
     # Lost data, and books that may be wrong:
-    - <<: *money
-      matchers:
+    - matchers:
         - alertname=~"DataLost|PositionsDiffer|OrdersUnresolved|OrderOverfilled|OrderAtTwoVenues|OrdersWithOldReports|ConflictingExecutions|FillsCopied|FixTotalsDiffer|FixNumbersLost"
+      receiver: money
+      group_by: [installation, alertname]
+      repeat_interval: 1h
 
     # These can fire before their cause does, so they wait for it.
     - matchers: ['alertname=~"OrdersUnacknowledged|CancelUnanswered|OrdersOverdue"']

@@ -14,7 +14,7 @@ export interface AlertRule {
 
 /** Reads a file of deploy/prometheus. */
 export function readYaml(file: string): unknown {
-  return parse(readFileSync(join(PROMETHEUS_FOLDER, file), 'utf8'), { merge: true });
+  return parse(readFileSync(join(PROMETHEUS_FOLDER, file), 'utf8'));
 }
 
 /** Returns the rules of these files in order. */
