@@ -28,7 +28,8 @@ grant delete on processed_events, idempotency_keys, duplicates, parked_execution
   content_trades, statement_amounts, order_repairs, pending_cancels, early_cancels, group_wakes, group_commands, venue_backlogs,
   overdue_orders, waiting_executions, margin_levels, margin_corridors, margin_marks, close_out_claims, commission_schedules,
   plan_margin_rates, plan_commissions,
-  protection_gaps, open_brackets, fill_blocks, console_sessions, instrument_names, instruments, currency_pairs, holidays, account_limits, venues to tekil_service;
+  protection_gaps, open_brackets, corrected_accounts,
+  fill_blocks, console_sessions, instrument_names, instruments, currency_pairs, holidays, account_limits, venues to tekil_service;
 grant delete on task_failures to tekil_service;
 grant delete on order_checks to tekil_service;
 grant delete on person_sessions to tekil_service;

@@ -321,7 +321,8 @@ export class Desk {
       await wakeByPositions(api.deps.pool);
       await wakeByCorrections(api.deps.pool);
       await wakeByFunds(api.deps.pool);
-      await checkProtection(api.deps.pool, HOUR_MS);
+      // Settled brackets leave the list at once, so every test also shows that they come back in time.
+      await checkProtection(api.deps.pool, HOUR_MS, 0);
       if (!(await this.plan())) return;
     }
     throw new Error('the groups do not come to rest');

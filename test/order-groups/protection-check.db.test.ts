@@ -132,6 +132,48 @@ describe('the check of stops', () => {
   });
 });
 
+describe('a bracket whose position the client has sold', () => {
+  const isListed = async (): Promise<boolean> => {
+    const { pool, accountId } = desk.tekil;
+    await desk.rest();
+    await desk.rest();
+    return (await pool.query('select from open_brackets where account_id = $1', [accountId])).rowCount !== 0;
+  };
+
+  test.each([0, 30])('is no longer read beside a later purchase of %d, until a bust', async (bought) => {
+    await (await open()).enter(OTO);
+    const sale = await desk.trade('sale', -100);
+    if (bought > 0) await desk.trade('purchase', bought);
+    expect(await isListed()).toBe(false);
+    await desk.amend(sale);
+    expect(await desk.attention()).toEqual(['unprotected']);
+    await desk.rest();
+    expect(Object.values(desk.resting())).toEqual([100]);
+  });
+
+  test('comes back if an earlier purchase is reported late', async () => {
+    await (await open()).enter(OTO);
+    await desk.trade('purchase', 100, true);
+    await desk.trade('sale', -100);
+    expect(await isListed()).toBe(false);
+    await desk.bookLateReports();
+    await desk.rest();
+    expect(Object.values(desk.resting())).toEqual([100]);
+  });
+
+  test('stays listed after a bust while another stop has its place', async () => {
+    await (await open()).enter(OTO);
+    const sale = await desk.trade('sale', -100);
+    await desk.rest();
+    await desk.amend(sale);
+    await desk.tekil.account.accepted({ symbol: 'ACME', side: 'sell', quantity: '100', stopPrice: '90' });
+    expect([await isListed(), desk.resting()]).toEqual([true, {}]);
+    await desk.end([...desk.orders.keys()].at(-1)!);
+    await desk.rest();
+    expect(Object.values(desk.resting())).toEqual([100]);
+  });
+});
+
 // The runs below cover plain closes, and the drill has all mixes.
 test.each(Object.keys(MIXES).filter((mix) => mix !== 'closes'))(
   'in a random run with %s, a position has its stop or needs attention',

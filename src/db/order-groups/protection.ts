@@ -12,6 +12,7 @@ import { lockAcceptedOrder } from '../orders/order-updates';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { isUnpaused } from '../task-failures';
 import { inTransaction } from '../transaction';
+import { HAS_ENDED, listCorrectedBrackets, RETURNS_FOR, SETTLE_MS, SETTLED } from './ended-brackets';
 import { IS_LIVE, listChildren } from './groups';
 import { HELD, LOT, POSITION, REDEFINITIONS } from './situation';
 
@@ -52,12 +53,13 @@ const IS_LAST_STOP_CANCELLED = `(
  */
 const BRACKETS = `
   select l.id, g.account_id, g.group_id, g.symbol, g.side, g.venue, g.accepted_at, g.request ? 'entry' as has_entry, ${LOT} as lot,
-         g.cancel_requested_at, g.${IS_LIVE} as is_live,
+         g.cancel_requested_at, g.${IS_LIVE} as is_live, g.${HAS_ENDED} and not has_open_order as has_ended,
+         case when l.settled_at > g.updated_at then l.settled_at end as settled_at,
          case when is_entering and not i.is_sample then i.min_quantity else 0 end as least_stop,
          entered, stops, own.changed_at, has_open_order, wants_stop, not (wants_stop or has_open_order) as has_left,
          entered - exited as own, announced,
          greatest(entered - exited - announced - case when wants_stop then stops else greatest(stops, profits) end, 0) as lacking
-  from (select max(id) as id, account_id, group_id from open_brackets group by account_id, group_id) l
+  from (select distinct on (account_id, group_id) * from open_brackets order by account_id, group_id, id desc) l
   cross join lateral (select * from order_groups where (account_id, group_id) = (l.account_id, l.group_id) offset 0) g
   left join instruments i on i.symbol = g.symbol, lateral (
     select least(sum(o.cumulative_quantity) filter (where o.group_role = 'entry'), (g.request ->> 'quantity')::numeric) as entered,
@@ -171,28 +173,34 @@ const UNCOVERED = `
   ) moves group by ${POSITION}, rest, uncovered`;
 
 /**
- * The rows of `open_brackets` that stay. A bust may still reopen a bracket whose position was closed by something else. One that has left
+ * The rows of `open_brackets` that stay. A bracket whose position was closed by something else stays until it is settled. One that has left
  * its position explains why that is uncovered, as long as a bracket from its time lacks a stop. A group's status can only keep it longer.
  */
 const STILL_LISTED = `
   select id from (
     select *, min(accepted_at) filter (where wants_stop and lacking > 0) over (partition by ${POSITION}) as since from brackets) b
   where has_open_order or is_live and wants_stop
-     or changed_at > case when has_left then least(since, now() - interval '10 min') else now() - interval '7 days' end`;
+     or has_left and changed_at > least(since, now() - interval '10 min')
+     or cancel_requested_at is null and changed_at > now() - ${RETURNS_FOR}
+        and (settled_at < now() - $1::integer * interval '1 ms') is not true`;
 
 interface Reading {
   readonly positions: readonly (UncoveredPosition & Pick<GroupKey, 'accountId'>)[];
   /** The rows of `open_brackets` that can go, unless their bracket has a gap. */
   readonly unlisted: readonly string[];
+  /** Those that have become settled, with the same exception. */
+  readonly settled: readonly string[];
 }
 
 /** Reads everything in one snapshot. */
-async function readPositions(connection: PoolClient): Promise<Reading> {
+async function readPositions(connection: PoolClient, settleMs: number): Promise<Reading> {
   const row = await firstRow<Reading>(connection, {
     text: `
       with brackets as materialized (${BRACKETS}), positions as materialized (${POSITIONS})
       select (select coalesce(json_agg(p), '[]') from (${UNCOVERED}) p) as "positions",
-             array(select id from open_brackets except (${STILL_LISTED}))::text[] as "unlisted"`,
+             array(select id from open_brackets except (${STILL_LISTED}))::text[] as "unlisted",
+             array(${SETTLED})::text[] as "settled"`,
+    values: [settleMs],
   });
   assert(row !== undefined, 'a select without a table has one row');
   return row;
@@ -205,7 +213,7 @@ async function readPositions(connection: PoolClient): Promise<Reading> {
 async function recordGaps(
   connection: PoolClient,
   gaps: readonly (Gap & GroupKey)[],
-  unlisted: Reading['unlisted'],
+  { unlisted, settled }: Omit<Reading, 'positions'>,
   unjudged: readonly string[],
 ): Promise<void> {
   await connection.query({
@@ -215,6 +223,10 @@ async function recordGaps(
       ), unlisted as (
         delete from open_brackets where id = any ($2::bigint[]) and (account_id, group_id) not in (select account_id, group_id from found)
           and account_id <> all ($3::text[])
+      ), settled as (
+        update open_brackets set settled_at = now()
+        where id = any ($4::bigint[]) and id <> all ($2::bigint[]) and account_id <> all ($3::text[])
+          and (account_id, group_id) not in (select account_id, group_id from found)
       ), closed as materialized (
         select account_id, group_id from protection_gaps where account_id <> all ($3::text[])
         except select account_id, group_id from found
@@ -230,7 +242,7 @@ async function recordGaps(
       set quantity = excluded.quantity, covered = excluded.covered,
           since = case when excluded.covered > p.covered then excluded.since else p.since end
       where (p.quantity, p.covered) <> (excluded.quantity, excluded.covered)`,
-    values: [JSON.stringify(gaps), unlisted, unjudged],
+    values: [JSON.stringify(gaps), unlisted, unjudged, settled],
   });
 }
 
@@ -262,7 +274,7 @@ const PLAN_FOR_MANY = `set_config('enable_nestloop', 'off', true), set_config('j
  * One turn of the check. A gap that has lasted for `graceMs` becomes a reason for attention, which ends with it. Does nothing while
  * the database may lack orders or fills.
  */
-export async function checkProtection(pool: Pool, graceMs: number): Promise<void> {
+export async function checkProtection(pool: Pool, graceMs: number, settleMs = SETTLE_MS): Promise<void> {
   const changes = await inTransaction(pool, async (connection) => {
     const turn = await firstRow(connection, {
       text: `
@@ -270,14 +282,15 @@ export async function checkProtection(pool: Pool, graceMs: number): Promise<void
         where ${BOOKS_STATE} = 'complete' and ${takesTurn(TURNS.protection)}`,
     });
     if (turn === undefined) return [];
-    const { positions, unlisted } = await readPositions(connection);
+    await listCorrectedBrackets(connection);
+    const { positions, ...rows } = await readPositions(connection, settleMs);
     const gaps: (Gap & GroupKey)[] = [];
     const items = positions.map((position) => ({ ...position, item: '(its stops)' }));
     const failures = await isolateInTurn(connection, 'protection', items, ({ accountId, ...position }) => {
       for (const gap of findGaps(position)) gaps.push({ ...gap, accountId });
     });
     const unjudged = failures.map(({ accountId }) => accountId);
-    await recordGaps(connection, gaps, unlisted, unjudged);
+    await recordGaps(connection, gaps, rows, unjudged);
     return allRows<GroupKey>(connection, {
       text: `
         select account_id as "accountId", group_id as "groupId" from protection_gaps

@@ -15,6 +15,7 @@ import { IS_OPEN } from '../orders/open-orders';
 import { allRows, firstRow, growingPause, type Queryable } from '../pool';
 import type { FailureKey } from '../task-failures';
 import { BLOCKED_VENUES } from '../orders/planned-commands';
+import { listCorrectedBrackets, LISTED_BRACKETS } from './ended-brackets';
 import { HAS_EXITS, IS_LIVE, IS_PLANNED } from './groups';
 import { ANNOUNCED, HELD, IS_TRADING, LOT, POSITION, REDEFINITIONS } from './situation';
 import { unfundedStops } from './unfunded';
@@ -225,6 +226,7 @@ export async function wakeByPositions(queryable: Queryable): Promise<void> {
 
 /** Wakes the brackets that have released what the books now show as kept, unless other orders have taken the place of their exits. */
 export async function wakeByCorrections(queryable: Queryable): Promise<void> {
+  await listCorrectedBrackets(queryable);
   const positions = await listSparePositions(queryable);
   await isolateInTurn(queryable, 'protection', positions, async ({ brackets, history }) => {
     const grown = history === null ? [] : findTooSmall(brackets, history);
@@ -248,7 +250,7 @@ function listSparePositions(queryable: Queryable): Promise<SparePosition[]> {
     text: `
       with positions as materialized (
         select ${POSITION}, sum(claimed_quantity) as claimed, array_agg(group_id) filter (where ${RELEASED} <> '0') as shrunk
-        from watched_brackets() g where ${IS_PLANNED} and g.status <> 'CANCELLED'
+        from ${LISTED_BRACKETS} g where ${IS_PLANNED}
         group by ${POSITION} having bool_or(${RELEASED} <> '0') and ${BOOKED} > sum(claimed_quantity)
       ), spare as materialized (
         select account_id, symbol, shrunk, ${IS_CHECKED} as is_checked, ${HISTORY} as history

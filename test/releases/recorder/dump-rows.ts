@@ -13,7 +13,7 @@ interface Table {
 /** They belong to node-pg-migrate. */
 const IGNORED_TABLES = ['pgmigrations', 'migrations'];
 /** Loading an earlier table adds rows to these, whose ids can collide with the recorded ones. */
-const FILLED_BY_TRIGGERS = ['open_brackets', 'currency_pairs', 'margin_marks'];
+const FILLED_BY_TRIGGERS = ['open_brackets', 'corrected_accounts', 'currency_pairs', 'margin_marks'];
 
 /**
  * Returns SQL that replaces all rows of the connection's schema by the present ones. The rows that mention `apartFrom` are in a text of

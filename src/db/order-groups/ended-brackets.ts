@@ -1,0 +1,70 @@
+import type { Queryable } from '../pool';
+import { HAS_EXITS, IS_LIVE } from './groups';
+import { ANNOUNCED, HELD, POSITION } from './situation';
+import { takenByExits } from './unreserved';
+
+/**
+ * A bracket whose position was closed by something else can come back for a week. The periodic checks only read it while it is in
+ * `open_brackets`. It leaves that list once it is settled, and a correction of its account's books lists it again.
+ */
+
+export const RETURNS_FOR = `interval '7 days'`;
+/** A settled bracket stays listed for this long, so that `wakeByCorrections` sees it, and bookings that were under way commit. */
+export const SETTLE_MS = 30_000;
+export const HAS_ENDED = `status in ('DONE', 'CANCELLED')`;
+
+/** True if a part of the position `g` with the quantity `booked` is only reserved, or another order stands in for an exit. */
+const IS_HELD_BACK = `(
+  closing_since(g.account_id, g.symbol, g.side, g.venue) is not null or g.has_later_exits
+  or booked is distinct from ${HELD} - ${ANNOUNCED} + case g.side when 'buy' then unbooked_fees_at(g.account_id, g.symbol, g.venue) else 0 end
+  or ${takenByExits(`coalesce(o.group_role, 'slice') not in ('stopLoss', 'takeProfit')`)} > 0)`;
+
+/**
+ * Selects the ids of the check's `brackets` that have become settled, unless they have a gap. A bracket whose purchase was busted has not,
+ * because any later purchase may replace that.
+ */
+export const SETTLED = `
+  select id from brackets join (
+    select ${POSITION}, (
+      select max(at) from busted_purchases(g.account_id, g.symbol, g.side, g.venue, g.since) where is_bust) as busted_at
+    from (
+      select ${POSITION}, min(accepted_at) as since, bool_or(has_open_order and not has_entry) as has_later_exits,
+             coalesce(sum(own - lacking) filter (where has_open_order and has_entry), 0) as covered
+      from brackets group by ${POSITION} having bool_or(has_ended and settled_at is null)
+    ) g, lateral (
+      select coalesce(sum(q.quantity), 0) * case g.side when 'buy' then 1 else -1 end as booked
+      from venue_quantities(g.account_id, g.symbol) q where q.venue = g.venue) q
+    where case when booked > covered then not ${IS_HELD_BACK} else true end offset 0
+  ) free using (${POSITION})
+  where has_ended and settled_at is null and (busted_at >= accepted_at) is not true`;
+
+/** The live brackets, and the listed ones that may come back, as a table for SQL. */
+export const LISTED_BRACKETS = `(
+  select * from order_groups g where ${IS_LIVE} and ${HAS_EXITS}
+  union all
+  select g.* from (
+    select account_id, group_id from open_brackets except select account_id, group_id from order_groups where ${IS_LIVE}) l,
+  lateral (select * from order_groups where (account_id, group_id) = (l.account_id, l.group_id) offset 0) g
+  where g.status = 'DONE' and g.updated_at > now() - ${RETURNS_FOR})`;
+
+/** Maximum number of corrections that one call takes. */
+const MAX_CORRECTIONS = 10_000;
+
+/** Lists the ended brackets of the corrected accounts again. */
+export async function listCorrectedBrackets(queryable: Queryable): Promise<void> {
+  await queryable.query({
+    text: `
+      with taken as (
+        delete from corrected_accounts
+        where id = any (array(select id from corrected_accounts order by id limit ${MAX_CORRECTIONS} for update skip locked))
+        returning account_id, since
+      )
+      insert into open_brackets (account_id, group_id)
+      select c.account_id, g.group_id
+      from (select account_id, greatest(min(since), now() - ${RETURNS_FOR}) as since from taken group by account_id) c,
+      lateral (select symbol from positions where account_id = c.account_id offset 0) p,
+      lateral (select group_id from order_groups g
+               where (g.account_id, g.symbol) = (c.account_id, p.symbol) and g.updated_at >= c.since and ${HAS_ENDED} and ${HAS_EXITS}
+               offset 0) g`,
+  });
+}
