@@ -8,8 +8,6 @@ alter table order_events alter column inserted_at set default clock_timestamp();
 
 comment on column order_events.inserted_at is 'Decides the number. Unlike recorded_at, it is taken under the locks of the order and its position';
 
-create index order_events_waiting on order_events (coalesce(inserted_at, recorded_at)) where number is null;
-
 -- Gives numbers to events whose transactions have committed. Does nothing while another connection is doing it. The events of
 -- an order keep their sequence; otherwise the numbers follow the time of insertion, which keeps those of a position in sequence.
 -- A number that was published is never given to another event, although PostgreSQL may have forgotten the first one.

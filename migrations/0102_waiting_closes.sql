@@ -5,20 +5,20 @@
 alter table position_closes
   add column stop_venues text[] not null default '{}',
   add column waits_at text[],
-  add column is_settled boolean not null default false;
+  add column is_settled boolean not null default true;
+alter table position_closes alter column is_settled set default false;
 
 comment on column position_closes.stop_venues is 'The venues at which a stop has to make room for it';
 comment on column position_closes.waits_at is 'Those at which it leaves the stops alone so far. Null before its first round. Read it with waiting_venues';
 comment on column position_closes.has_begun is 'True once a round has cancelled all orders that are in its way';
 comment on column position_closes.is_settled is 'True once it has ended, and the total of each of its orders is known';
 
--- An operator who has marked such an order as seen has dealt with it.
-update position_closes c set is_settled = true
-where is_overdue and status <> 'OPEN' and not exists (
-  select from orders o where o.account_id = c.account_id and o.client_order_id = any (c.sales) and o.attention is not null);
-
-create index position_closes_unsettled on position_closes (account_id, symbol) where status = 'OPEN' or is_overdue and not is_settled;
-create index position_closes_with_stops on position_closes (accepted_at) where stop_venues <> '{}';
+-- Indexes find the few that aren't settled. An operator who has marked such an order as seen has dealt with it.
+update position_closes set is_settled = false where status = 'OPEN';
+update position_closes c set is_settled = false
+where account_id = any (array(select account_id from orders where attention is not null))
+  and is_overdue and exists (
+    select from orders o where o.account_id = c.account_id and o.client_order_id = any (c.sales) and o.attention is not null);
 
 create table booking_heartbeats (
   venue   text        not null,

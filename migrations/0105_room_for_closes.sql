@@ -2,8 +2,6 @@
 
 -- Up Migration
 
-create index position_closes_not_done on position_closes (account_id, symbol, accepted_at) where status in ('OPEN', 'INCOMPLETE');
-
 -- The missing fills that will make a position at a venue smaller, in today's symbol and units. `exit_of` is the bracket of an exit.
 create or replace function announced_fills(account text, traded text, held_side text, at_venue text)
 returns table (order_id bigint, client_order_id text, exit_of text, has_attention boolean, quantity numeric) language sql stable as $body$

@@ -1,9 +1,11 @@
 import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Client } from 'pg';
+import { findMissingIndexes } from '../platform/concurrent-indexes';
 import type { Logger } from '../platform/logger';
 import { applyMigrations } from '../platform/migrator';
 import { packageRoot } from '../platform/package-root';
+import { LARGE_INDEXES } from './large-indexes';
 import { MIGRATION_LOCK } from './locks';
 import { allRows, type Queryable } from './pool';
 import { findDedupLayout, type DedupLayout } from './retention/dedup-layout';
@@ -52,6 +54,7 @@ export async function migrate(
       directory: MIGRATIONS_DIRECTORY,
       table: MIGRATIONS_TABLE,
       lock: MIGRATION_LOCK,
+      indexes: LARGE_INDEXES,
       prepare: async (client) => {
         if (await hasMigrationsTable(client)) await checkMigrations(client);
         await selectDedupLayout(client, dedupLayout);
@@ -89,10 +92,11 @@ export async function checkMigrations(queryable: Queryable): Promise<void> {
   );
 }
 
-/** Returns the migrations of this version that the database lacks. */
+/** Returns the migrations of this version that the database lacks, or else the indexes that follow them. */
 export async function findPendingMigrations(queryable: Queryable): Promise<string[]> {
   const applied = (await hasMigrationsTable(queryable)) ? await listAppliedMigrations(queryable) : [];
-  return (await listKnownMigrations()).filter((name) => !applied.includes(name));
+  const pending = (await listKnownMigrations()).filter((name) => !applied.includes(name));
+  return pending.length > 0 ? pending : findMissingIndexes(queryable, LARGE_INDEXES);
 }
 
 export async function hasMigrationsTable(queryable: Queryable): Promise<boolean> {

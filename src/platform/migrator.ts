@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client, DatabaseError, type ClientConfig } from 'pg';
+import { buildIndexes, type Indexes } from './concurrent-indexes';
 import type { Logger } from './logger';
-import { repeat } from './repeat';
+import { pollUntil, repeat } from './repeat';
 
 export interface MigrationPlan {
   readonly connectionString: string;
@@ -16,6 +17,8 @@ export interface MigrationPlan {
   readonly lock: bigint;
   /** Runs first, under that lock and on the connection of the migrations. */
   readonly prepare: (client: Client) => Promise<void>;
+  /** Built after the migrations have committed, without blocking their tables. */
+  readonly indexes?: Indexes;
   /** Time limit for all attempts together. Default: ten minutes. */
   readonly giveUpAfterMs?: number;
 }
@@ -43,13 +46,14 @@ const LOCK_FAILURES: readonly unknown[] = ['55P03', '40P01'];
 interface Sessions {
   readonly client: Client;
   /** The server process of `client`. */
-  readonly pid: number | undefined;
+  readonly pid: number;
   /** A second connection, which watches the first. */
   readonly watcher: Client;
 }
 
 /**
- * Applies all pending migrations in one transaction. If it can't get its locks, it rolls back and tries again.
+ * Applies all pending migrations in one transaction. If it can't get its locks, it rolls back and tries again. Then it builds
+ * the missing indexes.
  * @returns the names of the migrations that this call applied.
  */
 export async function applyMigrations(plan: MigrationPlan, logger: Logger): Promise<readonly string[]> {
@@ -58,18 +62,28 @@ export async function applyMigrations(plan: MigrationPlan, logger: Logger): Prom
   try {
     await client.connect();
     await client.query(`set lock_timeout = ${GIVE_UP_AFTER_MS}`);
-    // The session holds the lock, so it is released when the connection ends for any reason.
-    const { rows } = await client.query<{ pid: number }>(
-      'select pg_advisory_lock($1::bigint), pg_backend_pid() as "pid"',
-      [plan.lock],
-    );
+    const pid = await awaitTurn(client, plan);
     await plan.prepare(client);
     await client.query(SERVER_LIMITS);
     await watcher.connect();
-    return await keepTrying({ client, watcher, pid: rows[0]?.pid }, plan, logger);
+    const applied = await keepTrying({ client, watcher, pid }, plan, logger);
+    if (plan.indexes !== undefined) await buildIndexes(client, plan.indexes, GIVE_UP_AFTER_MS, logger);
+    return applied;
   } finally {
     await Promise.all([client.end(), watcher.end()]);
   }
+}
+
+/**
+ * Takes the plan's lock until the connection ends, and returns its server process. It polls, because a statement that waits has a
+ * snapshot, for which the holder's build of an index would wait in turn.
+ */
+async function awaitTurn(client: Client, { lock }: MigrationPlan): Promise<number> {
+  const text = 'select pg_backend_pid() as "pid" where pg_try_advisory_lock($1::bigint)';
+  const tryLock = async () => (await client.query<{ pid: number }>(text, [lock])).rows[0]?.pid;
+  const pid = await pollUntil(tryLock, { timeoutMs: GIVE_UP_AFTER_MS, intervalMs: WATCH_INTERVAL_MS });
+  if (pid !== undefined) return pid;
+  throw new Error(`Another migration was still running after ${GIVE_UP_AFTER_MS / 1_000} s. Try again when it has ended.`);
 }
 
 function createClient(plan: MigrationPlan, logger: Logger, options: ClientConfig = {}): Client {

@@ -2,6 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client } from 'pg';
+import { LARGE_INDEXES } from '../../src/db/large-indexes';
 import { migrate, MIGRATIONS_DIRECTORY } from '../../src/db/migrations';
 import { createPool, type Pool } from '../../src/db/pool';
 import type { DedupLayout } from '../../src/db/retention/dedup-layout';
@@ -85,9 +86,9 @@ async function ensureTemplate(client: Client, dedupLayout: DedupLayout): Promise
   return name;
 }
 
-/** Changes with everything that the template depends on: the migrations, the layout and, if partitioned, the day. */
+/** Changes with everything that the template depends on: the migrations and indexes, the layout and, if partitioned, the day. */
 function templateDigest(layout: DedupLayout): string {
-  const hash = createHash('sha256').update(layout);
+  const hash = createHash('sha256').update(layout).update(JSON.stringify(LARGE_INDEXES));
   if (layout === 'partitioned') hash.update(new Date().toISOString().slice(0, 10));
   for (const file of readdirSync(MIGRATIONS_DIRECTORY).sort()) {
     if (!file.endsWith('.sql')) continue;
