@@ -163,19 +163,22 @@ const matches = (values: string): string => `
        or done_by in (select 'api-key:' || key_id from api_keys where ${contains('account_id', '$5::text[]')}))
   and ($6::text is null or strpos(${lowerId('action')}, $6::text) > 0)`;
 
+/** The same for a row of `audit_log`, which has an index for the result of `findActionNames`. */
+const MATCHES_ENTRY = `${matches('input')} and ($8::text[] is null or action collate "C" = any ($8::text[]))`;
+
 const IS_BEFORE = `done_at < coalesce($3::timestamptz + least($7::integer, 1) * interval '1 microsecond', 'infinity')`;
 
 /** The time by which the page is full. Nothing earlier has to be read. An account's entries have an index instead. */
 const PAGE_START = `
   select coalesce((
-    select done_at from audit_log where $4::text is null and action not like '% difference' and ${IS_BEFORE} and ${matches('input')}
+    select done_at from audit_log where $4::text is null and action not like '% difference' and ${IS_BEFORE} and ${MATCHES_ENTRY}
     order by done_at desc offset $7::integer + $1::integer - 1 limit 1), '-infinity') as at`;
 
 /** Each action once: a row with the time of an audit entry was written by the transaction of that entry. */
 const ENTRIES = `
   select done_at, action, subject, reason, done_by, case when action like '% difference' then input ->> 'source' end as source,
          id::text, old_value, new_value, same_account, number
-  from audit_log where ${matches('input')}
+  from audit_log where ${MATCHES_ENTRY}
   union all
   select e.*, null, null, null, false, null from (${EARLIER_ENTRIES}) e
   where ${matches('null::jsonb')} and not exists (select from audit_log a where a.done_at = e.done_at)`;
@@ -227,17 +230,33 @@ interface ActionFilter {
   readonly listed?: number;
 }
 
+/** Finds the recorded actions whose name contains a text, with one index entry for each name. */
+async function findActionNames(queryable: Queryable, text: string): Promise<string[]> {
+  const rows = await allRows<{ name: string }>(queryable, {
+    text: `
+      with recursive names (name) as (
+        select min(action collate "C") from audit_log
+        union all
+        select (select min(action collate "C") from audit_log where action collate "C" > name) from names where name is not null
+      )
+      select name as "name" from names where strpos(${lowerId('name')}, $1::text) > 0`,
+    values: [lowerCase(text)],
+  });
+  return rows.map(({ name }) => name);
+}
+
 /** Lists what operators have done, newest first. */
 export async function listActions(
   queryable: Queryable,
   limit: number,
   { subject, before, listed = 0, accountId, by, action }: ActionFilter = {},
 ): Promise<LogEntryBody[]> {
+  const names = action === undefined ? undefined : await findActionNames(queryable, action);
   return allRows<LogEntryBody>(queryable, {
     text: `
       with start as materialized (${PAGE_START})
       select ${ENTRY_COLUMNS} from (${SHOWN_ENTRIES}) l where ${IS_BEFORE}
       order by l.done_at desc, l.number desc, l.action, l.subject offset $7::integer limit $1::integer`,
-    values: [limit, subject, before, accountId, searchFor(by), action && lowerCase(action), listed],
+    values: [limit, subject, before, accountId, searchFor(by), action && lowerCase(action), listed, names],
   });
 }

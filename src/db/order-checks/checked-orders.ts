@@ -40,20 +40,21 @@ export async function listCheckedOrders(
         on conflict (venue) do update set per_minute = excluded.per_minute, renewed_at = now()
         where venue_checks.renewed_at <= now() - $4::float8 * interval '1 ms'
         returning venue
+      ), open_orders as materialized (
+        -- Comparing the two sets costs a fraction of a look-up for each order.
+        select id, status in ('NEW', 'PARTIALLY_FILLED') and accepted_at < now() - $3::integer / 2 * interval '1 ms' as is_due
+        from orders where ${IS_OPEN} and coalesce(venue, '${MAIN_VENUE}') = $1::text and exists (select from turn)
+      ), listed as materialized (
+        select order_id as id from order_checks where venue = $1::text and exists (select from turn)
       ), ended as (
         -- An answer that is on its way may still show a fill.
-        delete from order_checks c
-        where exists (select from turn) and c.venue = $1::text and
-          c.judge_at is null and c.sent_at < now() - $3::integer * interval '1 ms'
-          and not (select ${IS_OPEN} from orders where id = c.order_id)
+        delete from order_checks
+        where order_id = any (array(select id from listed except select id from open_orders))
+          and judge_at is null and sent_at < now() - $3::integer * interval '1 ms'
       )
       insert into order_checks (order_id, venue, is_urgent, sent_at)
-      select o.id, $1::text, (o.group_role in ('entry', 'stopLoss', 'takeProfit')) is true, o.accepted_at from orders o
-      where o.${IS_OPEN} and o.status in ('NEW', 'PARTIALLY_FILLED')
-        and coalesce(o.venue, '${MAIN_VENUE}') = $1::text and exists (select from turn)
-        and o.accepted_at < now() - $3::integer / 2 * interval '1 ms'
-        and not exists (select from order_checks where order_id = o.id offset 0)
-      limit ${MAX_ADDED}
+      select id, $1::text, (group_role in ('entry', 'stopLoss', 'takeProfit')) is true, accepted_at from orders
+      where id = any (array(select id from open_orders where is_due except select id from listed order by id limit ${MAX_ADDED}))
       on conflict (order_id) do nothing`,
     values: [venue, perMinute, intervalMs, listingPauseMs(intervalMs)],
   });

@@ -129,7 +129,7 @@ export function listGroups(queryable: Queryable, page: GroupPage): Promise<Group
   return allRows<GroupRow>(queryable, {
     text: `
       select ${COLUMNS}, ${CURRENT_PRICES} from order_groups g
-      where ($1::text is null or g.account_id = $1::text) and ($2::text is null or g.symbol = $2::text)
+      where ($1::text is null or g.account_id = $1::text) and ($2::text is null or g.symbol collate "C" = $2::text)
         and ($3::text[] is null or g.status = any ($3::text[])) and ($4::bigint is null or g.id < $4::bigint)
         and ($6::text is null or g.group_id = $6::text)
       order by g.id desc limit $5::integer`,

@@ -230,13 +230,14 @@ const MATCHES = `
   ($1::text is null or o.account_id = $1::text)
   and ($2::text[] is null or o.status = any ($2::text[]))
   and ($3::bigint is null or o.id < $3::bigint)
-  and ($5::text is null or o.symbol = $5::text)
+  and ($5::text is null or o.symbol collate "C" = $5::text)
   and ($6::text is null or o.client_order_id = $6::text)
   and ($7::text is null or o.id = any (array(
         select r.id from order_events e join orders r using (account_id, client_order_id)
         where e.detail ->> 'requestId' = $7::text)))
   and ($8::timestamptz is null or o.accepted_at >= $8::timestamptz)
   and ($9::timestamptz is null or o.accepted_at < $9::timestamptz)
+  and ($14::bigint is null or o.id between $14::bigint and $15::bigint)
   and (not $10::boolean or o.attention is not null)
   and ($11::text is null
        or ((strpos(${lowerId(`concat_ws(' ', o.client_order_id, o.account_id, o.symbol)`)}, $11::text) > 0
@@ -249,7 +250,25 @@ const MATCHES = `
         from sources s join fills f on f.source = s.source and f.execution_id = $13::text
         join orders r on r.account_id = f.account_id and r.client_order_id = f.client_order_id)))`;
 
-function matchValues(page: OrderPage): unknown[] {
+const MAX_BOUNDED_MS = 32 * 86_400_000;
+
+/**
+ * Finds the first and the last id of a short period. PostgreSQL doesn't know that ids follow the time, and would walk back from the
+ * newest order until the page is full.
+ */
+async function findIdRange(queryable: Queryable, { from, to }: OrderFilter): Promise<(string | undefined)[]> {
+  const endMs = to === undefined ? Date.now() : Date.parse(to);
+  if (from === undefined || endMs - Date.parse(from) > MAX_BOUNDED_MS) return [undefined, undefined];
+  const range = await firstRow<{ first: string; last: string }>(queryable, {
+    text: `
+      select coalesce(min(id + 0), 0)::text as "first", coalesce(max(id + 0), 0)::text as "last"
+      from orders where accepted_at >= $1::timestamptz and ($2::timestamptz is null or accepted_at < $2::timestamptz)`,
+    values: [from, to],
+  });
+  return [range?.first, range?.last];
+}
+
+async function matchValues(queryable: Queryable, page: OrderPage): Promise<unknown[]> {
   return [
     page.accountId,
     page.statuses,
@@ -264,6 +283,7 @@ function matchValues(page: OrderPage): unknown[] {
     page.text && lowerCase(page.text),
     page.refusalCode,
     page.executionId,
+    ...(await findIdRange(queryable, page)),
   ];
 }
 
@@ -276,7 +296,7 @@ function newestFirst({ accountId, statuses }: OrderFilter): string {
 export async function listOrders(queryable: Queryable, page: OrderPage): Promise<OrderRow[]> {
   const rows = await allRows<RawOrder>(queryable, {
     text: `select ${ORDER_COLUMNS} from orders o where ${MATCHES} order by ${newestFirst(page)} limit $4::integer`,
-    values: matchValues(page),
+    values: await matchValues(queryable, page),
   });
   return rows.map(orderRow);
 }
@@ -294,7 +314,7 @@ export async function countOrders(
              count(distinct account_id)::integer as "accounts",
              coalesce((array_agg(distinct account_id))[1:10], '{}') as "accountIds"
       from orders o where o.${IS_OPEN} and ${MATCHES}`,
-    values: matchValues({ ...filter, limit }),
+    values: await matchValues(queryable, { ...filter, limit }),
   });
   assert(row !== undefined, 'an aggregate always returns one row');
   return row;

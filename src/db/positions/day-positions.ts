@@ -80,7 +80,7 @@ export async function listDayPositions(
   return all;
 }
 
-/** The number of the first fill or adjustment that happened at a time or later. */
+/** The number of the first fill or adjustment that happened at a time or later. Without `+ 0`, PostgreSQL walks from the first fill. */
 async function findFirstStepSince(
   queryable: Queryable,
   { accountId, symbol }: PositionKey,
@@ -89,7 +89,7 @@ async function findFirstStepSince(
   const row = await firstRow<{ sequence: string | null }>(queryable, {
     text: `
       select least(
-        (select min(position_sequence) from fills
+        (select min(position_sequence + 0) from fills
          where account_id = $1::text and symbol = $2::text and executed_at >= $3::timestamptz),
         (select min(position_sequence) from position_adjustments
          where account_id = $1::text and symbol = $2::text and effective_at >= $3::timestamptz))::text as "sequence"`,

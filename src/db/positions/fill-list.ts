@@ -63,7 +63,7 @@ const LATEST_FIRST = 'order by f.executed_at desc, f.source desc, f.execution_id
 
 const MATCHING = `
   ($1::text is null or f.account_id = $1::text)
-  and ($2::text is null or f.symbol = $2::text)
+  and ($2::text is null or case when $1::text is null then f.symbol collate "C" = $2::text else f.symbol = $2::text end)
   and ($3::text is null or f.client_order_id = $3::text)
   and ($4::timestamptz is null or f.executed_at >= $4::timestamptz)
   and ($5::timestamptz is null or f.executed_at < $5::timestamptz)

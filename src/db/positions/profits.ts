@@ -24,6 +24,15 @@ export interface ProfitFilter {
 
 export const UTC_DAYS: TradingDayEnd = { minuteOfDay: 0, timeZone: 'UTC' };
 
+/** The changes of the account `$1`, from one that is before the day `$2` in every time zone. */
+const CHANGES_SINCE = `
+  select c.* from positions p, lateral (
+    select * from position_changes
+    where (account_id, symbol) = (p.account_id, p.symbol) and sequence >= coalesce((
+      select sequence from position_changes where (account_id, symbol) = (p.account_id, p.symbol) and recorded_at < $2::date - 3
+      order by sequence desc limit 1), 0) offset 0) c
+  where p.account_id = $1::text`;
+
 /** Lists the realised profit of each day and symbol in which a position changed, the latest day first. */
 export async function listDailyProfits(queryable: Queryable, filter: ProfitFilter): Promise<DailyProfit[]> {
   return allRows<DailyProfit>(queryable, {
@@ -32,7 +41,7 @@ export async function listDailyProfits(queryable: Queryable, filter: ProfitFilte
       from (select day, symbol, total - lag(total, 1, 0::numeric) over (partition by symbol order by day) as profit
             from (select distinct on (symbol, day) symbol, (recorded_at at time zone $7::text - $8::integer * interval '1 minute')::date as day,
                          realised_profit as total
-                  from position_changes where account_id = $1::text
+                  from (${CHANGES_SINCE}) c
                   order by symbol, day, sequence desc) totals) profits
       where ($2::date is null or day >= $2::date) and ($3::date is null or day <= $3::date)
         and ($4::date is null or day < $4::date or (day = $4::date and symbol > $5::text))

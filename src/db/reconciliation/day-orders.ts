@@ -81,7 +81,7 @@ function listCandidates(queryable: Queryable, { accountId, toMs }: Span): Promis
         union all
         select * from orders
         where $2::timestamptz <= now() and account_id = $1::text and updated_at >= $2::timestamptz
-          and case status
+          and status in ('FILLED', 'REJECTED', 'CANCELLED', 'EXPIRED') and case status
             when 'FILLED' then true when 'REJECTED' then true
             when 'CANCELLED' then expire_at is null or expire_at > $2::timestamptz
             when 'EXPIRED' then time_in_force <> 'day' and (expire_at is null or expire_at > $2::timestamptz)
