@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { Argument, Command, InvalidArgumentError } from 'commander';
+import { AGED_DEFAULTS, measureAged } from './support/aged';
 import { measureBackendKey } from './support/backend-key';
 import { BAD_DAY, DEFAULT_LIMITS, measureBadDay, type BadDayOptions } from './support/bad-day';
 import { againstOption, rootsOf } from './support/builds';
@@ -258,7 +259,15 @@ function positiveNumber(text: string): number {
 const command = new Command('npm run bench --')
   .addArgument(
     new Argument('[parts...]', 'what to measure')
-      .choices([...Object.keys(PARTS), ...BAD_DAY, ...NETWORK, ...Object.keys(SETS), 'idle', 'checks'])
+      .choices([
+        ...Object.keys(PARTS),
+        ...BAD_DAY,
+        ...NETWORK,
+        ...Object.keys(SETS),
+        'aged',
+        'idle',
+        'checks',
+      ])
       .default(['filled', 'latency', 'overload', 'quiet', 'new']),
   )
   .addOption(againstOption())
@@ -294,6 +303,7 @@ const command = new Command('npm run bench --')
   .addHelpText(
     'after',
     `
+"aged" counts buffers with no history, a month and a year. Its defaults are --orders 300000 --seconds 30.
 "retail" compares plain orders with those of margin accounts that pay a commission.
 "checks" fills orders beside resting ones, with and without checks. Its defaults are --orders 2000 --rounds 4 --warm-up 300.
 "busy" measures cancels, replacements and fills of many orders. "bursts" runs these parts:
@@ -317,8 +327,9 @@ const command = new Command('npm run bench --')
 const parts = (command.processedArgs as [string[]])[0].flatMap((part) => SETS[part] ?? [part]);
 const { against, profile, set = [] } = command.opts<Options>();
 if (process.platform !== 'linux') command.error('this benchmark reads /proc, so it needs Linux');
-for (const part of ['idle', 'price-streams', 'checks'])
+for (const part of ['aged', 'idle', 'price-streams', 'checks'])
   if (parts.includes(part) && parts.length > 1) command.error(`run "${part}" without other parts`);
+if (parts.includes('aged')) useDefaults(AGED_DEFAULTS);
 if (parts.includes('checks')) useDefaults(CHECK_DEFAULTS);
 const feed = {
   ...(parts.includes('night') && NIGHT_FEED),
@@ -363,6 +374,7 @@ runBenchmark(async (defer) => {
     console.log(headline);
     return measureChecks(defer, { ...options, env });
   }
+  if (parts.includes('aged')) return measureAged(defer, roots, { ...options, env });
   if (parts.includes('engines')) await installPeers();
   const servers = await startServers(defer, parts.includes('statements'));
   const tekil = await startRig(defer, servers, { env, profiles: profile });

@@ -64,6 +64,8 @@ export interface RigOptions {
   readonly id?: string;
   /** The built checkout whose migrations and processes run. Default: this one. */
   readonly root?: string;
+  /** True if the database exists already. */
+  readonly isUpgrade?: boolean;
   /** Changes the configuration of the processes. */
   readonly env?: Env;
   /** The processes on the venue's side. Default: the simulated venue. */
@@ -100,7 +102,7 @@ export async function startRig(defer: Defer, servers: Servers, options: RigOptio
       timeoutMs: COMMAND_TIMEOUT_MS,
     });
   await ensureNamespace(servers.temporalAddress, id);
-  await servers.pool.query(`create database ${id}`);
+  if (options.isUpgrade !== true) await servers.pool.query(`create database ${id}`);
   await tekil('bootstrap');
   const apiKey = await createKey(tekil, ACCOUNT_ID);
   const pool = benchPool(env.DATABASE_URL, 4);

@@ -29,12 +29,14 @@ interface Kind {
   ) => Promise<RunningServer & { readonly address: string; readonly port: number }>;
 }
 
+const COUNTS_STATEMENTS = ['shared_preload_libraries=pg_stat_statements'];
+
 const KINDS: Readonly<Record<Store, Kind>> = {
   postgresql: {
     variable: 'DATABASE_URL',
     folder: 'postgres',
     start: async (dataDir, port) => {
-      const server = await startPostgres({ dataDir, durable: false, port });
+      const server = await startPostgres({ dataDir, durable: false, port, settings: COUNTS_STATEMENTS });
       return { ...server, address: server.url };
     },
   },
