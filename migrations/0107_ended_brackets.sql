@@ -76,3 +76,6 @@ begin
   end loop;
 end
 $$;
+
+-- Otherwise each count of the last hour's fills reads all that were added since the last vacuum.
+alter index fills_booked_at set (autosummarize = on);

@@ -18,7 +18,8 @@ const CONDITIONS = {
   wakes: 'exists (select from group_wakes where due_at <= now())',
   commands: 'exists (select from group_commands)',
   liveGroups: `exists (select from order_groups where ${IS_LIVE})`,
-  brackets: 'exists (select from open_brackets) or exists (select from protection_gaps) or exists (select from corrected_accounts)',
+  brackets:
+    'exists (select from open_brackets) or exists (select from protection_gaps) or exists (select from corrected_accounts)',
   closeOuts: `exists (select from margin_levels where level = 'CLOSE_OUT') or exists (select from margin_levels where has_uncovered_orders)
     or exists (select from margin_levels where obstacle is not null) or exists (select from close_out_claims)`,
   closes: `exists (select from position_closes where ${IS_UNSETTLED})`,

@@ -25,11 +25,19 @@ export async function findMissingIndexes(database: Database, indexes: Indexes): 
  * Builds the missing indexes while their tables are in use. Only one caller may do so at a time.
  * @param waitMs limits each wait for an older transaction. No statement of the processes queues behind that wait.
  */
-export async function buildIndexes(client: Client, indexes: Indexes, waitMs: number, logger: Logger): Promise<void> {
+export async function buildIndexes(
+  client: Client,
+  indexes: Indexes,
+  waitMs: number,
+  logger: Logger,
+): Promise<void> {
   await client.query(`set lock_timeout = ${waitMs}`);
   for (const name of await findMissingIndexes(client, indexes)) {
     const notice = setTimeout(() => {
-      logger.info({ index: name }, 'an index is being built, or waits for an older transaction; trading goes on');
+      logger.info(
+        { index: name },
+        'an index is being built, or waits for an older transaction; trading goes on',
+      );
     }, NOTICE_AFTER_MS);
     try {
       // A build that was interrupted leaves an invalid index.

@@ -83,7 +83,9 @@ async function awaitTurn(client: Client, { lock }: MigrationPlan): Promise<numbe
   const tryLock = async () => (await client.query<{ pid: number }>(text, [lock])).rows[0]?.pid;
   const pid = await pollUntil(tryLock, { timeoutMs: GIVE_UP_AFTER_MS, intervalMs: WATCH_INTERVAL_MS });
   if (pid !== undefined) return pid;
-  throw new Error(`Another migration was still running after ${GIVE_UP_AFTER_MS / 1_000} s. Try again when it has ended.`);
+  throw new Error(
+    `Another migration was still running after ${GIVE_UP_AFTER_MS / 1_000} s. Try again when it has ended.`,
+  );
 }
 
 function createClient(plan: MigrationPlan, logger: Logger, options: ClientConfig = {}): Client {

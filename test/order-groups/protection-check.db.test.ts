@@ -143,6 +143,7 @@ describe('a bracket whose position the client has sold', () => {
   test.each([0, 30])('is no longer read beside a later purchase of %d, until a bust', async (bought) => {
     await (await open()).enter(OTO);
     const sale = await desk.trade('sale', -100);
+    await desk.rest();
     if (bought > 0) await desk.trade('purchase', bought);
     expect(await isListed()).toBe(false);
     await desk.amend(sale);

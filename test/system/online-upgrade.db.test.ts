@@ -3,7 +3,12 @@ import { join } from 'node:path';
 import { Client } from 'pg';
 import { findPendingMigrations, migrate, MIGRATIONS_DIRECTORY } from '../../src/db/migrations';
 import { silentLogger } from '../../src/platform/logger';
-import { countLockWaits, createEmptyDatabase, createTestDatabase, type TestDatabase } from '../support/test-database';
+import {
+  countLockWaits,
+  createEmptyDatabase,
+  createTestDatabase,
+  type TestDatabase,
+} from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 
 /** The tables that grow with trading, in Tekil's schema and in a journal. */
@@ -25,14 +30,22 @@ afterEach(async () => {
   await database.drop();
 });
 
-function migrationsIn(folder: string, from: string, before = '9999'): (readonly [file: string, text: string])[] {
+function migrationsIn(
+  folder: string,
+  from: string,
+  before = '9999',
+): (readonly [file: string, text: string])[] {
   return readdirSync(join(MIGRATIONS_DIRECTORY, folder))
     .filter((file) => file.endsWith('.sql') && file >= from && file < before)
     .map((file) => [file, readFileSync(join(MIGRATIONS_DIRECTORY, folder, file), 'utf8')]);
 }
 
 async function apply(...range: Parameters<typeof migrationsIn>): Promise<void> {
-  await client.query(migrationsIn(...range).map(([, text]) => text).join('\n'));
+  await client.query(
+    migrationsIn(...range)
+      .map(([, text]) => text)
+      .join('\n'),
+  );
 }
 
 /** Runs SQL, and returns the large tables that it has read from beginning to end. */
@@ -54,7 +67,8 @@ test.each([
   await setup(createEmptyDatabase);
   await apply(folder, '0000', first);
   // Put an index into LARGE_INDEXES, add a constraint as "not valid", and find the rows of an update by an index.
-  for (const [file, text] of migrationsIn(folder, first)) expect([file, await scannedBy(text)]).toEqual([file, []]);
+  for (const [file, text] of migrationsIn(folder, first))
+    expect([file, await scannedBy(text)]).toEqual([file, []]);
   for (const forbidden of [
     'create index on orders (side)',
     `alter table orders add check (side <> '')`,

@@ -47,6 +47,9 @@ const IS_LAST_STOP_CANCELLED = `(
   select is_cancelled_exit(o) from orders o
   where (o.account_id, o.group_id, o.group_role) = (g.account_id, g.group_id, 'stopLoss') order by ${ENDED_AT} desc nulls last limit 1)`;
 
+const IS_SETTLED_AND_FLAT = `case when l.settled_at > g.updated_at then
+  (select q.quantity = 0 from venue_quantities(g.account_id, g.symbol) q where q.venue = g.venue) is true else false end`;
+
 /**
  * The listed brackets that have a position by their own orders. One that isn't to have a stop is covered by its take profit, and has
  * left its position to the account once it has no open order.
@@ -60,7 +63,8 @@ const BRACKETS = `
          entered - exited as own, announced,
          greatest(entered - exited - announced - case when wants_stop then stops else greatest(stops, profits) end, 0) as lacking
   from (select distinct on (account_id, group_id) * from open_brackets order by account_id, group_id, id desc) l
-  cross join lateral (select * from order_groups where (account_id, group_id) = (l.account_id, l.group_id) offset 0) g
+  cross join lateral (
+    select * from order_groups g where (account_id, group_id) = (l.account_id, l.group_id) and not ${IS_SETTLED_AND_FLAT} offset 0) g
   left join instruments i on i.symbol = g.symbol, lateral (
     select least(sum(o.cumulative_quantity) filter (where o.group_role = 'entry'), (g.request ->> 'quantity')::numeric) as entered,
            coalesce(sum(o.cumulative_quantity) filter (where o.group_role <> 'entry'), 0) as exited,
@@ -181,8 +185,9 @@ const STILL_LISTED = `
     select *, min(accepted_at) filter (where wants_stop and lacking > 0) over (partition by ${POSITION}) as since from brackets) b
   where has_open_order or is_live and wants_stop
      or has_left and changed_at > least(since, now() - interval '10 min')
-     or cancel_requested_at is null and changed_at > now() - ${RETURNS_FOR}
-        and (settled_at < now() - $1::integer * interval '1 ms') is not true`;
+     or cancel_requested_at is null and changed_at > now() - ${RETURNS_FOR} and settled_at is null
+  union all
+  select id from open_brackets where settled_at >= now() - $1::integer * interval '1 ms'`;
 
 interface Reading {
   readonly positions: readonly (UncoveredPosition & Pick<GroupKey, 'accountId'>)[];
