@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createApiKey } from '../../src/db/operators/api-keys';
@@ -40,7 +41,12 @@ beforeAll(async () => {
   const system = await startSystem({
     services: ['quote-health'],
     symbols: { [TRADED]: 1.0845, [HELD]: 1.271 },
-    env: { SAMPLE_INTERVAL_MS: '2000', VENUE_CHECKS: 'main=1' },
+    env: {
+      SAMPLE_INTERVAL_MS: '2000',
+      VENUE_CHECKS: 'main=1',
+      TEMPORAL_SUBMISSION_ACCOUNTS: BUSY_ACCOUNT,
+      TEMPORAL_SUBMISSION_TASK_QUEUE: randomUUID(),
+    },
   });
   stops.push(() => system.stop());
   const { env, apiUrl, database } = system;
