@@ -90,6 +90,7 @@ create table audit_log (
   constraint audit_log_pkey PRIMARY KEY (number),
   constraint audit_log_id_key UNIQUE (id)
 );
+CREATE INDEX audit_log_action ON public.audit_log USING btree (action COLLATE "C", done_at);
 CREATE INDEX audit_log_done_at ON public.audit_log USING btree (done_at);
 CREATE INDEX audit_log_levels ON public.audit_log USING btree (number) WHERE (action = 'change margin level'::text);
 CREATE INDEX audit_log_margin_history ON public.audit_log USING btree (split_part(subject, ' '::text, 1), number) WHERE (action = ANY (ARRAY['change margin level'::text, 'close out'::text]));
@@ -235,6 +236,14 @@ CREATE INDEX content_trades_time ON public.content_trades USING btree (statement
 comment on table content_trades is 'The trades of statements that have no execution id';
 comment on column content_trades.ordinal is 'Counts the equal trades of one statement';
 comment on column content_trades.execution_id is 'Its id in statement_trades: that of its fill, or one made of content_key and ordinal';
+
+create table corrected_accounts (
+  id bigint not null generated always as identity,
+  account_id text not null,
+  since timestamp with time zone not null,
+  constraint corrected_accounts_pkey PRIMARY KEY (id)
+);
+comment on table corrected_accounts is 'The brackets that have ended since then go back into open_brackets. Triggers add rows';
 
 create table currency_pairs (
   symbol text not null,
@@ -397,10 +406,13 @@ create table fills (
 );
 CREATE INDEX fills_account_time ON public.fills USING btree (account_id, executed_at, source, execution_id);
 CREATE INDEX fills_before_split ON public.fills USING btree (account_id, symbol, counts_after) WHERE (counts_after IS NOT NULL);
-CREATE INDEX fills_booked_at ON public.fills USING brin (booked_at);
+CREATE INDEX fills_booked_at ON public.fills USING brin (booked_at) WITH (autosummarize='on');
 CREATE INDEX fills_order ON public.fills USING btree (account_id, client_order_id);
 CREATE INDEX fills_source_time ON public.fills USING btree (source, executed_at);
+CREATE INDEX fills_symbol ON public.fills USING btree (symbol COLLATE "C", executed_at);
 CREATE TRIGGER fills_forget_block AFTER DELETE OR UPDATE OF account_id, symbol, side, effective_quantity, effective_price, position_sequence, counts_after ON public.fills FOR EACH ROW EXECUTE FUNCTION forget_fill_block();
+CREATE TRIGGER fills_list_corrected AFTER UPDATE OF effective_quantity ON public.fills FOR EACH ROW WHEN ((new.effective_quantity <> old.effective_quantity)) EXECUTE FUNCTION list_corrected_account();
+CREATE TRIGGER fills_list_late AFTER INSERT ON public.fills FOR EACH ROW EXECUTE FUNCTION list_corrected_account('fill');
 CREATE TRIGGER fills_watch_amended AFTER UPDATE OF effective_quantity ON public.fills FOR EACH ROW WHEN ((new.effective_quantity <> old.effective_quantity)) EXECUTE FUNCTION watch_amended_fill();
 comment on table fills is 'All fills. fills_execution_unique still detects a duplicate after its dedup row was deleted';
 comment on column fills.quantity is 'As first reported; never changed';
@@ -769,6 +781,7 @@ CREATE INDEX money_entries_by_time ON public.money_entries USING btree (account_
 CREATE INDEX money_entries_commissions ON public.money_entries USING btree (occurred_at) INCLUDE (currency, amount) WHERE (source = 'tekil-commission'::text);
 CREATE INDEX money_entries_stream ON public.money_entries USING btree (account_id, number) WHERE (number > 0);
 CREATE INDEX money_entries_unnumbered ON public.money_entries USING btree (recorded_at, sequence) WHERE (number = 0);
+CREATE TRIGGER money_entries_list_corrected AFTER INSERT ON public.money_entries FOR EACH ROW WHEN (((new.kind = 'FEE'::text) AND (new.amount > (0)::numeric) AND (new.source IS DISTINCT FROM 'tekil-commission'::text))) EXECUTE FUNCTION list_corrected_account();
 comment on table money_entries is 'Each change of a balance, with its cause. Only the number of a row is ever updated';
 comment on column money_entries.sequence is 'Counts from 1 within a balance, without gaps';
 comment on column money_entries.balance is 'The balance after this entry';
@@ -883,9 +896,11 @@ create table open_brackets (
   id bigint not null generated always as identity,
   account_id text not null,
   group_id text not null,
+  settled_at timestamp with time zone,
   constraint open_brackets_pkey PRIMARY KEY (id)
 );
 comment on table open_brackets is 'Brackets that may have a position. Triggers add rows, and only the check of stops deletes them';
+comment on column open_brackets.settled_at is 'When the check found that only a correction can give the ended bracket a position again';
 
 create table operator_actions (
   id bigint not null generated always as identity,
@@ -997,6 +1012,8 @@ CREATE INDEX order_groups_left ON public.order_groups USING btree (updated_at) W
 CREATE INDEX order_groups_left_of_position ON public.order_groups USING btree (account_id, symbol, updated_at) WHERE ((status = ANY (ARRAY['DONE'::text, 'CANCELLED'::text])) AND (((progress ->> 'openQuantity'::text) <> '0'::text) OR ((progress #>> '{state,released}'::text[]) <> '0'::text)));
 CREATE INDEX order_groups_live ON public.order_groups USING btree (account_id, symbol) WHERE (status = ANY (ARRAY['WAITING'::text, 'OPEN'::text]));
 CREATE INDEX order_groups_only_exits ON public.order_groups USING btree (account_id, symbol, accepted_at) WHERE ((request ?| '{stopLoss,takeProfit}'::text[]) AND (NOT (request ? 'entry'::text)));
+CREATE INDEX order_groups_rare_status ON public.order_groups USING btree (status, id) WHERE (status = ANY (ARRAY['CANCELLED'::text, 'REJECTED'::text, 'EXPIRED'::text, 'REFUSED'::text]));
+CREATE INDEX order_groups_symbol ON public.order_groups USING btree (symbol COLLATE "C", id);
 CREATE INDEX order_groups_without_entry ON public.order_groups USING btree (account_id, symbol, accepted_at) WHERE (NOT (request ?| '{entry,twap}'::text[]));
 CREATE TRIGGER order_groups_list_open_bracket AFTER INSERT ON public.order_groups FOR EACH ROW WHEN ((new.request ?| '{stopLoss,takeProfit}'::text[])) EXECUTE FUNCTION list_open_bracket();
 comment on table order_groups is 'Brackets and TWAPs, each with its latest plan. Rows are never deleted';
@@ -1142,15 +1159,20 @@ create table orders (
   constraint orders_symbol_check CHECK (((length(symbol) >= 1) AND (length(symbol) <= 32))),
   constraint orders_time_in_force_check CHECK ((time_in_force = ANY (ARRAY['gtc'::text, 'day'::text, 'ioc'::text, 'fok'::text, 'gtd'::text])))
 );
+CREATE INDEX orders_accepted_at ON public.orders USING btree (accepted_at) INCLUDE (id);
 CREATE INDEX orders_account_id_id ON public.orders USING btree (account_id, id DESC);
 CREATE INDEX orders_account_status ON public.orders USING btree (account_id, status, id DESC);
 CREATE INDEX orders_attention ON public.orders USING btree (id DESC) WHERE (attention IS NOT NULL);
 CREATE INDEX orders_close_outs ON public.orders USING btree (account_id, id DESC) WHERE closes_out;
+CREATE INDEX orders_ended ON public.orders USING btree (account_id, updated_at, accepted_at) WHERE (status = ANY (ARRAY['FILLED'::text, 'REJECTED'::text, 'CANCELLED'::text, 'EXPIRED'::text]));
 CREATE INDEX orders_expiry ON public.orders USING btree (expire_at) WHERE ((expire_at IS NOT NULL) AND (cancel_requested_at IS NULL) AND (status = ANY (ARRAY['PENDING_NEW'::text, 'NEW'::text, 'UNACKNOWLEDGED'::text, 'PARTIALLY_FILLED'::text])));
 CREATE INDEX orders_group ON public.orders USING btree (account_id, group_id) WHERE (group_id IS NOT NULL);
 CREATE INDEX orders_missing_fills ON public.orders USING btree (account_id) WHERE (missing_quantity IS NOT NULL);
 CREATE INDEX orders_open ON public.orders USING btree (account_id, client_order_id) WHERE (status = ANY (ARRAY['PENDING_NEW'::text, 'NEW'::text, 'UNACKNOWLEDGED'::text, 'PARTIALLY_FILLED'::text]));
+CREATE INDEX orders_rare_status ON public.orders USING btree (status, id) WHERE (status = ANY (ARRAY['REJECTED'::text, 'EXPIRED'::text, 'REFUSED'::text]));
+CREATE INDEX orders_refusal_code ON public.orders USING btree (refusal_code, id) WHERE (refusal_code IS NOT NULL);
 CREATE INDEX orders_spelling ON public.orders USING btree (translate(lower((account_id COLLATE "C")), '_-'::text, ''::text)) WHERE ((status = ANY (ARRAY['PENDING_NEW'::text, 'NEW'::text, 'UNACKNOWLEDGED'::text, 'PARTIALLY_FILLED'::text])) AND (translate(lower((account_id COLLATE "C")), '_-'::text, ''::text) <> ''::text));
+CREATE INDEX orders_symbol ON public.orders USING btree (symbol COLLATE "C", id);
 CREATE INDEX orders_unacknowledged ON public.orders USING btree (updated_at) WHERE (status = 'UNACKNOWLEDGED'::text);
 CREATE INDEX orders_waiting ON public.orders USING btree (updated_at) WHERE ((status = ANY (ARRAY['PENDING_NEW'::text, 'UNACKNOWLEDGED'::text])) OR ((status = ANY (ARRAY['NEW'::text, 'PARTIALLY_FILLED'::text])) AND ((cancel_requested_at IS NOT NULL) OR ((stop_price IS NULL) AND ((order_type = 'market'::text) OR (time_in_force = ANY (ARRAY['ioc'::text, 'fok'::text])))))));
 CREATE INDEX orders_without_total ON public.orders USING btree (account_id, updated_at) WHERE ((status = ANY (ARRAY['CANCELLED'::text, 'EXPIRED'::text])) AND (NOT (venue_reports ? 'filledQuantity'::text)));
@@ -1347,6 +1369,7 @@ create table position_adjustments (
 CREATE INDEX position_adjustments_place ON public.position_adjustments USING btree (account_id, symbol, position_sequence, effective_at, number);
 CREATE INDEX position_adjustments_splits ON public.position_adjustments USING btree (account_id, symbol, effective_at, number) WHERE (new_units IS NOT NULL);
 CREATE TRIGGER position_adjustments_forget_block AFTER INSERT ON public.position_adjustments FOR EACH ROW EXECUTE FUNCTION forget_adjusted_block();
+CREATE TRIGGER position_adjustments_list_corrected AFTER INSERT ON public.position_adjustments FOR EACH ROW EXECUTE FUNCTION list_corrected_account();
 comment on table position_adjustments is 'The steps of booked adjustments, each with its place among the fills. Those of a renaming and the rest of a split change with earlier trades';
 comment on column position_adjustments.position_sequence is 'The fill that it follows; 0: it comes before the first fill';
 comment on column position_adjustments.quantity is 'Added to the position';
