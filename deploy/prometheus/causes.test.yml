@@ -267,23 +267,9 @@ tests:
   - name: TemporalLimitsRequests fires if requests are refused
     interval: 15s
     input_series:
-      - series: 'temporal_request_failure_total{status_code="RESOURCE_EXHAUSTED"}'
+      - series: 'tekil_temporal_calls_total{outcome="limited"}'
         values: '0+10x8'
-      - series: 'temporal_request_total'
-        values: '0+20x8'
-    promql_expr_test:
-      - expr: ALERTS{alertname="TemporalLimitsRequests", alertstate="firing"}
-        eval_time: 75s
-        exp_samples:
-          - labels: 'ALERTS{alertname="TemporalLimitsRequests", alertstate="firing", severity="page"}'
-            value: 1
-
-  - name: TemporalLimitsRequests fires if polls are refused
-    interval: 15s
-    input_series:
-      - series: 'temporal_long_request_failure_total{status_code="RESOURCE_EXHAUSTED"}'
-        values: '0+10x8'
-      - series: 'temporal_long_request_total'
+      - series: 'tekil_temporal_calls_total{outcome="other"}'
         values: '0+20x8'
     promql_expr_test:
       - expr: ALERTS{alertname="TemporalLimitsRequests", alertstate="firing"}
@@ -295,9 +281,9 @@ tests:
   - name: TemporalLimitsRequests is quiet about a few refusals
     interval: 15s
     input_series:
-      - series: 'temporal_request_failure_total{status_code="RESOURCE_EXHAUSTED"}'
+      - series: 'tekil_temporal_calls_total{outcome="limited"}'
         values: '0+1x8'
-      - series: 'temporal_request_total'
+      - series: 'tekil_temporal_calls_total{outcome="other"}'
         values: '0+200x8'
     promql_expr_test:
       - expr: ALERTS{alertname="TemporalLimitsRequests", alertstate="firing"}

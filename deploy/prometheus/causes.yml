@@ -90,17 +90,14 @@ groups:
           runbook: docs/operations.md#temporal-is-down-or-limits-requests
 
       - alert: TemporalLimitsRequests
-        # Temporal refuses the workers' polls first, which the SDK counts as long requests.
         expr: |
-          sum by (installation) (rate(temporal_request_failure_total{status_code="RESOURCE_EXHAUSTED"}[1m]))
-            / sum by (installation) (rate(temporal_request_total[1m])) > 0.2
-          or sum by (installation) (rate(temporal_long_request_failure_total{status_code="RESOURCE_EXHAUSTED"}[1m]))
-            / sum by (installation) (rate(temporal_long_request_total[1m])) > 0.2
+          sum by (installation) (rate(tekil_temporal_calls_total{outcome="limited"}[1m]))
+            / sum by (installation) (rate(tekil_temporal_calls_total[1m])) > 0.2
         for: 1m
         keep_firing_for: 2m
         labels: { severity: page }
         annotations:
-          summary: 'The rate limit of Temporal refuses {{ $value | humanizePercentage }} of the requests of workers'
+          summary: 'The rate limit of Temporal refuses {{ $value | humanizePercentage }} of the requests'
           action: Raise the limit of the namespace, or stop whatever else uses it up.
           runbook: docs/operations.md#temporal-is-down-or-limits-requests
 

@@ -301,6 +301,7 @@ const METRICS = {
 
   // The log
   logLinesDropped: tallied('tekil_log_lines_dropped_total', 'Lines that could not be written to the log'),
+  temporalCalls: counter('tekil_temporal_calls_total', 'Attempts to call Temporal', 'outcome'),
 
   // Activities
   activityRetries: counter(

@@ -34,7 +34,7 @@ export async function runConsole(): Promise<void> {
     const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil console', {
       size: CONNECTIONS,
     });
-    const temporal = await connectClient(temporalServer(config), logger);
+    const temporal = await connectClient(temporalServer(config), logger, { metrics });
     lifecycle.started('temporal connection', () => temporal.close());
     const stores = storesOf(config, 'tekil-books', { pool, temporal: temporal.client, logger });
     const books = await startBooksGuard(lifecycle, stores);

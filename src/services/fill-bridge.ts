@@ -52,7 +52,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
     const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil fill-bridge', {
       readsByKey: true,
     });
-    const temporal = await connectClient(temporalServer(config), logger);
+    const temporal = await connectClient(temporalServer(config), logger, { metrics });
     lifecycle.started('temporal connection', () => temporal.close());
     const delivery = watchDeliveries(
       lifecycle,

@@ -11,6 +11,7 @@ import {
 import type { DataConverter, PayloadCodec } from '@temporalio/common';
 import { SERVER_WAIT_MS } from '../platform/lifecycle';
 import type { Logger } from '../platform/logger';
+import type { Metrics } from '../platform/metrics';
 import { pollUntil } from '../platform/repeat';
 import { TemporalUnavailableError } from './interfaces';
 
@@ -40,26 +41,40 @@ export interface TemporalClient {
   readonly close: () => Promise<void>;
 }
 
-const retry = makeGrpcRetryInterceptor(defaultGrpcRetryOptions());
+type Interceptor = ReturnType<typeof makeGrpcRetryInterceptor>;
+type Call = ReturnType<Parameters<Interceptor>[1]>;
 
-type Call = ReturnType<Parameters<typeof retry>[1]>;
+/** Makes the SDK's retries, and counts each attempt. The SDK's own metrics miss the refusals of a rate limit. */
+function countedRetries(metrics: Metrics | undefined): Interceptor {
+  const defaults = defaultGrpcRetryOptions();
+  return makeGrpcRetryInterceptor({
+    ...defaults,
+    retryableDecider: (attempt, status) => {
+      const isLimited = UNAVAILABLE_CODES[status.code] === 'RESOURCE_EXHAUSTED';
+      metrics?.temporalCalls.inc({ outcome: isLimited ? 'limited' : 'other' });
+      return defaults.retryableDecider(attempt, status);
+    },
+  });
+}
 
 /**
  * Repeats calls as the SDK does. Its timer would throw an uncaught error if the connection was closed during the pause, as when a
  * command gives up while other calls are under way. Such a call is cancelled instead.
  */
-const retryWhileOpen: typeof retry = (options, nextCall) => {
-  let call: Call | undefined;
-  return retry(options, (same) => {
-    try {
-      call = nextCall(same);
-      return call;
-    } catch (error) {
-      if (call === undefined) throw error;
-      return cancelledCall(String(error));
-    }
-  });
-};
+function retryWhileOpen(retry: Interceptor): Interceptor {
+  return (options, nextCall) => {
+    let call: Call | undefined;
+    return retry(options, (same) => {
+      try {
+        call = nextCall(same);
+        return call;
+      } catch (error) {
+        if (call === undefined) throw error;
+        return cancelledCall(String(error));
+      }
+    });
+  };
+}
 
 const GRPC_CANCELLED = 1;
 
@@ -82,13 +97,13 @@ function cancelledCall(details: string): Call {
 export async function connectClient(
   target: TemporalServer,
   logger: Logger,
-  timeoutMs?: number,
+  { timeoutMs, metrics }: { readonly timeoutMs?: number; readonly metrics?: Metrics } = {},
 ): Promise<TemporalClient> {
   const connect = async (): Promise<Connection> => {
     const attempt = Connection.lazy({
       ...serverOptions(target),
       connectTimeout: RETRY_INTERVAL_MS * 4,
-      interceptors: [retryWhileOpen],
+      interceptors: [retryWhileOpen(countedRetries(metrics))],
       channelArgs: {
         'grpc.keepalive_time_ms': KEEP_ALIVE.intervalMs,
         'grpc.keepalive_timeout_ms': KEEP_ALIVE.timeoutMs,

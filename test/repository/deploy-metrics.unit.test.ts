@@ -12,13 +12,8 @@ const FOREIGN: Readonly<Record<string, readonly string[]>> = {
   ALERTS: ['alertname', 'alertstate', 'severity'],
   // From the Temporal SDK. test/system/worker-metrics.workflow.test.ts reads them from a real worker.
   temporal_workflow_task_execution_failed_total: ['workflow_type', 'failure_reason'],
-  temporal_request_total: [],
-  temporal_long_request_total: [],
   temporal_workflow_task_schedule_to_start_latency_seconds_bucket: ['le'],
   temporal_worker_task_slots_available: ['worker_type'],
-  // The SDK has these only after Temporal has refused a request.
-  temporal_request_failure_total: ['status_code'],
-  temporal_long_request_failure_total: ['status_code'],
 };
 
 interface Declared {

@@ -110,8 +110,6 @@ describe('the metrics of a worker', () => {
     const served = await (await fetch(`http://${HOST}:${port}/metrics`)).text();
     await handle.terminate();
     await stop();
-    expect(served).toContain('temporal_request_total{');
-    expect(served).toContain('temporal_long_request_total{');
     expect(served).toContain('temporal_workflow_task_schedule_to_start_latency_seconds_bucket{');
     expect(served).toMatch(/^temporal_worker_task_slots_available\{.*\bworker_type=/m);
     // The alert groups by these labels.

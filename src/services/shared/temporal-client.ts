@@ -18,7 +18,7 @@ export async function withTemporal<T>(
   work: (client: Client) => Promise<T>,
 ): Promise<T> {
   await guardCommand(settings, settings.databaseUrl);
-  const temporal = await connectClient(temporalServer(settings), logger, CONNECT_TIMEOUT_MS);
+  const temporal = await connectClient(temporalServer(settings), logger, { timeoutMs: CONNECT_TIMEOUT_MS });
   try {
     return await work(temporal.client);
   } finally {
