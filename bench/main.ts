@@ -17,6 +17,7 @@ import { startEmptyOrders } from './support/empty-lives';
 import { startFixRig } from './support/fix-rig';
 import { measureHalts } from './support/halts';
 import { measureIdle } from './support/idle';
+import { measureProcesses, PROCESS_DEFAULTS, type ProcessOptions } from './support/many-processes';
 import { heading, load, percentile, runBenchmark, table } from './support/measurements';
 import { measureNetwork, NETWORK, type NetworkOptions } from './support/network';
 import { measureNight, measureNights, NIGHT_FEED } from './support/nights';
@@ -36,7 +37,7 @@ import { printStatements } from './support/statement-counts';
 import { measureValuation } from './support/valuation';
 
 /** Measures Tekil beside another build, other engines and minimal programs. Tables go to standard output, single rounds to standard error. */
-interface Options extends BadDayOptions, NetworkOptions {
+interface Options extends BadDayOptions, NetworkOptions, ProcessOptions {
   readonly against?: string;
   readonly balances?: true;
   readonly set?: readonly string[];
@@ -125,6 +126,8 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
   night: ({ tekil }) => measureNight(tekil),
 };
 
+/** Parts that start their own servers. */
+const SEPARATE = ['aged', 'idle', 'checks', 'processes'];
 /** Names that stand for several parts. */
 const SETS: Readonly<Record<string, readonly string[]>> = {
   busy: ['filled', 'cancel-all-beside', 'expiry', 'cancel', 'replacements', 'fill-all'],
@@ -259,15 +262,7 @@ function positiveNumber(text: string): number {
 const command = new Command('npm run bench --')
   .addArgument(
     new Argument('[parts...]', 'what to measure')
-      .choices([
-        ...Object.keys(PARTS),
-        ...BAD_DAY,
-        ...NETWORK,
-        ...Object.keys(SETS),
-        'aged',
-        'idle',
-        'checks',
-      ])
+      .choices([...Object.keys(PARTS), ...BAD_DAY, ...NETWORK, ...Object.keys(SETS), ...SEPARATE])
       .default(['filled', 'latency', 'overload', 'quiet', 'new']),
   )
   .addOption(againstOption())
@@ -297,6 +292,7 @@ const command = new Command('npm run bench --')
     positiveNumber,
     200,
   )
+  .option('--processes <number>', 'of each program in the part "processes"', positiveNumber, 8)
   .option('--fills <number>', 'resting orders in "busy-position"', positiveNumber, 400)
   .option('--streams <number>', 'readers in the part "price-streams", up to 1000', positiveNumber, 1_000)
   .option('--no-idle-minute', 'after a gap, do not wait for a minute to see the machine idle')
@@ -306,6 +302,7 @@ const command = new Command('npm run bench --')
 "aged" counts buffers with no history, a month and a year. Its defaults are --orders 300000 --seconds 30.
 "retail" compares plain orders with those of margin accounts that pay a commission.
 "checks" fills orders beside resting ones, with and without checks. Its defaults are --orders 2000 --rounds 4 --warm-up 300.
+"processes" measures an idle second with one and with many of each program. Its defaults are --rounds 2 --seconds 15 --warm-up 100.
 "busy" measures cancels, replacements and fills of many orders. "bursts" runs these parts:
   plain-speed  filled orders and cancel-all, only with --against
   gap          resting orders fill in one batch, then the entries of brackets, then their take profits
@@ -327,10 +324,11 @@ const command = new Command('npm run bench --')
 const parts = (command.processedArgs as [string[]])[0].flatMap((part) => SETS[part] ?? [part]);
 const { against, profile, set = [] } = command.opts<Options>();
 if (process.platform !== 'linux') command.error('this benchmark reads /proc, so it needs Linux');
-for (const part of ['aged', 'idle', 'price-streams', 'checks'])
+for (const part of [...SEPARATE, 'price-streams'])
   if (parts.includes(part) && parts.length > 1) command.error(`run "${part}" without other parts`);
 if (parts.includes('aged')) useDefaults(AGED_DEFAULTS);
 if (parts.includes('checks')) useDefaults(CHECK_DEFAULTS);
+if (parts.includes('processes')) useDefaults(PROCESS_DEFAULTS);
 const feed = {
   ...(parts.includes('night') && NIGHT_FEED),
   ...(parts.includes('price-streams') && STREAM_FEED),
@@ -359,29 +357,22 @@ function useDefaults(defaults: Partial<Options>): void {
 runBenchmark(async (defer) => {
   const options = command.opts<Options>();
   if (parts.includes('idle')) return measureIdle(defer, roots, options);
-
-  const env = {
-    ...SETTINGS,
-    ...feed,
-    ...limits,
-    ...(parseEnv(set.join('\n')) as Env),
-  };
-  if (isNetwork) {
-    console.log(headline);
-    return measureNetwork(defer, parts, roots, { ...options, env });
-  }
-  if (parts.includes('checks')) {
-    console.log(headline);
-    return measureChecks(defer, { ...options, env });
-  }
+  const env = { ...SETTINGS, ...feed, ...limits, ...(parseEnv(set.join('\n')) as Env) };
+  console.log(headline);
   if (parts.includes('aged')) return measureAged(defer, roots, { ...options, env });
+  if (isNetwork) return measureNetwork(defer, parts, roots, { ...options, env });
+  if (parts.includes('checks')) return measureChecks(defer, { ...options, env });
+  if (parts.includes('processes')) return measureProcesses(roots, env, options);
+  return measureParts(defer, options, env);
+});
+
+async function measureParts(defer: Defer, options: Options, env: Env): Promise<void> {
   if (parts.includes('engines')) await installPeers();
   const servers = await startServers(defer, parts.includes('statements'));
   const tekil = await startRig(defer, servers, { env, profiles: profile });
   const builds: [Rig, ...Rig[]] = [tekil];
   if (against !== undefined) builds.push(await startRig(defer, servers, { id: 'other', root: against, env }));
   for (const rig of builds) await warm(options, await filledOrders(rig));
-  console.log(headline);
   const bench = { ...options, defer, env, servers, tekil, builds, rates: new Map<Rig, number>() };
   for (const [name, measure] of Object.entries(PARTS)) if (parts.includes(name)) await measure(bench);
   if (isBadDay) await measureBadDay(parts, builds, options);
@@ -390,4 +381,4 @@ runBenchmark(async (defer) => {
     ...[...services.values()].map(({ peakMemoryMb }) => String(peakMemoryMb())),
   ]);
   console.log(`\n${table(['MiB at most', ...tekil.services.keys()], memory)}`);
-});
+}

@@ -16,7 +16,7 @@ const POLL_INTERVAL_MS = 100;
 
 export interface RetailClients {
   /** Resolves with the answer. The number selects the account, and may be above their count. */
-  readonly submit: (number: number) => Promise<OrderKey>;
+  readonly submit: (number: number, apiUrl?: string) => Promise<OrderKey>;
   readonly waitForFills: (orders: readonly OrderKey[], intervalMs?: number) => Promise<void>;
 }
 
@@ -50,9 +50,9 @@ export async function openRetailClients(rig: Rig, count: number): Promise<Retail
   }
   await waitForPrice(rig);
   return {
-    submit: async (number) => {
+    submit: async (number, apiUrl = rig.apiUrl) => {
       const body = anOrderBody(RETAIL_TERMS);
-      await postOrder(`${rig.apiUrl}/v1/orders`, keys[number % count] ?? '', body);
+      await postOrder(`${apiUrl}/v1/orders`, keys[number % count] ?? '', body);
       return { accountId: accountOf(number), clientOrderId: body.clientOrderId };
     },
     waitForFills: (orders, intervalMs = POLL_INTERVAL_MS) => waitForFills(rig, orders, intervalMs),

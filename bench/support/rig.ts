@@ -32,7 +32,11 @@ export interface Servers {
 }
 
 /** @param countsStatements loads pg_stat_statements, which takes some processor time */
-export async function startServers(defer: Defer, countsStatements = false): Promise<Servers> {
+export async function startServers(
+  defer: Defer,
+  countsStatements = false,
+  postgresSettings: readonly string[] = [],
+): Promise<Servers> {
   await provideAll([temporalServerPrograms], { say: console.error });
   const dataDir = mkdtempSync(join(tmpdir(), 'tekil-bench-'));
   defer(() => {
@@ -41,7 +45,11 @@ export async function startServers(defer: Defer, countsStatements = false): Prom
   const settings = countsStatements
     ? ['shared_preload_libraries=pg_stat_statements', 'pg_stat_statements.track_planning=on']
     : [];
-  const postgres = await startPostgres({ dataDir, durable: true, settings });
+  const postgres = await startPostgres({
+    dataDir,
+    durable: true,
+    settings: [...settings, ...postgresSettings],
+  });
   defer(postgres.stop);
   const temporal = await (await prepareTemporalOnPostgres(postgres.url, dataDir))();
   defer(temporal.stop);
