@@ -16,10 +16,15 @@ export interface PoolOptions {
   readonly readsByKey?: boolean;
   /** Keeps some connections open while nothing happens, and runs `CHECK_CONNECTION` on each connection at this interval. */
   readonly checkIntervalMs?: number;
+  /** The number of those connections; `KEPT_CONNECTIONS` by default. */
+  readonly kept?: number;
+  /** The others are closed when they were unused for this long; `IDLE_MS` by default. */
+  readonly idleMs?: number;
 }
 
 /** A new connection costs an order more time than all its statements, because PostgreSQL has to parse and plan them again. */
 const KEPT_CONNECTIONS = 4;
+const IDLE_MS = 10_000;
 export const CONNECTION_CHECK_INTERVAL_MS = 4_000;
 
 /**
@@ -53,17 +58,23 @@ export const REFRESH_PLANS = `
     end if;
   end $$`;
 
-/** Fails on a server that has become a standby. */
-const CHECK_CONNECTION = `
-  do $$ begin if current_setting('transaction_read_only')::boolean then raise read_only_sql_transaction; end if; end $$;
-  ${REFRESH_PLANS}`;
+/** `REFRESH_PLANS` reads the size of each table, so it waits until the whole database has got this many rows. */
+const ROWS_BETWEEN_REFRESHES = FEW_ROWS / 5;
+
+const CHECK_CONNECTION = {
+  name: 'check-connection',
+  text: `
+    select current_setting('transaction_read_only')::boolean as "isReadOnly", pg_stat_get_db_tuples_inserted(oid)::float8 as "inserted"
+    from pg_database where datname = current_database()`,
+};
 
 /** Creates a pool that limits every wait: for a connection, a lock and a statement. */
 export function createPool(options: PoolOptions, logger: Logger): Pool {
   const pool = new Pool({
     connectionString: options.connectionString,
     max: options.size,
-    min: options.checkIntervalMs === undefined ? 0 : KEPT_CONNECTIONS,
+    min: options.checkIntervalMs === undefined ? 0 : (options.kept ?? KEPT_CONNECTIONS),
+    idleTimeoutMillis: options.idleMs ?? IDLE_MS,
     connectionTimeoutMillis: options.connectTimeoutMs,
     // Longer than the server's own timeout, which has the better error message. Needed if the server stops answering.
     query_timeout: options.statementTimeoutMs + 1_000,
@@ -91,8 +102,36 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
       logger.debug({ err: error }, 'a database connection failed');
     });
   });
-  if (options.checkIntervalMs !== undefined) checkConnections(pool, options.checkIntervalMs, logger);
+  if (options.checkIntervalMs !== undefined) {
+    preferOldest(pool);
+    checkConnections(pool, options.checkIntervalMs, logger);
+  }
   return pool;
+}
+
+/** Members of pg's pool that aren't public. */
+interface PoolInternals {
+  /** The oldest comes first. */
+  readonly _clients: readonly PoolClient[];
+  /** The last is used next. */
+  readonly _idle: { readonly client: PoolClient; readonly timeoutId?: NodeJS.Timeout }[];
+}
+
+/**
+ * Makes a pool use and keep its oldest connections, which have the plans. pg prefers the one that was released last, so a new one that
+ * has run a single statement of a task would replace them.
+ */
+function preferOldest(pool: Pool): void {
+  const arrange = (): void => {
+    const { _clients: clients, _idle: idle } = pool as unknown as PoolInternals;
+    idle.sort((a, b) => clients.indexOf(b.client) - clients.indexOf(a.client));
+    const kept = clients.slice(0, pool.options.min);
+    for (const { client, timeoutId } of idle) if (kept.includes(client)) clearTimeout(timeoutId);
+  };
+  // The connection is only listed after this event.
+  pool.on('release', () => {
+    queueMicrotask(arrange);
+  });
 }
 
 /**
@@ -101,31 +140,48 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
  */
 function checkConnections(pool: Pool, intervalMs: number, logger: Logger): void {
   const idle = new WeakSet<PoolClient>();
-  const due = new WeakSet<PoolClient>();
-  const schedule = (connection: PoolClient): void => {
-    setTimeout(() => {
-      if (idle.has(connection)) void check(connection);
-      else due.add(connection);
-    }, intervalMs).unref();
-  };
-  const check = async (connection: PoolClient): Promise<void> => {
-    try {
-      await connection.query(CHECK_CONNECTION);
-      schedule(connection);
-    } catch (error) {
+  const due = new WeakMap<PoolClient, () => Promise<void>>();
+  const whenIdle = (connection: PoolClient, step: () => Promise<void>): void => {
+    if (!idle.has(connection)) {
+      due.set(connection, step);
+      return;
+    }
+    due.delete(connection);
+    step().catch((error: unknown) => {
       logger.debug({ err: error }, 'the check of a database connection failed');
       // The pool then removes it, like any idle connection that breaks.
       if (idle.has(connection)) connection.connection.stream.destroy();
-      else due.add(connection);
-    }
+      else due.set(connection, step);
+    });
   };
-  pool.on('connect', schedule);
+  pool.on('connect', (connection) => {
+    let insertedAtRefresh = -Infinity;
+    const schedule = (): void => {
+      setTimeout(whenIdle, intervalMs, connection, check).unref();
+    };
+    const refresh = async (): Promise<void> => {
+      await connection.query(REFRESH_PLANS);
+      schedule();
+    };
+    const check = async (): Promise<void> => {
+      const [row] = (await connection.query<{ isReadOnly: boolean; inserted: number }>(CHECK_CONNECTION))
+        .rows;
+      if (row?.isReadOnly !== false) throw new Error('the database is read-only');
+      // The number falls with a reset of the statistics.
+      if (Math.abs(row.inserted - insertedAtRefresh) >= ROWS_BETWEEN_REFRESHES) {
+        insertedAtRefresh = row.inserted;
+        whenIdle(connection, refresh);
+      } else schedule();
+    };
+    schedule();
+  });
   pool.on('acquire', (connection) => idle.delete(connection));
   pool.on('remove', (connection) => idle.delete(connection));
   pool.on('release', (isBroken: unknown, connection) => {
     if (isBroken) return;
     idle.add(connection);
-    if (due.delete(connection)) void check(connection);
+    const step = due.get(connection);
+    if (step !== undefined) whenIdle(connection, step);
   });
 }
 

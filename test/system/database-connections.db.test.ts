@@ -218,6 +218,17 @@ describe('a pool that checks its connections', () => {
     expect(opened).toEqual(expect.arrayContaining(await onEach(4)));
   });
 
+  test('uses and keeps the oldest, although a newer one was released last', async () => {
+    Object.assign(pool.options, { min: 1, idleTimeoutMillis: 200 });
+    const oldest = await onEach(1);
+    const connections = [await pool.connect(), await pool.connect()];
+    for (const connection of connections) connection.release();
+    await waitFor('one to be closed', () => pool.totalCount === 1);
+    expect(await onEach(1)).toEqual(oldest);
+    for (const connection of [await pool.connect(), await pool.connect()]) connection.release();
+    expect(await onEach(1)).toEqual(oldest);
+  });
+
   test('closes those that lead to a standby', async () => {
     await onEach(3, 'set default_transaction_read_only = on');
     await waitFor('all to be closed', () => pool.totalCount === 0);
@@ -234,13 +245,18 @@ describe('a pool that checks its connections', () => {
   });
 
   test('leaves a transaction alone, and checks its connection afterwards', async () => {
-    const isChecked = {
-      text: `select current_setting('tekil.planned_for', true) <> '' as "isChecked"`,
-    };
-    const during = await inTransaction(pool, async (connection) => {
-      await connection.query('set transaction read only; reset tekil.planned_for; select pg_sleep(0.2)');
-      return firstRow(connection, isChecked);
+    const text = `
+      select coalesce(sum(generic_plans + custom_plans), 0)::integer as "checks" from pg_prepared_statements
+      where name = 'check-connection'`;
+    const [before, during] = await inTransaction(pool, async (connection) => {
+      const first = await firstRow<{ checks: number }>(connection, { text });
+      await connection.query('set transaction read only; select pg_sleep(0.2)');
+      return [first!, await firstRow(connection, { text })] as const;
     });
-    expect([during, await firstRow(pool, isChecked)]).toEqual([{ isChecked: false }, { isChecked: true }]);
+    expect(during).toEqual(before);
+    await waitFor(
+      'a check',
+      async () => (await firstRow<typeof before>(pool, { text }))!.checks > before.checks,
+    );
   });
 });
