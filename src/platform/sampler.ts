@@ -12,6 +12,9 @@ export interface Sample {
   readonly forget: () => void;
 }
 
+/** Wraps one round of all samples, and returns the pause after it. It must not reject. */
+export type SamplerRound = (takeAll: () => Promise<void>) => Promise<number>;
+
 /** The gauges of a failing sample are removed after this many intervals. A single failure leaves no gap in a graph. */
 const MAX_AGE_INTERVALS = 4;
 
@@ -24,11 +27,16 @@ export function startSampler(
   intervalMs: number,
   metrics: Metrics,
   logger: Logger,
+  round: SamplerRound = (takeAll) => takeAll().then(() => intervalMs),
 ): Repetition {
   const takers = samples.map((sample) => track(sample, intervalMs * MAX_AGE_INTERVALS, metrics, logger));
-  return repeat(async (signal) => {
-    for (const take of takers) if (!signal.aborted) await take();
-  }, intervalMs);
+  let pauseMs = intervalMs;
+  const takeRound = async (signal: AbortSignal): Promise<void> => {
+    pauseMs = await round(async () => {
+      for (const take of takers) if (!signal.aborted) await take();
+    });
+  };
+  return repeat(takeRound, () => pauseMs);
 }
 
 /** Returns a function that takes the sample and updates the sampler's metrics. It never rejects. */

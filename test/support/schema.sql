@@ -760,6 +760,17 @@ comment on column mass_cancels.repeat_at is 'When the next round asks again for 
 comment on column mass_cancels.sweep_at is 'When a process looks for open orders again';
 comment on column mass_cancels.withdrawn_by is 'The operator who has ended the request before its orders had ended';
 
+create table measurements (
+  release text not null,
+  taken_by uuid not null,
+  taken_at timestamp with time zone not null,
+  samples json not null,
+  constraint measurements_pkey PRIMARY KEY (release)
+);
+comment on table measurements is 'A cache of the latest gauges that describe the whole installation';
+comment on column measurements.release is 'The version of Tekil, because each has its own gauges';
+comment on column measurements.taken_by is 'A random id of the process';
+
 create table money_entries (
   account_id text not null,
   currency text not null,

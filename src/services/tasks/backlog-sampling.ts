@@ -30,6 +30,7 @@ import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { startSampler, type Sample } from '../../platform/sampler';
 import { openPool } from '../shared/process-resources';
+import { shareSamples, type SharedSample } from './shared-samples';
 
 /** These queries normally take milliseconds. A metric is not worth a longer one. */
 const STATEMENT_TIMEOUT_MS = 1_000;
@@ -63,14 +64,16 @@ export function startBacklogSampling(
     balancesSample(pool, metrics),
     marginSample(pool, metrics),
     termsSample(pool, metrics),
-    snapshotsSample(pool, metrics),
     nightSample(pool, metrics, config),
   ];
-  const sampler = startSampler(samples, config.SAMPLE_INTERVAL_MS, metrics, logger);
+  const shared = shareSamples(pool, samples, config.SAMPLE_INTERVAL_MS, logger);
+  // The age of a snapshot is kept in memory.
+  const all = [...shared.samples, snapshotsSample(pool, metrics)];
+  const sampler = startSampler(all, config.SAMPLE_INTERVAL_MS, metrics, logger, shared.round);
   lifecycle.started('backlog sampler', () => sampler.stop());
 }
 
-function dedupSample(pool: Pool, metrics: Metrics, windowSeconds: number): Sample {
+function dedupSample(pool: Pool, metrics: Metrics, windowSeconds: number): SharedSample {
   const { dedupRows, dedupOldestRowAgeSeconds, dedupPurgeLagSeconds } = metrics;
   const labels = { table: 'processed_events' };
   return {
@@ -83,15 +86,11 @@ function dedupSample(pool: Pool, metrics: Metrics, windowSeconds: number): Sampl
       dedupOldestRowAgeSeconds.set(labels, ageSeconds);
       dedupPurgeLagSeconds.set(labels, Math.max(0, ageSeconds - windowSeconds));
     },
-    forget: () => {
-      dedupRows.reset();
-      dedupOldestRowAgeSeconds.reset();
-      dedupPurgeLagSeconds.reset();
-    },
+    gauges: [dedupRows, dedupOldestRowAgeSeconds, dedupPurgeLagSeconds],
   };
 }
 
-function quarantineSample(pool: Pool, metrics: Metrics): Sample {
+function quarantineSample(pool: Pool, metrics: Metrics): SharedSample {
   const { quarantinedEventsOpen, quarantineOldestAgeSeconds } = metrics;
   return {
     name: 'quarantine',
@@ -102,14 +101,11 @@ function quarantineSample(pool: Pool, metrics: Metrics): Sample {
       }
       quarantineOldestAgeSeconds.set(oldestAgeSeconds ?? 0);
     },
-    forget: () => {
-      quarantinedEventsOpen.reset();
-      quarantineOldestAgeSeconds.remove();
-    },
+    gauges: [quarantinedEventsOpen, quarantineOldestAgeSeconds],
   };
 }
 
-function parkedSample(pool: Pool, metrics: Metrics): Sample {
+function parkedSample(pool: Pool, metrics: Metrics): SharedSample {
   const { parkedExecutionsOpen, parkedOldestAgeSeconds, parkedHeldFills } = metrics;
   return {
     name: 'parked',
@@ -119,52 +115,42 @@ function parkedSample(pool: Pool, metrics: Metrics): Sample {
       parkedOldestAgeSeconds.set(oldestAgeSeconds ?? 0);
       parkedHeldFills.set(count === 0 ? 0 : await countParkedHeldFills(pool));
     },
-    forget: () => {
-      parkedExecutionsOpen.remove();
-      parkedOldestAgeSeconds.remove();
-      parkedHeldFills.remove();
-    },
+    gauges: [parkedExecutionsOpen, parkedOldestAgeSeconds, parkedHeldFills],
   };
 }
 
-function unacknowledgedSample(pool: Pool, { unacknowledgedOrders }: Metrics): Sample {
+function unacknowledgedSample(pool: Pool, { unacknowledgedOrders }: Metrics): SharedSample {
   return {
     name: 'unacknowledged',
     take: async () => {
       unacknowledgedOrders.set(await countUnacknowledged(pool));
     },
-    forget: () => {
-      unacknowledgedOrders.remove();
-    },
+    gauges: [unacknowledgedOrders],
   };
 }
 
-function differencesSample(pool: Pool, { statementDifferences }: Metrics): Sample {
+function differencesSample(pool: Pool, { statementDifferences }: Metrics): SharedSample {
   return {
     name: 'differences',
     take: async () => {
       statementDifferences.set(await countOpenDifferences(pool));
     },
-    forget: () => {
-      statementDifferences.remove();
-    },
+    gauges: [statementDifferences],
   };
 }
 
-function attentionSample(pool: Pool, { attentionOrders }: Metrics): Sample {
+function attentionSample(pool: Pool, { attentionOrders }: Metrics): SharedSample {
   return {
     name: 'attention',
     take: async () => {
       const counts = await countAttention(pool);
       for (const reason of Object.keys(REASONS)) attentionOrders.set({ reason }, counts.get(reason) ?? 0);
     },
-    forget: () => {
-      attentionOrders.reset();
-    },
+    gauges: [attentionOrders],
   };
 }
 
-function stoppedSample(pool: Pool, { stoppedWorkflows, failingAccounts }: Metrics): Sample {
+function stoppedSample(pool: Pool, { stoppedWorkflows, failingAccounts }: Metrics): SharedSample {
   return {
     name: 'stopped',
     take: async () => {
@@ -174,14 +160,11 @@ function stoppedSample(pool: Pool, { stoppedWorkflows, failingAccounts }: Metric
       stoppedWorkflows.set({ state: 'overdue' }, await countStuckOrders(pool));
       failingAccounts.set(await countFailingAccounts(pool));
     },
-    forget: () => {
-      stoppedWorkflows.reset();
-      failingAccounts.remove();
-    },
+    gauges: [stoppedWorkflows, failingAccounts],
   };
 }
 
-function groupsSample(pool: Pool, { openGroups, lateGroups, unprotectedGroups }: Metrics): Sample {
+function groupsSample(pool: Pool, { openGroups, lateGroups, unprotectedGroups }: Metrics): SharedSample {
   return {
     name: 'groups',
     take: async () => {
@@ -189,42 +172,34 @@ function groupsSample(pool: Pool, { openGroups, lateGroups, unprotectedGroups }:
       lateGroups.set(await countLateGroups(pool));
       unprotectedGroups.set(await countUnprotectedGroups(pool));
     },
-    forget: () => {
-      openGroups.remove();
-      lateGroups.remove();
-      unprotectedGroups.remove();
-    },
+    gauges: [openGroups, lateGroups, unprotectedGroups],
   };
 }
 
-function balancesSample(pool: Pool, { negativeBalances }: Metrics): Sample {
+function balancesSample(pool: Pool, { negativeBalances }: Metrics): SharedSample {
   return {
     name: 'balances',
     take: async () => {
       negativeBalances.set(await countNegativeBalances(pool));
     },
-    forget: () => {
-      negativeBalances.remove();
-    },
+    gauges: [negativeBalances],
   };
 }
 
-function termsSample(pool: Pool, { accountsWithoutTerms }: Metrics): Sample {
+function termsSample(pool: Pool, { accountsWithoutTerms }: Metrics): SharedSample {
   return {
     name: 'terms',
     take: async () => {
       accountsWithoutTerms.set((await countHoldersWithoutTerms(pool)).count);
     },
-    forget: () => {
-      accountsWithoutTerms.remove();
-    },
+    gauges: [accountsWithoutTerms],
   };
 }
 
 function marginSample(
   pool: Pool,
   { marginAccounts, marginTroubleSeconds, negativeEquities, jumpedPrices }: Metrics,
-): Sample {
+): SharedSample {
   return {
     name: 'margin',
     take: async () => {
@@ -234,12 +209,7 @@ function marginSample(
       negativeEquities.set(negative);
       jumpedPrices.set(await countJumpedPrices(pool));
     },
-    forget: () => {
-      marginAccounts.reset();
-      marginTroubleSeconds.remove();
-      negativeEquities.remove();
-      jumpedPrices.remove();
-    },
+    gauges: [marginAccounts, marginTroubleSeconds, negativeEquities, jumpedPrices],
   };
 }
 
@@ -264,15 +234,13 @@ export function snapshotsSample(
   };
 }
 
-function nightSample(pool: Pool, { nightWaitingSeconds }: Metrics, config: Config): Sample {
+function nightSample(pool: Pool, { nightWaitingSeconds }: Metrics, config: Config): SharedSample {
   return {
     name: 'night',
     take: async () => {
       const since = await findWaitingSince(pool, { tradingDayEnd: config.TRADING_DAY_END });
       nightWaitingSeconds.set(since === null ? 0 : Math.max(0, Date.now() - Date.parse(since)) / 1_000);
     },
-    forget: () => {
-      nightWaitingSeconds.remove();
-    },
+    gauges: [nightWaitingSeconds],
   };
 }
