@@ -43,11 +43,12 @@ const LAST_EVENT_AT = `
 
 export async function findPublicationState(queryable: Queryable): Promise<PublicationState> {
   const row = await firstRow<PublicationState>(queryable, {
+    name: 'find-publication-state',
     text: `
       select ${THIS_DATABASE} as "database", to_json(topic_end) as "topicEnd", to_json(actions_end) as "actionsEnd",
              to_json(last_number) as "lastNumber", to_json(coalesce(doubted_number, last_number)) as "trustedNumber",
              ${rfc3339(LAST_EVENT_AT)} as "lastEventAt", ${BOOKS_STATE} as "books"
-      from event_publication`,
+      from event_publication where only_row`,
   });
   assert(row !== undefined, 'event_publication has one row');
   return row;

@@ -33,14 +33,40 @@ const CONDITIONS = {
 
 export type Work = keyof typeof CONDITIONS;
 
-const DUE = Object.entries(CONDITIONS).map(
-  ([name, condition]) => `case when ${condition} then '${name}' end`,
-);
-const FIND_DUE_WORK = `select array_remove(array[${DUE.join(', ')}], null) as "due" from event_publication where only_row`;
+/** Only tasks of order-worker await these. */
+const OF_ORDER_WORKER: ReadonlySet<string> = new Set<Work>([
+  'brackets',
+  'planChanges',
+  'aftermath',
+  'events',
+  'moneyEvents',
+  'actions',
+  'doubtfulBooks',
+]);
+
+function selectDue(isAsked: (work: string) => boolean): string {
+  const due = Object.entries(CONDITIONS)
+    .filter(([name]) => isAsked(name))
+    .map(([name, condition]) => `case when ${condition} then '${name}' end`);
+  return `select array_remove(array[${due.join(', ')}], null) as "due"`;
+}
+
+const STATEMENTS = {
+  'order-worker': {
+    name: 'find-due-work',
+    text: `${selectDue(() => true)} from event_publication where only_row`,
+  },
+  'order-api': { name: 'find-due-work-of-api', text: selectDue((work) => !OF_ORDER_WORKER.has(work)) },
+};
+
+export type WatchingProgram = keyof typeof STATEMENTS;
 
 /** Call it on a pool that reads by key. */
-export async function findDueWork(queryable: Queryable): Promise<Work[]> {
-  const row = await firstRow<{ due: Work[] }>(queryable, { name: 'find-due-work', text: FIND_DUE_WORK });
+export async function findDueWork(
+  queryable: Queryable,
+  program: WatchingProgram = 'order-worker',
+): Promise<Work[]> {
+  const row = await firstRow<{ due: Work[] }>(queryable, STATEMENTS[program]);
   assert(row !== undefined, 'event_publication has one row');
   return row.due;
 }

@@ -43,6 +43,11 @@ export const TURNS = {
   purge: '7024533874',
 } as const;
 
+/** One interval of a shared task, which nobody waits for either. Both arguments are SQL. */
+export function intervalLock(task: string, interval: string): string {
+  return key(`${task} || ' ' || ${interval}`, 9);
+}
+
 /** A migration takes it before anything else, and holds it for its session. */
 export const MIGRATION_LOCK = 7_024_533_871n;
 

@@ -77,6 +77,7 @@ export async function clearFailures(
 ): Promise<void> {
   if (keys.length === 0) return;
   await queryable.query({
+    name: 'clear-failures',
     text: `
       delete from task_failures
       where task = $1::text and ((account_id, item) in (select * from unnest($2::text[], $3::text[]))) is true`,

@@ -20,16 +20,17 @@ export interface OverdueParts extends RoundParts {
   readonly isBehind: () => Promise<boolean>;
 }
 
-/** Gets overdue orders going, or calls a person. Several processes can do this at once. */
-export async function lookAfterOverdueOrders(parts: OverdueParts): Promise<void> {
+/** Gets overdue orders going, or calls a person. Several processes can do this at once. Returns false if none was due. */
+export async function lookAfterOverdueOrders(parts: OverdueParts): Promise<boolean> {
   const { pool, limits } = parts;
   await forgetHandledExecutions(pool);
-  if ((await noteOverdueOrders(pool, limits)) === 0) return;
+  if ((await noteOverdueOrders(pool, limits)) === 0) return false;
   const isBehind = await parts.isBehind();
   // A remedy can cost a status request, like a repair.
   const next = { limit: REPAIR_RATE.count, minAgeMs: isBehind ? PATIENCE_WHILE_BEHIND_MS : 0 };
   const orders = await takeOverdueOrders(pool, limits, next);
   await forEachOrder(parts, 'overdue_replacements', orders, (order) => lookAt(parts, order, isBehind));
+  return true;
 }
 
 async function lookAt(parts: OverdueParts, order: OverdueOrder, isBehind: boolean): Promise<void> {

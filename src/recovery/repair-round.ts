@@ -34,10 +34,11 @@ const ROUND = { names: 100, inspections: 40, repairs: REPAIR_RATE.count };
 /**
  * Repairs runs at whose tasks the workers of this release keep failing. Only those workers record failures, so neither a timeout
  * nor the failure of an earlier release leads here. Several processes can do this at once.
+ * @returns false if no run is failing
  */
-export async function repairStoppedRuns(parts: RoundParts): Promise<void> {
+export async function repairStoppedRuns(parts: RoundParts): Promise<boolean> {
   const { pool } = parts;
-  if ((await countUnfinished(pool)).size === 0) return;
+  if ((await countUnfinished(pool)).size === 0) return false;
   await forEachOrder(parts, 'repairs', await takeOverRepairs(pool, ROUND.repairs), (repair) =>
     finishAndReport(parts, repair),
   );
@@ -52,6 +53,7 @@ export async function repairStoppedRuns(parts: RoundParts): Promise<void> {
     const repair = await beginRepair(pool, run);
     if (typeof repair === 'object') await finishAndReport(parts, repair);
   });
+  return true;
 }
 
 /** Works on orders whose workflows are stuck. A call to one of those can time out while Temporal is well, so that fails no turn. */

@@ -51,6 +51,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
   await runProcess(logger, async (lifecycle, fail) => {
     const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil fill-bridge', {
       readsByKey: true,
+      kept: 1,
     });
     const temporal = await connectClient(temporalServer(config), logger, { metrics });
     lifecycle.started('temporal connection', () => temporal.close());

@@ -28,6 +28,8 @@ import { startVenueCommands } from './shared/venue-commands';
 
 /** API keys are cached, so a few connections are enough to look them up. */
 const KEY_CONNECTIONS = 2;
+/** An order on a quiet system finds an open connection, also while a check uses one. */
+const KEPT_CONNECTIONS = 2;
 
 /**
  * Serves the HTTP API and the public workflows. Unless ORDER_API_WORKER is off, the process also contains an order worker: it accepts the
@@ -42,10 +44,15 @@ export async function runOrderApi(
   const metrics = createMetrics({ processMetrics: true });
   installRuntime(logger, { host: config.ADMIN_HOST, port: config.TEMPORAL_METRICS_PORT });
   await runProcess(logger, async (lifecycle, fail) => {
-    const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil order-api');
-    const keyPool = openPool(lifecycle, config, logger, 'tekil order-api keys', { size: KEY_CONNECTIONS });
+    const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil order-api', {
+      kept: KEPT_CONNECTIONS,
+    });
+    const keyPool = openPool(lifecycle, config, logger, 'tekil order-api keys', {
+      size: KEY_CONNECTIONS,
+      kept: 1,
+    });
     const commands = config.ORDER_API_WORKER
-      ? startVenueCommands(lifecycle, { config, logger, metrics })
+      ? startVenueCommands(lifecycle, { config, logger, metrics }, 'order-api')
       : undefined;
     const temporal = await connectWorker(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());

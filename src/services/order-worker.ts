@@ -45,7 +45,9 @@ export async function runOrderWorker(
   const metrics = createMetrics({ processMetrics: true });
   installRuntime(logger, { host: config.ADMIN_HOST, port: config.TEMPORAL_METRICS_PORT });
   await runProcess(logger, async (lifecycle, fail) => {
-    const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil order-worker');
+    const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil order-worker', {
+      kept: 1,
+    });
     startTask(lifecycle, { metrics, logger }, 'settings', async () => {
       await storeDayEnd(pool, config.TRADING_DAY_END);
       await storeGuardSetting(pool, config.STRICT_CLOSE_OUT_GUARD);
@@ -66,17 +68,18 @@ export async function runOrderWorker(
     // The last worker to start, and so the first to stop, because it comes with eager starts of workflows. For each of them, the SDK
     // waits for `taskSlots` with a lock that starting or stopping a worker needs on this thread: the process would hang for good.
     const workerChecks = await startOrderWorker(lifecycle, parts, fail);
-    const load = startRepairs(lifecycle, maintenance, taskSlots);
+    const tasks = { ...parts, watch: commands.watch, claimTurn: commands.claimTurn };
+    const load = startRepairs(lifecycle, { ...maintenance, claimTurn: commands.claimTurn }, taskSlots);
     startOrderChecks(lifecycle, { ...parts, producer: commands.producer, load });
     startBacklogSampling(lifecycle, config, metrics, logger);
     startBacklogWatch(lifecycle, parts);
-    startProtectionCheck(lifecycle, { ...parts, watch: commands.watch });
-    startMarginWatch(lifecycle, parts);
-    startTask(lifecycle, { ...parts, watch: commands.watch }, 'plan_changes', async () => {
+    startProtectionCheck(lifecycle, tasks);
+    startMarginWatch(lifecycle, tasks);
+    startTask(lifecycle, tasks, 'plan_changes', async () => {
       if (!(await copyNextBatch(pool))) await retryFailedMembers(pool);
     });
-    startTask(lifecycle, { ...parts, watch: commands.watch }, 'money_events', () => numberMoneyEntries(pool));
-    startTask(lifecycle, parts, 'late_fills', () => discardNoticesOfLateFills(pool));
+    startTask(lifecycle, tasks, 'money_events', () => numberMoneyEntries(pool));
+    startTask(lifecycle, tasks, 'late_fills', () => discardNoticesOfLateFills(pool));
     startVenueHealth(lifecycle, config, metrics, logger);
     startQuoteRecorder(lifecycle, config, metrics, logger);
     const servers = { temporal: temporal.client, metrics, logger };

@@ -12,6 +12,10 @@ import { anOrder, cancel, database, SENDER } from '../orders/recorded-cancels';
 
 async function awakeTasks(): Promise<string[]> {
   const due = await findDueWork(database.pool);
+  const ofApi = Object.values(TASKS).flatMap((task): readonly string[] =>
+    task.process === 'worker' && 'awaits' in task ? task.awaits : [],
+  );
+  expect(await findDueWork(database.pool, 'order-api')).toEqual(due.filter((work) => ofApi.includes(work)));
   return Object.entries(TASKS).flatMap(([name, task]) =>
     'awaits' in task && task.awaits.some((work) => due.includes(work)) ? name : [],
   );

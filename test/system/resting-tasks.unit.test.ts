@@ -32,7 +32,7 @@ async function setup(name: TaskName = 'cancels') {
     return run.mock.calls.length;
   };
   await turnsIn(3_000);
-  return { lifecycle, findDue, run, turnsIn, hurry };
+  return { lifecycle, findDue, run, turnsIn, hurry, watch };
 }
 
 const AWAITED = Object.entries(TASKS).flatMap(([name, task]) =>
@@ -82,6 +82,15 @@ describe('a task without work', () => {
     while (findDue.mock.calls.length === 0) await turnsIn(1);
     findDue.mockImplementation(() => new Promise<never>(() => undefined));
     expect(await turnsIn(TASKS.group_wakes.pauseMs)).toBe(1);
+  });
+
+  test('takes that turn at another time than the others, so that one connection is enough', async () => {
+    const { watch, turnsIn } = await setup();
+    const rests = [1, 2, 3].map(() =>
+      watch.rest(['cancels'], new AbortController().signal).then(() => Date.now()),
+    );
+    await turnsIn(11_000);
+    expect(new Set(await Promise.all(rests)).size).toBe(3);
   });
 
   test('repeats a turn that has failed', async () => {

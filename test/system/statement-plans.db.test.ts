@@ -1,10 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client } from 'pg';
+import { findPublicationState } from '../../src/db/books';
 import { acceptClose } from '../../src/db/closes/accept-close';
 import { advanceClose } from '../../src/db/closes/advance-close';
 import { findDueWork } from '../../src/db/due-work';
 import { applyAcknowledgements } from '../../src/db/executions/acknowledgements';
+import { recordHeartbeat } from '../../src/db/executions/booking-heartbeats';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';
 import { findAccountSnapshot } from '../../src/db/margin/account-snapshot';
@@ -26,10 +28,22 @@ import {
   takeHandOvers,
 } from '../../src/db/order-groups/hand-overs';
 import { isStopUnfunded } from '../../src/db/order-groups/unfunded';
-import { forgetShownChanges, takeDueGroups, takeUnshownGroups } from '../../src/db/order-groups/wakes';
-import { forgetSettledCancels, listExpiredOrders, takeUnpublishedCancels } from '../../src/db/orders/cancels';
+import {
+  forgetShownChanges,
+  listTrailingSymbols,
+  takeDueGroups,
+  takeUnshownGroups,
+  wakeByPositions,
+} from '../../src/db/order-groups/wakes';
+import {
+  forgetSettledCancels,
+  listExpiredOrders,
+  repeatEarlyCancels,
+  takeUnpublishedCancels,
+} from '../../src/db/orders/cancels';
 import { DuplicateLog } from '../../src/db/orders/duplicates';
 import { listAccountsWithNews, numberEvents } from '../../src/db/orders/event-stream';
+import { countUnfinished } from '../../src/db/orders/failing-runs';
 import { takeMassCancels } from '../../src/db/orders/mass-cancels';
 import { findOrder } from '../../src/db/orders/orders';
 import { findResumableOrder } from '../../src/db/orders/resumable-orders';
@@ -38,6 +52,7 @@ import { listLaterChanges } from '../../src/db/positions/fees-in-kind';
 import { findPosition } from '../../src/db/positions/positions';
 import { readOffsetsOf } from '../../src/db/recovery/read-offsets';
 import { inTransaction } from '../../src/db/transaction';
+import { claimTurn } from '../../src/db/turns';
 import { addVenueQuantity } from '../../src/db/positions/venue-positions';
 import { listTroubled } from '../../src/db/valuation/dangers';
 import { findSourceVenues } from '../../src/db/venues/venue-sources';
@@ -78,6 +93,18 @@ const NAMES = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' })
 /** These have a row for each venue or source, and don't grow with trading. */
 const READ_WHOLE = / on (venues|venue_sources|venue_checks|booking_heartbeats)(_pkey)?$/;
 
+/** What the statements of background tasks read whole on purpose: open work, small tables, or the last entry of an index. */
+const SWEPT: Readonly<Record<string, RegExp>> = {
+  'count-unfinished-repairs': / on order_repairs(_unfinished_idx)?$/,
+  'find-publication-state': /^Index Scan on order_events$| on recoveries$/,
+  'list-early-cancels': / on early_cancels(_pkey)?$/,
+  'list-trailing-symbols': / on order_groups_live$/,
+  'record-heartbeat': / on waiting_executions$/,
+  'take-due-close-outs': / on (margin_levels_\w+|close_out_claims(_pkey)?)$/,
+  'wake-by-positions':
+    /^Index Only Scan on orders$| on (order_groups_live|position_closes_unsettled|position_adjustments_splits|adjustments|instrument_terms)$/,
+};
+
 describe('no statement of a hot path scans a table:', () => {
   let database: TestDatabase;
   const texts = new Map<string, string>();
@@ -95,6 +122,7 @@ describe('no statement of a hot path scans a table:', () => {
     await runHotPaths();
     await runGroup();
     await runChecks();
+    await runIdleSecond();
     for (const [statement] of query.mock.calls as unknown as [string | { name?: string; text: string }][]) {
       if (typeof statement === 'object' && statement.name !== undefined)
         texts.set(statement.name, statement.text);
@@ -114,6 +142,18 @@ describe('no statement of a hot path scans a table:', () => {
   afterAll(async () => {
     await database.drop();
   });
+
+  const runIdleSecond = async (): Promise<void> => {
+    const { pool } = database;
+    await findDueWork(pool, 'order-api');
+    await claimTurn(pool, 'protection', 1);
+    await findPublicationState(pool);
+    await wakeByPositions(pool);
+    await listTrailingSymbols(pool);
+    await repeatEarlyCancels(pool);
+    await countUnfinished(pool);
+    await recordHeartbeat(pool, 'main');
+  };
 
   const runChecks = async (): Promise<void> => {
     const { pool } = database;
@@ -245,8 +285,8 @@ describe('no statement of a hot path scans a table:', () => {
       const { rows } = await connection.query<{ 'QUERY PLAN': [{ Plan: PlanNode }] }>(
         `explain (generic_plan, format json) ${text}`,
       );
-      const scans = scansIn(rows[0]!['QUERY PLAN'][0].Plan, name === 'find-due-work');
-      expect(scans.filter((scan) => !READ_WHOLE.test(scan))).toEqual([]);
+      const scans = scansIn(rows[0]!['QUERY PLAN'][0].Plan, name.startsWith('find-due-work'));
+      expect(scans.filter((scan) => !READ_WHOLE.test(scan) && SWEPT[name]?.test(scan) !== true)).toEqual([]);
     } finally {
       connection.release(true);
     }

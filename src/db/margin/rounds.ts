@@ -40,6 +40,7 @@ const isAhead = (time: string, most: string): string =>
  */
 export async function takeDueCloseOuts(queryable: Queryable, limit: number): Promise<string[]> {
   const rows = await allRows<{ accountId: string }>(queryable, {
+    name: 'take-due-close-outs',
     text: `
       with next as materialized (
         select account_id, round_at, level, cover from margin_levels l

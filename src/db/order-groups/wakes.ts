@@ -203,6 +203,7 @@ export async function wakeByPositions(queryable: Queryable): Promise<void> {
     where ${IS_LIVE} and ${IS_PLANNED} and r.effective_at > g.accepted_at`;
   const isOpen = `${IS_LIVE} and ${IS_PLANNED} and ${HAS_EXITS} and (${OPEN})::numeric > 0`;
   const positions = await allRows<FailureKey & { held: string; brackets: PlannedBracket[] }>(queryable, {
+    name: 'wake-by-positions',
     text: `
       with outdated as (${wakingOnce('position', outdated)}), positions as materialized (
         select ${POSITION}, sum((${OPEN})::numeric) as open, ${HELD} - ${ANNOUNCED} as held
@@ -295,6 +296,7 @@ export async function wakeByFunds(queryable: Queryable): Promise<void> {
 /** Lists the symbols in which a stop trails. */
 export async function listTrailingSymbols(queryable: Queryable): Promise<string[]> {
   const rows = await allRows<{ symbol: string }>(queryable, {
+    name: 'list-trailing-symbols',
     text: `select distinct symbol as "symbol" from order_groups where ${IS_LIVE} and wake_price is not null`,
   });
   return rows.map(({ symbol }) => symbol);

@@ -128,6 +128,7 @@ export function recordCancels(
  */
 export async function repeatEarlyCancels(queryable: Queryable): Promise<void> {
   const refused = await allRows<RecordedCancel & OrderKey & { readonly sentBy: Sender | null }>(queryable, {
+    name: 'list-early-cancels',
     text: `
       with early as (
         select e.*, o.account_id, o.client_order_id, o.cancel_attempt, o.cancel_requested_at is null as is_answered,

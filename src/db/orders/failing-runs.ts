@@ -82,6 +82,7 @@ export function findFailure(
 /** Counts the runs in each state but `done`. States without a run are missing. */
 export async function countUnfinished(queryable: Queryable): Promise<Map<RepairState, number>> {
   const rows = await allRows<{ state: RepairState; count: number }>(queryable, {
+    name: 'count-unfinished-repairs',
     text: `select state as "state", count(*)::integer as "count" from order_repairs where state <> 'done' group by state`,
   });
   return new Map(rows.map(({ state, count }) => [state, count]));

@@ -52,6 +52,7 @@ export async function startMaintenance(
     { ...config, DATABASE_POOL_SIZE: POOL_SIZE, DATABASE_STATEMENT_TIMEOUT_MS: STATEMENT_TIMEOUT_MS },
     logger,
     'tekil maintenance',
+    { kept: 0 },
   );
   const delivery = connectExecutionDelivery(config, temporal.client, pool);
   const deps = wrap({

@@ -26,7 +26,10 @@ const MIGRATION_CHECK_INTERVAL_MS = 2_000;
 const connections = new WeakMap<Lifecycle, number>();
 const guards = new WeakMap<Lifecycle, ProcessGuard>();
 
-type PoolChoices = Partial<Pick<PoolOptions, 'size' | 'readsByKey'>>;
+type PoolChoices = Partial<Pick<PoolOptions, 'size' | 'readsByKey' | 'kept' | 'idleMs'>>;
+
+/** The pool of shared tasks is only open in the process that has their turns. It outlasts the rest of a task without work. */
+export const WHILE_IN_TURN = { kept: 0, idleMs: 15_000 };
 
 /** Creates a connection pool that is closed when the process stops. */
 export function openPool(

@@ -1,5 +1,6 @@
 import type { Config } from '../../config/config';
-import { findDueWork } from '../../db/due-work';
+import { findDueWork, type WatchingProgram } from '../../db/due-work';
+import { claimTurn } from '../../db/turns';
 import { venueTopics } from '../../kafka/topics';
 import { createVenueCommandProducer, type VenueCommandProducer } from '../../kafka/venue-commands';
 import type { Lifecycle } from '../../platform/lifecycle';
@@ -7,6 +8,7 @@ import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { startCancelPublisher, type CancelPublisher } from '../tasks/cancels';
 import { openGroupPool, startGroupPlanner, type GroupPlanner } from '../tasks/order-groups';
+import { claimOrAssume, type ClaimTurn } from '../tasks/shared-turns';
 import { startWorkWatch, type WorkWatch } from '../tasks/work-watch';
 import { createKafkaClient } from './kafka-settings';
 
@@ -16,12 +18,14 @@ export interface VenueCommands {
   readonly cancels: CancelPublisher;
   readonly groups: GroupPlanner;
   readonly watch: WorkWatch;
+  readonly claimTurn: ClaimTurn;
 }
 
 /** Call it before connecting to Temporal: cancels and the orders of groups are published while the process waits for it. */
 export function startVenueCommands(
   lifecycle: Lifecycle,
   parts: { readonly config: Config; readonly logger: Logger; readonly metrics: Metrics },
+  program: WatchingProgram = 'order-worker',
 ): VenueCommands {
   const { config, logger, metrics } = parts;
   const options = {
@@ -32,9 +36,10 @@ export function startVenueCommands(
   const producer = createVenueCommandProducer(kafka, options, metrics);
   lifecycle.started('venue command producer', () => producer.close());
   const pool = openGroupPool(lifecycle, config, logger);
-  const watch = startWorkWatch(lifecycle, logger, () => findDueWork(pool));
-  const sending = { ...parts, producer, watch };
+  const watch = startWorkWatch(lifecycle, logger, () => findDueWork(pool, program));
+  const claim = claimOrAssume((task, intervalMs) => claimTurn(pool, task, intervalMs), logger);
+  const sending = { ...parts, producer, watch, claimTurn: claim };
   const cancels = startCancelPublisher(lifecycle, sending);
   const groups = startGroupPlanner(lifecycle, pool, { ...sending, publishCancels: cancels.publish });
-  return { producer, cancels, groups, watch };
+  return { producer, cancels, groups, watch, claimTurn: claim };
 }

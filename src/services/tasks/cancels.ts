@@ -50,7 +50,11 @@ export interface CancelPublisher {
 export function startCancelPublisher(lifecycle: Lifecycle, parts: CancelPublisherParts): CancelPublisher {
   const { config, logger } = parts;
   // Its connections are its own, so that no cancel waits for those of new orders.
-  const pool = openPool(lifecycle, config, logger, 'tekil cancels', { size: POOL_SIZE, readsByKey: true });
+  const pool = openPool(lifecycle, config, logger, 'tekil cancels', {
+    size: POOL_SIZE,
+    kept: 1,
+    readsByKey: true,
+  });
   const { publish, turn, drain } = createCancelPublisher(pool, parts);
   lifecycle.started('cancels on their way', drain);
   // The next turn tries again, and reports a failure.

@@ -3,10 +3,11 @@ import type { Config } from '../../config/config';
 import { judgeLevels, PAGE_ACCOUNTS } from '../../db/margin/levels';
 import type { Pool } from '../../db/pool';
 import type { Lifecycle } from '../../platform/lifecycle';
-import { createQuoteReader } from '../../quotes/client/quote-reader';
+import { createQuoteReader, type QuoteReader } from '../../quotes/client/quote-reader';
 import { openPool } from '../shared/process-resources';
 import { samplePrices } from './margin-prices';
 import { startTask, type TaskParts } from './start-task';
+import { TASKS } from './task-list';
 
 const PAGE_GROWTH = 10;
 
@@ -20,33 +21,58 @@ export function startMarginWatch(lifecycle: Lifecycle, parts: TaskParts & { read
   const gate = { url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS };
   const { MARGIN_MAX_JUMP_PERCENT: percent, MARGIN_JUMP_DOUBT_MS: doubtMs } = config;
   const maxJump = percent === undefined ? undefined : { percent, doubtMs };
-  const sample = samplePrices(pool, createQuoteReader(gate), {
+  const quotesOf = createQuoteReader(gate);
+  let readings = 0;
+  const read: QuoteReader = (symbols) => {
+    readings += 1;
+    return quotesOf(symbols);
+  };
+  const sample = samplePrices(pool, read, {
     tradingDayEnd: config.TRADING_DAY_END,
     maxJump,
   });
-  startMarginTasks(lifecycle, parts, pool, sample);
+  startMarginTasks(lifecycle, parts, pool, async () => {
+    const before = readings;
+    await sample();
+    return readings > before;
+  });
 }
 
+/** @param sample resolves with false if no price was due. All processes with that result share one turn of judging. */
 export function startMarginTasks(
   lifecycle: Lifecycle,
   parts: TaskParts,
   pool: Pool,
-  sample: () => Promise<void>,
+  sample: () => Promise<unknown>,
 ): void {
   let samples = 0;
   let judged = 0;
+  /** The last sample after which this process has to judge. */
+  let owed = 0;
   let pageSize = PAGE_ACCOUNTS;
   const sampling = new EventEmitter();
-  const count = (): void => {
-    samples += 1;
-    sampling.emit('ended');
-  };
-  // A sample that fails counts, too: prices expire then.
-  startTask(lifecycle, parts, 'margin_prices', () => sample().finally(count));
+  startTask(lifecycle, parts, 'margin_prices', async () => {
+    // A sample that fails counts, too: prices expire then.
+    let hasNews = true;
+    try {
+      hasNews = (await sample()) !== false;
+    } finally {
+      samples += 1;
+      if (hasNews) owed = samples;
+      sampling.emit('ended');
+    }
+  });
+  const isLeftToOthers = async (): Promise<boolean> =>
+    owed <= judged &&
+    (await parts.claimTurn?.('margin_levels', TASKS.margin_prices.pauseMs))?.isOurs === false;
   startTask(lifecycle, parts, 'margin_levels', async (signal) => {
     if (samples === judged) await once(sampling, 'ended', { signal }).catch(() => undefined);
     const latest = samples;
-    if (latest === judged) return;
+    if (latest === judged || (await isLeftToOthers())) {
+      judged = latest;
+      return;
+    }
+    owed = Math.max(owed, latest);
     const hasMore = await judgeLevels(pool, 1, pageSize).catch((error: unknown) => {
       // Accounts with very many orders can make a whole page too slow.
       pageSize = Math.ceil(pageSize / 4);

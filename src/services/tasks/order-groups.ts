@@ -32,6 +32,10 @@ import { startTask, type TaskParts } from './start-task';
 const GROUPS_PER_BATCH = 32;
 const CLOSES_PER_BATCH = 64;
 const PARALLEL_PLANS = 3;
+/** One for a plan, and one for the single statements beside it. */
+const KEPT_CONNECTIONS = 2;
+/** The others stay for this long once the process has had work, because preparing their statements again would delay stop losses. */
+const WARM_FOR_MS = 3_600_000;
 /** Maximum number of batches in one turn, so that the process can stop in between. */
 const MAX_BATCHES = 10;
 
@@ -49,7 +53,11 @@ interface GroupPlannerParts extends TaskParts, Pick<CommandPublisherParts, 'prod
 
 /** Groups have their own connections, so that no stop loss waits for those of bookings. Plans leave one for single statements. */
 export function openGroupPool(lifecycle: Lifecycle, config: Config, logger: Logger): Pool {
-  return openPool(lifecycle, config, logger, 'tekil groups', { size: PARALLEL_PLANS + 1, readsByKey: true });
+  return openPool(lifecycle, config, logger, 'tekil groups', {
+    size: PARALLEL_PLANS + 1,
+    kept: KEPT_CONNECTIONS,
+    readsByKey: true,
+  });
 }
 
 export function startGroupPlanner(lifecycle: Lifecycle, pool: Pool, parts: GroupPlannerParts): GroupPlanner {
@@ -57,7 +65,10 @@ export function startGroupPlanner(lifecycle: Lifecycle, pool: Pool, parts: Group
   const finders = { findInstruments: createNameFinder(pool), findTerms: createTermsFinder(pool) };
   const { publish, turn, drain } = createCommandPublisher({ ...parts, ...finders, pool });
   lifecycle.started('commands on their way', drain);
-  const publishMeanwhile = (): void => void Promise.allSettled([publish(), publishCancels()]);
+  const publishMeanwhile = (): void => {
+    pool.options.idleTimeoutMillis = WARM_FOR_MS;
+    void Promise.allSettled([publish(), publishCancels()]);
+  };
   const gate = { url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS };
   const planning = { pool, askGate: createGateClient(gate).askGate, rules: orderWorkflowSettings(config) };
   const quotesOf = createQuoteReader(gate);
@@ -149,9 +160,12 @@ export function sharedByBatch(askGate: AskGate): AskGate {
   };
 }
 
-async function watchMarkets(pool: Pool, quotesOf: QuoteReader): Promise<void> {
+/** Returns true if stops trail and this process has no quote for them. Another one may ask a gate that has. */
+async function watchMarkets(pool: Pool, quotesOf: QuoteReader): Promise<boolean> {
   await wakeByPositions(pool);
   const symbols = await listTrailingSymbols(pool);
-  if (symbols.length === 0) return;
-  await wakeByQuotes(pool, await findSteadyQuotes(pool, await quotesOf(symbols)));
+  if (symbols.length === 0) return false;
+  const quotes = await findSteadyQuotes(pool, await quotesOf(symbols));
+  await wakeByQuotes(pool, quotes);
+  return quotes.size === 0;
 }

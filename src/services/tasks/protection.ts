@@ -4,7 +4,7 @@ import { checkProtection } from '../../db/order-groups/protection';
 import { wakeByCorrections, wakeByFunds } from '../../db/order-groups/wakes';
 import { inTransaction } from '../../db/transaction';
 import type { Lifecycle } from '../../platform/lifecycle';
-import { openPool } from '../shared/process-resources';
+import { openPool, WHILE_IN_TURN } from '../shared/process-resources';
 import { startTask, type TaskParts } from './start-task';
 
 /**
@@ -16,7 +16,7 @@ export function startProtectionCheck(
   parts: TaskParts & { readonly config: Config },
 ): void {
   const { config, logger } = parts;
-  const pool = openPool(lifecycle, { ...config, DATABASE_POOL_SIZE: 1 }, logger, 'tekil protection check');
+  const pool = openPool(lifecycle, config, logger, 'tekil protection check', { size: 1, ...WHILE_IN_TURN });
   startTask(lifecycle, parts, 'protection', async () => {
     await checkProtection(pool, config.VENUE_ANSWER_TIMEOUT_MS);
     await checkAftermath(pool, config.VENUE_ANSWER_TIMEOUT_MS);

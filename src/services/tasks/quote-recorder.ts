@@ -11,6 +11,8 @@ import { GateAnswerError, GateInstances } from '../../quotes/client/gate-instanc
 import { openPool } from '../shared/process-resources';
 import { startTask } from './start-task';
 
+/** It is only used twice a minute. */
+const CONNECTION = { size: 1, kept: 0, idleMs: 1_000 };
 const GATE_TIMEOUT_MS = 1_000;
 /** Symbols in one question, so that the answer stays below the limit of the gate's clients. */
 const SYMBOLS_PER_QUESTION = 50;
@@ -30,7 +32,7 @@ export function startQuoteRecorder(
   metrics: Metrics,
   logger: Logger,
 ): void {
-  const pool = openPool(lifecycle, config, logger, 'tekil quote recorder', { size: 1 });
+  const pool = openPool(lifecycle, config, logger, 'tekil quote recorder', CONNECTION);
   const recorder = new QuoteRecorder(pool, config.QUOTE_GATE_URL);
   startTask(lifecycle, { metrics, logger }, 'quote_minutes', () => recorder.record(Date.now()));
 }

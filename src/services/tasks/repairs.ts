@@ -10,7 +10,7 @@ import { workflowBundlePath } from '../../temporal/worker';
 import { replayRuns } from '../../temporal/worker-failures';
 import type { Maintenance } from '../shared/maintenance';
 import { connectRepairs } from '../shared/order-workflows';
-import { openPool } from '../shared/process-resources';
+import { openPool, WHILE_IN_TURN } from '../shared/process-resources';
 import { startTask, type TaskParts } from './start-task';
 
 const POOL_SIZE = 2;
@@ -28,11 +28,14 @@ export interface Load {
 /** Starts to look after stopped workflows and overdue orders. It is no workflow itself, because it has to work when those don't. */
 export function startRepairs(
   lifecycle: Lifecycle,
-  { config, logger, metrics, temporal }: Maintenance,
+  { config, temporal, ...task }: Pick<Maintenance, 'config' | 'temporal'> & TaskParts,
   taskSlots: TaskSlots,
 ): Load {
-  const pool = openPool(lifecycle, config, logger, 'tekil repairs', { size: POOL_SIZE });
-  const parts = { ...connectRepairs(config, temporal.client, pool), metrics, logger };
+  const pool = openPool(lifecycle, config, task.logger, 'tekil repairs', {
+    size: POOL_SIZE,
+    ...WHILE_IN_TURN,
+  });
+  const parts = { ...connectRepairs(config, temporal.client, pool), ...task };
   const code = {
     workflowBundle: { codePath: config.WORKFLOW_BUNDLE_PATH ?? workflowBundlePath() },
     dataConverter: temporal.dataConverter,

@@ -16,6 +16,8 @@ export interface TaskDeclaration {
   readonly maxPauseMs?: number;
   /** The task rests while there is none of this work. */
   readonly awaits?: readonly Work[];
+  /** A check of the whole installation, with its state and result in PostgreSQL. One process takes its turn in each `pauseMs`. */
+  readonly isShared?: true;
   /** The alert if it keeps failing: TaskStalled pages, and MeasurementOld opens a ticket. */
   readonly alert: 'page' | 'ticket' | 'none';
 }
@@ -72,6 +74,7 @@ export const TASKS = {
     work: 'compare groups with positions and quotes',
     pauseMs: 1_000,
     awaits: ['liveGroups'],
+    isShared: true,
     alert: 'page',
   },
 
@@ -81,6 +84,7 @@ export const TASKS = {
     pauseMs: 2_000,
     maxPauseMs: 8_000,
     awaits: ['liveGroups', 'brackets', 'aftermath'],
+    isShared: true,
     alert: 'page',
   },
 
@@ -159,6 +163,7 @@ export const TASKS = {
     work: 'repair stopped workflows',
     pauseMs: 1_000,
     maxPauseMs: 2_000,
+    isShared: true,
     alert: 'page',
   },
   long_stops: {
@@ -174,6 +179,7 @@ export const TASKS = {
     work: 'look after overdue orders',
     pauseMs: 2_500,
     maxPauseMs: 10_000,
+    isShared: true,
     alert: 'page',
   },
   waiting_executions: {
@@ -201,6 +207,7 @@ export const TASKS = {
     work: 'discard the notices of missing fills that have arrived',
     pauseMs: 5_000,
     maxPauseMs: 30_000,
+    isShared: true,
     alert: 'ticket',
   },
 

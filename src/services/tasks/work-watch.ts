@@ -24,13 +24,20 @@ export function startWorkWatch(
   findDue: () => Promise<readonly Work[]>,
 ): WorkWatch {
   const awakeUntilMs = new Map<Work, number>();
-  const resting = new Map<() => void, readonly Work[]>();
+  const resting = new Map<() => void, { readonly awaited: readonly Work[]; readonly untilMs: number }>();
   let isKnown = false;
   const mayRest = (awaited: readonly Work[]): boolean =>
     isKnown && awaited.every((work) => performance.now() >= (awakeUntilMs.get(work) ?? 0));
   const update = (hasAnswer: boolean): void => {
     isKnown = hasAnswer;
-    for (const [wake, awaited] of resting) if (!mayRest(awaited)) wake();
+    for (const [wake, { awaited }] of resting) if (!mayRest(awaited)) wake();
+  };
+  // One task after each answer, so that turns without work need no second connection.
+  const endLongestRest = (): void => {
+    const [longest] = resting;
+    if (longest === undefined) return;
+    const [wake, { untilMs }] = longest;
+    if (performance.now() >= untilMs) wake();
   };
   const expiry = setTimeout(update, ANSWER_GOOD_MS, false).unref();
   const ask = async (): Promise<void> => {
@@ -38,6 +45,7 @@ export function startWorkWatch(
       for (const work of await findDue()) awakeUntilMs.set(work, performance.now() + AWAKE_MS);
       expiry.refresh();
       update(true);
+      endLongestRest();
     } catch (error) {
       // The tasks report it.
       logger.debug({ err: error }, 'could not ask which tasks have work');
@@ -51,13 +59,11 @@ export function startWorkWatch(
       await new Promise<void>((resolve) => {
         const wake = (): void => {
           resting.delete(wake);
-          clearTimeout(limit);
           stopping.removeEventListener('abort', wake);
           resolve();
         };
-        const limit = setTimeout(wake, MAX_REST_MS);
         stopping.addEventListener('abort', wake);
-        resting.set(wake, awaited);
+        resting.set(wake, { awaited, untilMs: performance.now() + MAX_REST_MS });
       });
     },
   };
