@@ -1,5 +1,5 @@
+import { Pool } from 'pg';
 import { judgeLevels } from '../../src/db/margin/levels';
-import type { Pool } from '../../src/db/pool';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
@@ -113,7 +113,7 @@ test.each([
   'margin levels are judged once a second, and after a sample with news: the last process %s',
   async (_, sample, turns) => {
     const judge = jest.mocked(judgeLevels).mockResolvedValue(false);
-    const pools = [{}, {}, {}] as Pool[];
+    const pools = [new Pool(), new Pool(), new Pool()];
     await startProcesses((lifecycle, parts, index) => {
       startMarginTasks(lifecycle, parts, pools[index]!, index === 2 ? sample : () => Promise.resolve(false));
     });
