@@ -2,9 +2,11 @@ import { loadConfig } from '../../src/config/config';
 import { databaseFault } from '../../src/db/errors';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
+import { createMetrics } from '../../src/platform/metrics';
 import { addressOf, PinError } from '../../src/platform/pin';
 import { noteMissingPin } from '../../src/services/shared/installation-pin';
 import { openDatabase, openPool } from '../../src/services/shared/process-resources';
+import { readStatus } from '../../src/services/shared/status';
 import { startVenueAdapter } from '../../src/venues/kit';
 import { openJournal, refuseCopiedJournal } from '../../src/venues/kit/open-journal';
 import { registerAll } from '../operators/desk';
@@ -12,6 +14,7 @@ import { runTekil } from '../support/run-tekil';
 import { grantServiceRole } from '../support/service-role';
 import { startTcpRelay, type TcpRelay } from '../support/tcp-relay';
 import { createEmptyDatabase, createTestDatabase, type TestDatabase } from '../support/test-database';
+import { waitFor } from '../support/wait-for';
 
 const logger = silentLogger();
 const REFUSAL = /is pinned to .* run "tekil installation pin --address /;
@@ -65,7 +68,11 @@ async function tekil(line: string, change: NodeJS.ProcessEnv = {}) {
 }
 
 function startProcess(change: NodeJS.ProcessEnv, fail = jest.fn()) {
-  return openDatabase(lifecycle, { config: loadConfig(settings(change)), logger, fail }, 'test');
+  return openDatabase(
+    lifecycle,
+    { config: loadConfig(settings(change)), logger, metrics: createMetrics(), fail },
+    'test',
+  );
 }
 
 const notes = (change: NodeJS.ProcessEnv = {}) => noteMissingPin(database.pool, loadConfig(settings(change)));
@@ -189,4 +196,12 @@ test('the status notes a pin that is missing, or older than the settings', async
     expect(await notes(change)).toEqual([expect.stringContaining('the pin lacks')]);
   await tekil('installation unpin');
   expect(await notes()).toEqual([expect.stringContaining('the database is not pinned')]);
+});
+
+// Last, because it does try the servers.
+test('the status fails with settings that a process would refuse', async () => {
+  const line = await waitFor('a check that answers in time', async () =>
+    (await readStatus(loadConfig(settings(onCopy())), 0)).find(({ name }) => name === 'pin'),
+  );
+  expect(line).toMatchObject({ state: 'FAILED', detail: expect.stringMatching(REFUSAL) as string });
 });

@@ -27,7 +27,7 @@ function serversOf(config: Config): Required<Servers> {
   };
 }
 
-export async function findRefusal(database: Pool | ClientBase, config: Config): Promise<string | undefined> {
+async function findRefusal(database: ClientBase, config: Config): Promise<string | undefined> {
   return refusalOf(await findPin(database), addressOf(config.DATABASE_URL), serversOf(config));
 }
 

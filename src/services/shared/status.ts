@@ -26,11 +26,12 @@ import {
 import { movementTopics, topicConfigs, topicNames } from '../../kafka/topics';
 import { Lifecycle } from '../../platform/lifecycle';
 import { silentLogger } from '../../platform/logger';
+import { PinError } from '../../platform/pin';
 import { checkProbe } from '../../platform/probe/watch';
 import { findSequenceFaults, listSequences } from '../../platform/sequences';
 import { dataConverterOf, serverOptions } from '../../temporal/connection';
 import { listJournals } from '../../venues/kit/stored-messages';
-import { findRefusal } from './installation-pin';
+import { guardCommand } from './installation-pin';
 import { createKafkaClient, topicOptions } from './kafka-settings';
 import { openJournals } from './operator-connections';
 import { openPool } from './process-resources';
@@ -80,7 +81,7 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<S
       }),
     ].map(async (checks) => (await checks).map(lineOf)),
     journals === pool ? [] : probeJournals(journals),
-    nameRefusal(pool, config),
+    nameRefusal(config),
     nameMassCancels(pool),
     nameUncheckedVenues(pool),
   ]);
@@ -126,9 +127,9 @@ async function probeJournals(journals: Pool): Promise<StatusLine[]> {
 }
 
 /** No process would start with these settings. The other checks only read, so they run all the same. */
-async function nameRefusal(pool: Pool, config: Config): Promise<StatusLine[]> {
-  const detail = await answerInTime(findRefusal(pool, config)).catch(() => undefined);
-  return detail === undefined ? [] : [{ state: 'FAILED', name: 'pin', detail }];
+async function nameRefusal(config: Config): Promise<StatusLine[]> {
+  const failure = await answerInTime(guardCommand(config)).catch((error: unknown) => error);
+  return failure instanceof PinError ? [{ state: 'FAILED', name: 'pin', detail: failure.message }] : [];
 }
 
 /** A running cancel-all is no fault: an operator has decided it. If PostgreSQL doesn't answer, its own line says so. */
