@@ -76,18 +76,21 @@ describe('a task without work', () => {
     expect(await turnsIn(2_000)).toBe(10);
   });
 
-  test('begins within its own pause after the last answer, if the next one is slow', async () => {
-    const { findDue, turnsIn } = await setup('group_wakes');
-    findDue.mockClear();
-    while (findDue.mock.calls.length === 0) await turnsIn(1);
-    findDue.mockImplementation(() => new Promise<never>(() => undefined));
-    expect(await turnsIn(TASKS.group_wakes.pauseMs)).toBe(1);
-  });
+  test.each(['group_wakes', 'cancels'] as const)(
+    '%s begins its own pause after the last answer, if the next one is slow',
+    async (name) => {
+      const { findDue, turnsIn } = await setup(name);
+      findDue.mockClear();
+      while (findDue.mock.calls.length === 0) await turnsIn(1);
+      findDue.mockImplementation(() => new Promise<never>(() => undefined));
+      expect([await turnsIn(TASKS[name].pauseMs - 1), await turnsIn(1)]).toEqual([0, 1]);
+    },
+  );
 
   test('takes that turn at another time than the others, so that one connection is enough', async () => {
     const { watch, turnsIn } = await setup();
     const rests = [1, 2, 3].map(() =>
-      watch.rest(['cancels'], new AbortController().signal).then(() => Date.now()),
+      watch.rest(TASKS.cancels, new AbortController().signal).then(() => Date.now()),
     );
     await turnsIn(11_000);
     expect(new Set(await Promise.all(rests)).size).toBe(3);

@@ -45,7 +45,7 @@ export function startTask(
     return claim === undefined ? pauseMs : pauseAfter(claim, performance.now() - startedAtMs, pauseMs);
   };
   const turn = async (stopping: AbortSignal): Promise<void> => {
-    if (hasSucceeded && awaits !== undefined) await watch?.rest(awaits, stopping);
+    if (hasSucceeded && awaits !== undefined) await watch?.rest({ awaits, pauseMs }, stopping);
     if (stopping.aborted) return;
     hasSucceeded = false;
     try {
