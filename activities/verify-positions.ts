@@ -1,8 +1,9 @@
 import { heartbeat, sleep } from '@temporalio/activity';
 import { CancelledFailure } from '@temporalio/common';
 import type { PositionDifference, VerifyPage, VerifyProgress } from '../src/contracts/maintenance';
-import { verifyBalances } from '../src/db/positions/verify-balances';
+import { verifyBalancePage } from '../src/db/positions/verify-balances';
 import type { Pool } from '../src/db/pool';
+import type { PositionKey } from '../src/db/positions/positions';
 import { verifyPositionPage } from '../src/db/positions/verify-positions';
 import type { Metrics } from '../src/platform/metrics';
 import { activityFailure } from './failures';
@@ -10,7 +11,7 @@ import { activityFailure } from './failures';
 export interface VerifyDependencies {
   readonly pool: Pool;
   readonly metrics: Metrics;
-  /** Maximum positions per call. */
+  /** Maximum positions, and maximum accounts with balances, per call. */
   readonly pagePositions: number;
 }
 
@@ -21,13 +22,13 @@ const HEARTBEAT_INTERVAL_MS = 5_000;
 
 /**
  * Verifies one page of positions against their fills and adds the result to that of the previous pages. Nothing in the
- * database is changed. The last call also verifies the balances, and sets the metrics.
+ * database is changed. The balances follow in pages, too, and the last call sets the metrics.
  */
 export async function verifyPositions(
-  { pool, metrics, pagePositions }: VerifyDependencies,
+  { pool, metrics, pagePositions: limit }: VerifyDependencies,
   previous: VerifyProgress,
 ): Promise<VerifyPage> {
-  let { positions, differing } = previous;
+  let { positions, differing, after, balancesAfter } = previous;
   const differences = [...previous.differences];
   const progress = (): Omit<VerifyProgress, 'after'> => ({ positions, differing, differences });
   const add = (found: readonly PositionDifference[]): void => {
@@ -38,15 +39,21 @@ export async function verifyPositions(
     heartbeat(progress());
   }, HEARTBEAT_INTERVAL_MS);
   try {
-    const page = { after: previous.after, limit: pagePositions };
-    const after = await verifyPositionPage(pool, page, (found) => {
+    const count = (found: readonly PositionDifference[], key: PositionKey): void => {
       positions += 1;
+      // It stays during the balances, or a worker of 0.8.0 would count all positions again.
+      after = key;
       add(found);
-    });
-    if (after === undefined) await verifyBalances(pool, undefined, add);
+    };
+    const hasMorePositions =
+      balancesAfter === undefined && (await verifyPositionPage(pool, { after, limit }, count)) !== undefined;
+    if (!hasMorePositions)
+      balancesAfter = await verifyBalancePage(pool, { after: balancesAfter, limit }, add);
     // Throws if the activity was cancelled or the worker is shutting down.
     await sleep(0);
-    if (after !== undefined) return { ...progress(), after, done: false };
+    const unfinished = { ...progress(), ...(after && { after }), done: false };
+    if (hasMorePositions) return unfinished;
+    if (balancesAfter !== undefined) return { ...unfinished, balancesAfter };
     recordResult(metrics, differing);
     return { ...progress(), done: true };
   } catch (error) {

@@ -75,6 +75,8 @@ export interface VerifyProgress {
   readonly differences: readonly PositionDifference[];
   /** The last position that was verified; absent before the first page and after the last. */
   readonly after?: { readonly accountId: string; readonly symbol: string };
+  /** The last account whose balances were verified. They follow the positions. */
+  readonly balancesAfter?: string;
 }
 
 export interface VerifyPage extends VerifyProgress {

@@ -76,6 +76,20 @@ describe('positionsVerifyWorkflow', () => {
     expect(calls).toHaveLength(5);
   });
 
+  test('verifies the balances page by page, each account once', async () => {
+    await book('acme', ['A']);
+    await database.pool.query(
+      `insert into balances (account_id, currency, balance, fees, income, entry_count, updated_at)
+       select unnest($1::text[]), 'USD', 0, 1, 0, 0, now()`,
+      [SYMBOLS],
+    );
+    const { page, handle } = await run({ pagePositions: 3 });
+    expect(page).toMatchObject({ positions: 1, differing: 7, done: true });
+    expect(page.differences.map(({ accountId }) => accountId)).toEqual(SYMBOLS);
+    const { events } = await handle.fetchHistory();
+    expect(events?.filter((each) => each.activityTaskScheduledEventAttributes)).toHaveLength(3);
+  });
+
   const PAGES_PER_RUN = 10;
   test('continues as new after a number of pages, which limits its history', async () => {
     const seen: (string | undefined)[] = [];

@@ -46,13 +46,29 @@ export async function verifyBalances(
   accountId: string | undefined,
   onVerified: (differences: readonly PositionDifference[]) => void,
 ): Promise<void> {
-  let next = accountId ?? (await findNextAccount(pool, ''));
-  while (next !== undefined) {
-    const account = next;
-    const verified = inTransaction(pool, (connection) => verifyAccount(connection, account));
-    onVerified(await orUnverified({ accountId: account, symbol: 'balances' }, verified));
-    next = accountId === undefined ? await findNextAccount(pool, account) : undefined;
+  if (accountId === undefined) await verifyBalancePage(pool, { limit: Infinity }, onVerified);
+  else onVerified(await findDifferences(pool, accountId));
+}
+
+/** Verifies the balances of one page of accounts. Returns its last account, or undefined if there are no more pages. */
+export async function verifyBalancePage(
+  pool: Pool,
+  { after = '', limit }: { readonly after?: string | undefined; readonly limit: number },
+  onVerified: (differences: readonly PositionDifference[]) => void,
+): Promise<string | undefined> {
+  let last = after;
+  for (let count = 0; count < limit; count += 1) {
+    const next = await findNextAccount(pool, last);
+    if (next === undefined) return undefined;
+    onVerified(await findDifferences(pool, next));
+    last = next;
   }
+  return last;
+}
+
+function findDifferences(pool: Pool, accountId: string): Promise<PositionDifference[]> {
+  const verified = inTransaction(pool, (connection) => verifyAccount(connection, accountId));
+  return orUnverified({ accountId, symbol: 'balances' }, verified);
 }
 
 /** What can't be calculated again counts as a difference, so that the rest is still verified. */

@@ -53,10 +53,10 @@ export async function verifyPositions(
 export async function verifyPositionPage(
   pool: Pool,
   page: PositionPage,
-  onVerified: (differences: readonly PositionDifference[]) => void,
+  onVerified: (differences: readonly PositionDifference[], key: PositionKey) => void,
 ): Promise<PositionKey | undefined> {
   const keys = await listKeys(pool, page);
-  for (const key of keys) onVerified(await orUnverified(key, verifyPosition(pool, key)));
+  for (const key of keys) onVerified(await orUnverified(key, verifyPosition(pool, key)), key);
   return keys.length < page.limit ? undefined : keys.at(-1);
 }
 
