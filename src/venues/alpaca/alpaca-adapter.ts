@@ -3,7 +3,7 @@ import { NotSentError, startVenueAdapter, type AdapterKit, type VenueAdapterOpti
 import { CancelTurns } from './cancel-turns';
 import { sendCommand, type CommandParts } from './commands';
 import { Comparison } from './comparison';
-import { watchFees } from './fees';
+import { toWholeSeconds, watchFees, type FeeProgress } from './fees';
 import { OrderWatch } from './order-watch';
 import { keepPolling } from './polling';
 import type { AlpacaSettings } from './settings';
@@ -43,14 +43,14 @@ export async function startAlpacaAdapter(options: AlpacaAdapterOptions): Promise
     exclusive: true,
     send: (command, report) => send(command, report),
   });
-  const beganAt = await claimJournal(kit, alpacaAccountId);
+  const progress = await claimJournal(kit, alpacaAccountId);
 
   const comparison = new Comparison(api, kit);
   const watch = new OrderWatch(api, kit, comparison);
   const turns = new CancelTurns();
   const parts: CommandParts = { accountId: settings.ALPACA_ACCOUNT, api, kit, comparison, watch, turns };
   send = (command) => sendCommand(command, parts);
-  const polls = [keepPolling('the orders', () => watch.poll(), logger), watchFees(parts, beganAt, logger)];
+  const polls = [keepPolling('the orders', () => watch.poll(), logger), watchFees(parts, progress, logger)];
   return {
     ...kit,
     stop: async () => {
@@ -62,17 +62,18 @@ export async function startAlpacaAdapter(options: AlpacaAdapterOptions): Promise
 
 /**
  * Ties the journal to one account, because another one's "not found" would end orders that still work. Its position is that
- * account's id and the time of the first start, which is returned.
+ * account's id, the time of the first start, and that of the last complete reading of the fees.
  */
-async function claimJournal(kit: AdapterKit, accountId: string): Promise<string> {
-  const now = `${new Date().toISOString().slice(0, 19)}Z`;
-  const [owner = accountId, beganAt = now] = kit.position?.split(' ') ?? [];
+async function claimJournal(kit: AdapterKit, accountId: string): Promise<FeeProgress> {
+  const now = toWholeSeconds(Date.now());
+  const [owner = accountId, beganAt = now, readAt = beganAt] = kit.position?.split(' ') ?? [];
   if (owner !== accountId) {
     await kit.stop();
     throw new Error(
       `the keys belong to another Alpaca account than the journal ${kit.schema}; use the earlier keys, or begin with a new database and new topics`,
     );
   }
-  await kit.report([], `${owner} ${beganAt}`);
-  return beganAt;
+  const save = (at: string): Promise<void> => kit.report([], `${owner} ${beganAt} ${at}`);
+  await save(readAt);
+  return { beganAt, readAt, save };
 }
