@@ -8,8 +8,7 @@ declare
   step record;
 begin
   if unsplit_drift is not null then
-    bound := (select case direction when 1 then unsplit_high else -unsplit_low end from margin_prices
-              where symbol = traded and unsplit_at = since);
+    bound := (select case direction when 1 then unsplit_high else -unsplit_low end from stored_price(traded) where unsplit_at = since);
     if bound is null then
       return null;
     end if;

@@ -6,6 +6,6 @@ create or replace function price_snapshot(symbols text[]) returns jsonb language
     'bid', trim_scale(bid)::text, 'ask', trim_scale(ask)::text, 'isDoubtful', is_doubtful is not false,
     'drift', trim_scale(drift)::text) || jsonb_strip_nulls(jsonb_build_object(
     'isSuspect', nullif(is_suspect, false), 'recentLow', recent_low::text, 'recentHigh', recent_high::text, 'readAt', read_at,
-    'isKept', nullif(is_kept, false), 'wideSpread', (select history ->> 'wideSpread' from margin_prices m where m.symbol = s.symbol)))), '{}')
+    'isKept', nullif(is_kept, false), 'wideSpread', (select history ->> 'wideSpread' from stored_price(s.symbol))))), '{}')
   from unnest(symbols) s (symbol) left join lateral symbol_price(symbol) on true
 $body$;

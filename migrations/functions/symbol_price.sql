@@ -32,7 +32,7 @@ language sql stable as $body$
              m.is_doubtful and m.source is not null or m.source is distinct from 'operator'
                and (select r.state = 'HALTED' from trading_rules r where r.account_id = '' and r.symbol = traded) is true as is_suspect,
              coalesce(case when m.price is null then m.unsplit_at end, m.priced_at, m.kept_from, m.sampled_at) as read_at
-      from margin_prices m where m.symbol = traded and prices -> traded is null
+      from stored_price(traded) m where prices -> traded is null
       offset 0
     ) m
     union all

@@ -256,6 +256,7 @@ const METRICS = {
   accountsWithoutTerms: sampled('tekil_accounts_without_terms', 'Accounts that hold positions without terms'),
   failingAccounts: sampled('tekil_failing_accounts', 'Accounts for which a task keeps failing'),
   jumpedPrices: sampled('tekil_jumped_prices', 'Symbols whose price has recently exceeded the largest jump'),
+  priceAgeSeconds: sampled('tekil_price_age_seconds', 'The age of the oldest price when it was last renewed'),
   negativeEquities: sampled('tekil_negative_equities', 'Margin accounts whose equity is negative'),
   nightWaitingSeconds: sampled(
     'tekil_night_waiting_seconds',

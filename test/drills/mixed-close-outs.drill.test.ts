@@ -35,6 +35,10 @@ beforeAll(async () => {
 }, 900_000);
 beforeEach(async () => {
   tekil = await TwoReleases.start(Object.fromEntries([SYMBOL, ...SYMBOLS].map((symbol) => [symbol, 1.08])));
+  // An upgrade from 0.6.0 leaves this index.
+  await tekil.system.database.pool.query(
+    'create unique index margin_prices_symbol on margin_prices (symbol)',
+  );
   await importInstruments(
     tekil.system.database.pool,
     SYMBOLS.map((symbol) => anInstrument(symbol, TERMS)),

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { listPrices, requirePrice, setPrice } from '../../src/db/valuation/operator-prices';
 import { beginSample, forgetPrice, listValuedSymbols } from '../../src/db/valuation/prices';
 import { inTransaction } from '../../src/db/transaction';
@@ -121,6 +121,14 @@ describe('a process of 0.6.0', () => {
         .replaceAll('$1::timestamptz', 'coalesce($1::timestamptz, now())'),
       [null, ['ES'], [price], [price]],
     );
+
+  // The migration keeps the old key if it finds a recent sample of that release.
+  beforeAll(async () => {
+    const migration = readdirSync('migrations').find((name) => name.endsWith('_price_generations.sql'))!;
+    await database.pool.query(`insert into margin_prices values ('OLD', 1, now(), now())`);
+    await database.pool.query(/^do \$\$.*?\$\$/ms.exec(readFileSync(`migrations/${migration}`, 'utf8'))![0]);
+  });
+  afterAll(() => database.pool.query('drop index margin_prices_symbol'));
 
   test.each([{}, CLOSED])('leaves the last price of a symbol without quotes: %j', async (hours) => {
     await setHours(market, 'ES', hours);

@@ -716,10 +716,13 @@ create table margin_prices (
   unsplit_at timestamp with time zone,
   split_ratio text,
   split_at timestamp with time zone,
-  constraint margin_prices_pkey PRIMARY KEY (symbol)
+  generation integer not null default 0,
+  generation_samples smallint not null default 0,
+  constraint margin_prices_pkey PRIMARY KEY (symbol, generation)
 );
 CREATE TRIGGER margin_prices_guard_readings BEFORE UPDATE ON public.margin_prices FOR EACH ROW WHEN (((new.band_until = old.band_until) AND (NOT ((new.history)::text IS DISTINCT FROM (old.history)::text)))) EXECUTE FUNCTION guard_readings();
-comment on table margin_prices is 'The prices at which accounts are valued';
+CREATE TRIGGER margin_prices_keep_one BEFORE INSERT ON public.margin_prices FOR EACH ROW EXECUTE FUNCTION keep_one_price();
+comment on table margin_prices is 'The prices at which accounts are valued: one row for each symbol. Read it with stored_price or stored_prices';
 comment on column margin_prices.price is 'The mid of the median reading';
 comment on column margin_prices.good_until is 'Null if the price values no account';
 comment on column margin_prices.kept_from is 'Null if the price is from present trading. Otherwise the time of its last reading';
@@ -735,6 +738,7 @@ comment on column margin_prices.history is 'The readings, from which the sampler
 comment on column margin_prices.unsplit_low is 'With unsplit_high: the quote that a split has cleared. It bounds gains until there is a price';
 comment on column margin_prices.unsplit_at is 'The time of that quote';
 comment on column margin_prices.split_ratio is 'With split_at: the last split that has cleared the price';
+comment on column margin_prices.generation is 'It rises after a few samples, which leaves the old versions of the row under other keys';
 
 create table mass_cancels (
   id bigint not null generated always as identity,

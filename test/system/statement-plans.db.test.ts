@@ -54,6 +54,7 @@ import { readOffsetsOf } from '../../src/db/recovery/read-offsets';
 import { inTransaction } from '../../src/db/transaction';
 import { claimTurn } from '../../src/db/turns';
 import { addVenueQuantity } from '../../src/db/positions/venue-positions';
+import { listValuedSymbols } from '../../src/db/valuation/prices';
 import { listTroubled } from '../../src/db/valuation/dangers';
 import { findSourceVenues } from '../../src/db/venues/venue-sources';
 import { listVenueNames, recordVenueHealth } from '../../src/db/venues/venues';
@@ -92,6 +93,9 @@ const NAMES = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' })
 
 /** These have a row for each venue or source, and don't grow with trading. */
 const READ_WHOLE = / on (venues|venue_sources|venue_checks|booking_heartbeats)(_pkey)?$/;
+/** The sampler's list reads all symbols and schedules, and the first entry of the indexes in which it jumps between values. */
+const OF_SYMBOLS =
+  / on (instrument\w+|commission_schedules|plan_commissions)$|^Index.* on (balances|trading_rules|margin_prices)$/;
 
 /** What the statements of background tasks read whole on purpose: open work, small tables, or the last entry of an index. */
 const SWEPT: Readonly<Record<string, RegExp>> = {
@@ -269,6 +273,7 @@ describe('no statement of a hot path scans a table:', () => {
     await advanceClose(market.parts, close);
     await findAccountSnapshot(own.pool, accountId);
     await market.hold({ EURUSD: '1.07' });
+    await listValuedSymbols(own.pool);
     await market.closeOut();
     expect(await account.closingOrders()).toHaveLength(1);
     await findCloseOutPrice(own.pool, account.accountId, 'EURUSD');

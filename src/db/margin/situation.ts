@@ -110,7 +110,7 @@ export async function readCloseOut(queryable: Queryable, accountId: string): Pro
                ${isHalted('p.symbol')} as is_halted,
                (prices -> p.symbol -> 'isDoubtful')::boolean is not false as is_doubtful
         from snapshot, valued_positions($1::text, false, 'best', prices, null) p
-        left join lateral (select * from margin_prices where symbol = p.symbol offset 0) m on true
+        left join lateral stored_price(p.symbol) m on true
       )
       select ${millisecondsOf('clock_timestamp()')} as "nowMs", ${millisecondsOf('l.asked_at')} as "askedAtMs", prices as "prices",
              r.close_out is true and r.margin_currency is not null as "hasOptedIn", (l.level = 'CLOSE_OUT') is true as "isAtLevel",

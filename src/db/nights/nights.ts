@@ -172,7 +172,7 @@ export function setClosingPrices(
 export const knownPrice = (symbol: string, day: string): string => `trim_scale(coalesce(
   (select k.price from generate_series(0, 7) back join ${NIGHT_PRICES} k on k.day = ${day} - back and k.symbol = ${symbol}
    where k.price is not null order by back limit 1),
-  (select k.price from margin_prices k where k.symbol = ${symbol})))::text`;
+  (select k.price from stored_price(${symbol}) k)))::text`;
 
 /** The close of the market of `s` in the night $1. A split after it converts a given price, as it does a sampled one. */
 const LAST_OPEN = `(

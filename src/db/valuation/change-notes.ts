@@ -169,7 +169,7 @@ async function noteHighMinimums(queryable: Queryable, symbols: readonly string[]
   const rows = await allRows<{ text: string }>(queryable, {
     text: `
       select format('%s (%s)', symbol, coalesce(trim_scale(round(100 * min_margin / nullif(unit, 0), 1)) || ' % of the price', 'no price to compare')) as "text"
-      from instrument_terms left join margin_prices m using (symbol), abs(m.price * multiplier) unit
+      from instrument_terms t left join lateral stored_price(t.symbol) m using (symbol), abs(m.price * multiplier) unit
       where symbol = any ($1::text[]) and min_margin > coalesce(unit * margin_rate, 0) order by symbol`,
     values: [symbols],
   });

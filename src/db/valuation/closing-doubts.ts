@@ -102,7 +102,7 @@ function listRecentPrices(queryable: Queryable, symbol: string): Promise<RecentP
       left join lateral (select * from ${NIGHT_PRICES} k where day = last - back and symbol = $1::text offset 0) n on true
       left join lateral (select * from day_prices where day = last - back and symbol = $1::text offset 0) p on true
       where (n.price is not null or ${GETS_NIGHT})
-        and (coalesce(n.priced_at, p.priced_at) < (select split_at from margin_prices where symbol = $1::text)) is not true
+        and (coalesce(n.priced_at, p.priced_at) < (select split_at from stored_price($1::text))) is not true
       order by back`,
     values: [symbol],
   });

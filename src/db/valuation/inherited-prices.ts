@@ -21,8 +21,8 @@ export function findEarlierPrices(
     `trim_scale(round(${endOf(end)} * $3::numeric / $2::numeric, 18))::text`;
   return firstRow(queryable, {
     text: `
-      select ${converted('low')} as "low", ${converted('high')} as "high" from margin_prices
-      where symbol = $1::text and ${endOf('low')} is not null`,
+      select ${converted('low')} as "low", ${converted('high')} as "high" from stored_price($1::text)
+      where ${endOf('low')} is not null`,
     values: [symbol, ...ratio.split(':')],
   });
 }
@@ -43,7 +43,7 @@ export async function inheritPrices(
       select symbol, now(), json_build_object(
         'readings', '[]'::json, 'sampledMs', floor(extract(epoch from now()) * 1000), 'inherited', json_build_object(
           'low', least($2::numeric, ${endOf('low')})::text, 'high', greatest($3::numeric, ${endOf('high')})::text))
-      from (select $1::text as symbol) heir left join margin_prices using (symbol)
+      from (select $1::text as symbol) heir left join stored_price($1::text) using (symbol)
       where (source = 'operator' or ${endOf('low')} <= $2::numeric and ${endOf('high')} >= $3::numeric) is not true
       on conflict on constraint margin_prices_pkey do update
       set history = jsonb_set(coalesce(m.history, excluded.history)::jsonb, '{inherited}', excluded.history::jsonb -> 'inherited')::json

@@ -124,7 +124,7 @@ async function listReleased(
         select from trading_rules h
         where h.state = 'HALTED' and h.account_id in ('', id) and (h.account_id, h.symbol) is distinct from ($2::text, $3::text)
           and (h.symbol = '' or exists (select from positions p where p.account_id = id and p.symbol = h.symbol and p.quantity <> 0))
-          and (h.account_id = id or not exists (select from margin_prices m where m.symbol = h.symbol and m.source = 'operator'))
+          and (h.account_id = id or not exists (select from stored_price(h.symbol) m where m.source = 'operator'))
           and not exists (select from trading_rules e where e.account_id = id and 'state' = any (e.exceptions)
                             and (e.account_id, e.symbol) > (h.account_id, h.symbol)) offset 0)`,
     values: [accounts, ...scope],

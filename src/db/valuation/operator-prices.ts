@@ -41,7 +41,7 @@ export async function listPrices(
              ${rfc3339(`(${JUMPED_AT})`)} as "jumpedAt"
       from (select symbol from (select symbol from sampled union select symbol from instruments where symbol = $1::text) known
             where ($1::text is null or symbol = $1::text) and symbol > $2::text order by symbol limit $3::integer) page
-      left join margin_prices m using (symbol) left join currency_pairs c using (symbol)
+      left join lateral stored_price(page.symbol) m using (symbol) left join currency_pairs c using (symbol)
       left join lateral price_range(symbol, 'best', null) p on true
       order by symbol`,
     values: [symbol, after, limit],

@@ -16,7 +16,7 @@ export async function readLastKnown(queryable: Queryable): Promise<PriceViews> {
     text: `
       select price_snapshot(array_agg(symbol)) as "present",
              json_object_agg(symbol, history -> 'steadyPrice') filter (where history -> 'hasJumped' is not null) as "steady"
-      from margin_prices`,
+      from stored_prices()`,
   });
   const present = row?.present ?? {};
   const steady = new Map(Object.entries(row?.steady ?? {}));

@@ -18,6 +18,8 @@ import { findEarlierPrices, inheritPrices } from './inherited-prices';
 const GOOD_FOR_MS = 3_000;
 /** After an outage, this many days can get the price of a market that has stayed closed. */
 const MAX_ENDED_DAYS = 7;
+/** A row gets a new key after this many samples, so a read passes no more old versions. The samples between change no index. */
+export const GENERATION_SAMPLES = 8;
 
 /** True if the symbol `t` is held. With `=`, the planner would expect a match at once, and scan the table. */
 export const IS_HELD = `(
@@ -40,11 +42,12 @@ export const SYMBOLS_IN_USE = `
     select symbol, base_currency, quote_currency from instruments
     where base_currency in (select * from currencies) and quote_currency in (select * from currencies)
   ), sampled as (
-    select symbol from valued union select symbol from converting union select symbol from margin_prices join instruments using (symbol))`;
+    select symbol from valued union select symbol from converting union select symbol from stored_prices() join instruments using (symbol))`;
 
 /** Lists the symbols whose prices value accounts. */
 export async function listValuedSymbols(queryable: Queryable): Promise<string[]> {
   const rows = await allRows<{ symbol: string }>(queryable, {
+    name: 'list-valued-symbols',
     text: `with ${SYMBOLS_IN_USE} select symbol as "symbol" from sampled order by 1`,
   });
   return rows.map(({ symbol }) => symbol);
@@ -66,6 +69,7 @@ export interface StoredSymbol extends SampledSymbol {
   readonly symbol: string;
   /** The version of its row; null without one. */
   readonly version: string | null;
+  readonly generation: number | null;
 }
 
 /** Each sample rewrites it, so readings are stored without the names of their members. */
@@ -86,7 +90,7 @@ export const JUMPED_AT = `case when m.history -> 'hasJumped' is not null or ${HA
 /** A halted or removed symbol gets no readings that end its doubt. It must not keep the alert firing, which would hide the next jump. */
 export async function countJumpedPrices(queryable: Queryable): Promise<number> {
   const text = `
-    select count(${JUMPED_AT})::integer as "count" from margin_prices m
+    select count(${JUMPED_AT})::integer as "count" from stored_prices() m
     where ${HAS_JUST_JUMPED} or symbol in (
       select symbol from instruments except select symbol from trading_rules where account_id = '' and state = 'HALTED')`;
   return (await firstRow<{ count: number }>(queryable, { text }))?.count ?? 0;
@@ -110,14 +114,17 @@ export async function beginSample(
   everyMs = 0,
 ): Promise<StoredSymbol[]> {
   const rows = await allRows<Omit<StoredSymbol, 'history'> & { history: StoredHistory }>(queryable, {
+    name: 'begin-sample',
     text: `
       with clock as materialized (select clock_timestamp() as at)
-      select s.symbol as "symbol", m.xmin::text as "version", ${msOf('clock.at')} as "nowMs", h.history as "history",
+      select s.symbol as "symbol", m.xmin::text as "version", m.generation as "generation",
+             ${msOf('clock.at')} as "nowMs", h.history as "history",
              m.awaits_open is true as "awaitsOpen", exists (select from closed_hours(s.symbol, clock.at) offset 0) as "isClosed",
              (select state = 'HALTED' from trading_rules r where r.account_id = '' and r.symbol = s.symbol) is true as "isHalted",
              (select ${msOf('moment')} from generate_series(date_trunc('minute', last.at) + '1 minute', clock.at, '15 minutes') moment
               where not exists (select from closed_hours(s.symbol, moment) offset 0) limit 1) as "openMs"
-      from clock, unnest($1::text[]) s (symbol) left join margin_prices m using (symbol),
+      from clock, unnest($1::text[]) s (symbol)
+           left join lateral (select xmin, * from margin_prices where symbol = s.symbol order by generation desc limit 1) m on true,
            lateral (select coalesce(m.history, ${FIRST_HISTORY}) as history) h,
            lateral (select ${timeOf(`(h.history ->> 'sampledMs')::float8`)} as at offset 0) last
       where m.history is null or last.at > clock.at or last.at <= clock.at - $2::integer * interval '1 ms'`,
@@ -150,6 +157,7 @@ export async function storeSample(
       ...price,
       symbol: each.symbol,
       version: each.version,
+      generation: each.generation,
       nowMs: each.nowMs,
       awaitsOpen,
       history: pack(history),
@@ -157,24 +165,27 @@ export async function storeSample(
   });
   await queryable.query({
     text: `
-      with given (symbol, version, ${SAMPLE_COLUMNS}) as materialized (
-        select symbol, version, history, "awaitsOpen", price, source, low, high, "lowMid", "highMid", bid, ask, "isDoubtful" is true,
-               priced_at, sampled_at, ends_at, case when "isGood" then ends_at end,
+      with given (symbol, version, generation, ${SAMPLE_COLUMNS}) as materialized (
+        select symbol, version, generation, history, "awaitsOpen", price, source, low, high, "lowMid", "highMid", bid, ask,
+               "isDoubtful" is true, priced_at, sampled_at, ends_at, case when "isGood" then ends_at end,
                case when "isKept" is not false then coalesce(priced_at, sampled_at) end
         from json_to_recordset($1::json) as (
                symbol text, version xid, history json, "awaitsOpen" boolean, price numeric, source text, low numeric, high numeric,
                "lowMid" numeric, "highMid" numeric, bid numeric, ask numeric, "isDoubtful" boolean, "isGood" boolean, "isKept" boolean,
-               "takenMs" float8, "nowMs" float8),
+               "takenMs" float8, "nowMs" float8, generation integer),
              ${timeOf('"takenMs"')} priced_at, ${timeOf('"nowMs"')} sampled_at, ${timeOf('("nowMs" + $2::integer)')} ends_at
       ), unchanged as materialized (
         select g.* from given g,
-          lateral (select from margin_prices m where m.symbol = g.symbol and m.xmin = g.version for update skip locked) locked
+          lateral (select from margin_prices m
+                   where m.symbol = g.symbol and m.generation = g.generation and m.xmin = g.version for update skip locked) locked
       ), updated as (
-        update margin_prices m set (${SAMPLE_COLUMNS}) = (${SAMPLE_COLUMNS.replaceAll(/\w+/g, 'u.$&')})
-        from unchanged u where m.symbol = u.symbol
+        update margin_prices m set (${SAMPLE_COLUMNS}) = (${SAMPLE_COLUMNS.replaceAll(/\w+/g, 'u.$&')}),
+          generation = m.generation + (m.generation_samples + 1) / ${GENERATION_SAMPLES},
+          generation_samples = (m.generation_samples + 1) % ${GENERATION_SAMPLES}
+        from unchanged u where m.symbol = u.symbol and m.generation = u.generation
       ), inserted as (
         insert into margin_prices (symbol, ${SAMPLE_COLUMNS})
-        select symbol, ${SAMPLE_COLUMNS} from given where version is null order by symbol on conflict (symbol) do nothing
+        select symbol, ${SAMPLE_COLUMNS} from given where version is null order by symbol on conflict (symbol, generation) do nothing
       )
       insert into day_prices (day, symbol, price, source, priced_at)
       select day, symbol, price, source, ${timeOf('"takenMs"')}

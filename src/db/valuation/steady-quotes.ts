@@ -10,7 +10,7 @@ export async function findSteadyQuotes(
 ): Promise<Map<string, Quote>> {
   const rows = await allRows<{ symbol: string; jumps: Jumps | null }>(queryable, {
     text: `
-      select symbol as "symbol", (select history from margin_prices m where m.symbol = s.symbol) as "jumps"
+      select symbol as "symbol", (select history from stored_price(s.symbol)) as "jumps"
       from unnest($1::text[]) s (symbol)`,
     values: [[...verdicts.keys()]],
   });

@@ -25,6 +25,8 @@ export interface SamplerOptions extends SampleTerms {
   readonly everyMs?: number;
   readonly maxJump?: JumpLimit | undefined;
   readonly monotonicMs?: () => number;
+  /** Is called after each turn with the highest age of an urgent price that it has replaced, or 0. */
+  readonly onTurn?: (ageMs: number) => void;
 }
 
 /** Returns one turn of the sampler. It rejects if a page has failed or was left out, after the others are stored. */
@@ -44,13 +46,16 @@ export function samplePrices(
         untilMs: startMs + (monotonicMs() - startMs) * LIST_KEPT_FACTOR,
       };
     const { symbols, urgent } = list;
+    let oldestMs = 0;
     const sampleFrom = async (first: number): Promise<void> => {
       if (first >= urgent && monotonicMs() - startMs > TURN_MS)
         throw new Error(`there was only time for ${first} of ${symbols.length} symbols`);
-      await samplePage(pool, symbols.slice(first, first + PAGE_SYMBOLS), quotesOf, options);
+      const ageMs = await samplePage(pool, symbols.slice(first, first + PAGE_SYMBOLS), quotesOf, options);
+      if (first < urgent) oldestMs = Math.max(oldestMs, ageMs);
     };
     const length = Math.ceil(symbols.length / PAGE_SYMBOLS);
-    await finishAll(Array.from({ length }, (_, page) => withGate(() => sampleFrom(page * PAGE_SYMBOLS))));
+    const pages = Array.from({ length }, (_, page) => withGate(() => sampleFrom(page * PAGE_SYMBOLS)));
+    await finishAll(pages).finally(() => options.onTurn?.(oldestMs));
   };
 }
 
@@ -68,15 +73,20 @@ async function listSymbols(
   return { symbols: [...first, ...symbols.filter((each) => !urgent.has(each))], urgent: first.length };
 }
 
-/** If the gate doesn't answer, nothing is stored: another process may reach it. */
+/**
+ * If the gate doesn't answer, nothing is stored: another process may reach it.
+ * @returns the age of the oldest sample when it was replaced
+ */
 export async function samplePage(
   pool: Pool,
   symbols: readonly string[],
   quotesOf: QuoteReader,
   options: SamplerOptions,
-): Promise<void> {
+): Promise<number> {
+  const { monotonicMs = () => performance.now() } = options;
+  const startMs = monotonicMs();
   const due = await beginSample(pool, symbols, options.everyMs ?? EVERY_MS);
-  if (due.length === 0) return;
+  if (due.length === 0) return 0;
   const verdicts = await quotesOf(due.map(({ symbol }) => symbol));
   await storeSample(
     pool,
@@ -84,4 +94,5 @@ export async function samplePage(
     (each) => takeSample(each, verdicts.get(each.symbol), options.maxJump),
     options,
   );
+  return Math.max(...due.map(({ nowMs, history }) => nowMs - history.sampledMs)) + monotonicMs() - startMs;
 }

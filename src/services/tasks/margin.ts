@@ -16,7 +16,7 @@ const PAGE_GROWTH = 10;
  * has its own connection and loop, so that prices don't expire while many accounts are valued.
  */
 export function startMarginWatch(lifecycle: Lifecycle, parts: TaskParts & { readonly config: Config }): void {
-  const { config, logger } = parts;
+  const { config, logger, metrics } = parts;
   const pool = openPool(lifecycle, config, logger, 'tekil margin', { size: 2 });
   const gate = { url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS };
   const { MARGIN_MAX_JUMP_PERCENT: percent, MARGIN_JUMP_DOUBT_MS: doubtMs } = config;
@@ -30,6 +30,9 @@ export function startMarginWatch(lifecycle: Lifecycle, parts: TaskParts & { read
   const sample = samplePrices(pool, read, {
     tradingDayEnd: config.TRADING_DAY_END,
     maxJump,
+    onTurn: (ageMs) => {
+      metrics.priceAgeSeconds.set(ageMs / 1_000);
+    },
   });
   startMarginTasks(lifecycle, parts, pool, async () => {
     const before = readings;
