@@ -93,7 +93,7 @@ test("a refused check does not take the answer to the adapter's own status reque
   expect(line.typesOf(order)).toEqual(['NEW', 'CANCELLED']);
 });
 
-test('the engine deletes old status requests, and no order', async () => {
+test('the engine deletes old status requests and heartbeats, and no order', async () => {
   const [{ next }] = (await line.tekil.query('select outgoing_seqnum as next from journal.sessions')) as [
     { next: number },
   ];
@@ -101,8 +101,8 @@ test('the engine deletes old status requests, and no order', async () => {
     insert into journal.messages
     select beginstring, sendercompid, sendersubid, senderlocid, targetcompid, targetsubid, targetlocid, session_qualifier,
            ${next} + place - 10000, concat(chr(1), '35=', type, chr(1))
-    from journal.sessions, (values (1, 'H'), (2, 'D')) as old (place, type)`);
-  for (const name of ['first', 'second', 'third']) await line.open(name);
+    from journal.sessions, (values (1, 'H'), (2, 'D'), (3, '0'), (4, '1')) as old (place, type)`);
+  for (const name of ['first', 'second', 'third', 'fourth', 'fifth']) await line.open(name);
   expect(await line.tekil.query('select message from journal.messages where msgseqnum < 0')).toEqual([
     { message: '\u000135=D\u0001' },
   ]);

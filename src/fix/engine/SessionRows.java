@@ -18,8 +18,11 @@ class SessionRows {
       create table if not exists messages (NAMES, msgseqnum integer not null, message text not null, primary key (KEY, msgseqnum));
       """.replace("NAMES", KEY.replace(",", " text not null,") + " text not null").replace("KEY", KEY);
   private static final String SET_NUMBERS = "update sessions set incoming_seqnum = ?, outgoing_seqnum = ? where OWN";
-  /** A status request is never sent again. It is kept for this many messages, because a rejection may name only its number. */
-  private static final int KEPT_STATUS_REQUESTS = 10_000;
+  /**
+   * Heartbeats, test requests and status requests are kept for this many messages, because a rejection may name only a number.
+   * Orders stay: one that is missing here counts as never sent.
+   */
+  private static final int KEPT_ROUTINE_MESSAGES = 10_000;
 
   private interface RowReader {
     void read(ResultSet row) throws SQLException;
@@ -66,8 +69,8 @@ class SessionRows {
         , stored as (
           insert into messages (KEY, msgseqnum, message) select KEY, ?, ? from own
           on conflict (KEY, msgseqnum) do update set message = excluded.message),
-        pruned as (delete from messages where OWN and msgseqnum = ? and strpos(message, chr(1) || '35=H' || chr(1)) > 0)
-        """ + SET_NUMBERS, number, message, number - KEPT_STATUS_REQUESTS, nextIncoming, number + 1);
+        pruned as (delete from messages where OWN and msgseqnum = ? and message ~ (chr(1) || '35=[01H]' || chr(1)))
+        """ + SET_NUMBERS, number, message, number - KEPT_ROUTINE_MESSAGES, nextIncoming, number + 1);
     incoming = nextIncoming;
     outgoing = number + 1;
   }
