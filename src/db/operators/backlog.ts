@@ -155,14 +155,20 @@ export async function countParkedHeldFills(queryable: Queryable): Promise<number
   return row?.count ?? 0;
 }
 
-/** Names the session that keeps the oldest row versions, with its snapshot. A vacuum keeps none. */
+/** Names what keeps the oldest row versions, with its snapshot. A vacuum keeps none. The session of a standby has no database. */
 export async function findOldestSnapshot(queryable: Queryable): Promise<string | undefined> {
   const row = await firstRow<{ id: string }>(queryable, {
     text: `
-      select pid || ' ' || held as "id" from pg_stat_activity, unnest(array[backend_xid, backend_xmin]) held
-      where datname = current_database() and age(held) > 0 and pid <> pg_backend_pid()
-        and pid not in (select pid from pg_stat_progress_vacuum)
-      order by age(held) desc, pid limit 1`,
+      select holder || ' ' || held as "id" from (
+        select pid::text, held from pg_stat_activity, unnest(array[backend_xid, backend_xmin]) held
+        where (datname = current_database() or datname is null) and pid <> pg_backend_pid()
+          and pid not in (select pid from pg_stat_progress_vacuum)
+        union all
+        select slot_name::text, xmin from pg_replication_slots
+        union all
+        select gid, transaction from pg_prepared_xacts where database = current_database()
+      ) holders (holder, held)
+      where age(held) > 0 order by age(held) desc, holder limit 1`,
   });
   return row?.id;
 }
