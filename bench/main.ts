@@ -28,6 +28,7 @@ import { measureLatency, measureMemory, measureOverload, measureQuiet } from './
 import { anOrderBody, submitOrder, type OrderBody } from './support/order-requests';
 import { installPeers, PEERS, startPeer } from './support/peers';
 import { measurePriceStreams, STREAM_FEED } from './support/price-streams';
+import { measurePrices } from './support/prices';
 import { withCleanup, type Defer, type Env } from './support/processes';
 import { compareRelay } from './support/relay';
 import { measureReplay, prepareReplay } from './support/replay';
