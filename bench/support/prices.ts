@@ -19,6 +19,7 @@ import { aVerdict } from '../../test/support/quote-source';
 import { seeded } from '../../test/support/seeded';
 import { benchPool } from './bench-postgres';
 import { printRounds, type Round } from './cases';
+import { load } from './measurements';
 import { withCleanup, type Defer } from './processes';
 
 /** Measures what prices cost, before and after an hour with an open snapshot. Each build's code runs here, and the gate is a function. */
@@ -29,19 +30,20 @@ const ACCOUNTS = 20;
 const HOUR_SAMPLES = 3_600;
 /** They fill the readings of each symbol. */
 const FIRST_SAMPLES = 16;
+const MAX_MEASURED_MS = 20_000;
 const ORDER_PAUSE_MS = 700;
 const SETTINGS = ['shared_preload_libraries=pg_stat_statements', 'wal_level=logical', 'max_wal_size=8GB'];
 
 type Build = typeof books & typeof levels & typeof migrations & typeof orders & typeof sampler;
 
 function loadBuild(root: string): Build {
-  const load = createRequire(join(root, 'dist', 'src', 'any.js'));
+  const read = createRequire(join(root, 'dist', 'src', 'any.js'));
   return {
-    ...(load('./db/books') as typeof books),
-    ...(load('./db/margin/levels') as typeof levels),
-    ...(load('./db/migrations') as typeof migrations),
-    ...(load('./db/orders/accept-order') as typeof orders),
-    ...(load('./services/tasks/margin-prices') as typeof sampler),
+    ...(read('./db/books') as typeof books),
+    ...(read('./db/margin/levels') as typeof levels),
+    ...(read('./db/migrations') as typeof migrations),
+    ...(read('./db/orders/accept-order') as typeof orders),
+    ...(read('./services/tasks/margin-prices') as typeof sampler),
   };
 }
 
@@ -81,7 +83,8 @@ async function addOldVersions(pool: Pool): Promise<void> {
   await pool.query(`
     set local session_replication_role = replica;
     create temporary table present on commit drop as table margin_prices;
-    alter table margin_prices drop constraint margin_prices_pkey;
+    -- Without WAL, this is faster. Updates would fill each page, too.
+    alter table margin_prices drop constraint margin_prices_pkey, set unlogged, set (fillfactor = 100);
     ${insertFrom(1)};
     delete from margin_prices;
     ${insertFrom(HOUR_SAMPLES)}`);
@@ -108,8 +111,8 @@ async function costOf(
 ): Promise<Round> {
   const read = () => Promise.all(Object.values(COUNTERS).map((each) => numberOf(pool, each)));
   const before = await read();
-  for (let count = 0; count < times; count += 1) await work();
-  const costs = (await read()).map((after, index) => (after - (before[index] ?? NaN)) / times);
+  const { count } = await load(1, times, work, MAX_MEASURED_MS);
+  const costs = (await read()).map((after, index) => (after - (before[index] ?? NaN)) / count);
   return Object.fromEntries(
     Object.keys(COUNTERS).map((name, index) => [`${title}: ${name}`, costs[index] ?? NaN]),
   );
@@ -157,6 +160,8 @@ async function measureBuild(defer: Defer, build: Build): Promise<Round> {
   await dump.query('begin isolation level repeatable read; select');
   await addOldVersions(pool);
   const aged = await costOf(pool, 'after the hour', GENERATION_SAMPLES, second);
+  // The table has no WAL any more.
+  const { 'after the hour: kB of WAL': _, ...reads } = aged;
 
   defer(repeat(sample, 1_000).stop);
   let refused = 0;
@@ -165,7 +170,7 @@ async function measureBuild(defer: Defer, build: Build): Promise<Round> {
     if (await isRefused(number)) refused += 1;
   }
   const megabytes = await numberOf(pool, `pg_total_relation_size('margin_prices') / 1e6`);
-  return { ...fresh, ...aged, 'MB of prices': megabytes, [`refused of ${ACCOUNTS} orders`]: refused };
+  return { ...fresh, ...reads, 'MB of prices': megabytes, [`refused of ${ACCOUNTS} orders`]: refused };
 }
 
 export async function measurePrices(roots: Readonly<Record<string, string>>): Promise<void> {

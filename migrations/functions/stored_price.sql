@@ -1,4 +1,4 @@
--- The row of a symbol in margin_prices. There is only one: the order makes the search stop before the versions that a snapshot keeps.
+-- The row of a symbol in margin_prices.
 create or replace function stored_price(traded text) returns setof margin_prices language sql stable as $body$
-  select * from margin_prices where symbol = traded order by generation desc limit 1
+  select (stored).* from find_price(traded)
 $body$;

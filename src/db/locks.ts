@@ -30,6 +30,8 @@ export const LOCKS = {
   account: (accountId: string) => key(accountId, 3),
   /** The instruments' terms. A position that copies them shares it. */
   terms: key(`'instrument terms'`, 2),
+  /** The symbol `traded` of `keep_one_price`, while it has no row that could be locked. */
+  firstPrice: key('traded', 9),
 } as const;
 
 /** Work that one process does at a time. The others don't wait for these, so they have no order. */

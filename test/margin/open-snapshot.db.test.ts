@@ -41,8 +41,10 @@ async function countPages(connection: PoolClient): Promise<number> {
     const text = `select pg_stat_get_xact_blocks_fetched('margin_prices'::regclass)::integer as pages`;
     return (await connection.query<{ pages: number }>(text)).rows[0]!.pages;
   };
-  // The table stays so small that PostgreSQL would rightly scan it.
-  await connection.query('set local enable_seqscan = off; set local jit = off');
+  // PostgreSQL would rightly scan so small a table. With a large one, sorting a single row looks free to it.
+  await connection.query(
+    'set local enable_seqscan = off; set local cpu_operator_cost = 0; set local jit = off',
+  );
   const before = await read();
   await passGenerations(1, () => sampleOn(connection));
   for (const reader of [listValuedSymbols, listPrices, countJumpedPrices, readLastKnown])

@@ -95,7 +95,7 @@ const NAMES = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' })
 const READ_WHOLE = / on (venues|venue_sources|venue_checks|booking_heartbeats)(_pkey)?$/;
 /** The sampler's list reads all symbols and schedules, and the first entry of the indexes in which it jumps between values. */
 const OF_SYMBOLS =
-  / on (instrument\w+|commission_schedules|plan_commissions)$|^Index.* on (balances|trading_rules|margin_prices)$/;
+  / on (instrument\w+|commission_schedules|plan_commissions)$|^Index.* on (balances|trading_rules)$/;
 
 /** What the statements of background tasks read whole on purpose: open work, small tables, or the last entry of an index. */
 const SWEPT: Readonly<Record<string, RegExp>> = {

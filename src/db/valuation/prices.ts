@@ -69,7 +69,8 @@ export interface StoredSymbol extends SampledSymbol {
   readonly symbol: string;
   /** The version of its row; null without one. */
   readonly version: string | null;
-  readonly generation: number | null;
+  /** The row's place in its table, by which a sample finds it without passing older versions. */
+  readonly place: string | null;
 }
 
 /** Each sample rewrites it, so readings are stored without the names of their members. */
@@ -117,14 +118,14 @@ export async function beginSample(
     name: 'begin-sample',
     text: `
       with clock as materialized (select clock_timestamp() as at)
-      select s.symbol as "symbol", m.xmin::text as "version", m.generation as "generation",
+      select s.symbol as "symbol", m.version::text as "version", m.place::text as "place",
              ${msOf('clock.at')} as "nowMs", h.history as "history",
              m.awaits_open is true as "awaitsOpen", exists (select from closed_hours(s.symbol, clock.at) offset 0) as "isClosed",
              (select state = 'HALTED' from trading_rules r where r.account_id = '' and r.symbol = s.symbol) is true as "isHalted",
              (select ${msOf('moment')} from generate_series(date_trunc('minute', last.at) + '1 minute', clock.at, '15 minutes') moment
               where not exists (select from closed_hours(s.symbol, moment) offset 0) limit 1) as "openMs"
       from clock, unnest($1::text[]) s (symbol)
-           left join lateral (select xmin, * from margin_prices where symbol = s.symbol order by generation desc limit 1) m on true,
+           left join lateral (select place, version, (stored).* from find_price(s.symbol)) m on true,
            lateral (select coalesce(m.history, ${FIRST_HISTORY}) as history) h,
            lateral (select ${timeOf(`(h.history ->> 'sampledMs')::float8`)} as at offset 0) last
       where m.history is null or last.at > clock.at or last.at <= clock.at - $2::integer * interval '1 ms'`,
@@ -157,7 +158,7 @@ export async function storeSample(
       ...price,
       symbol: each.symbol,
       version: each.version,
-      generation: each.generation,
+      place: each.place,
       nowMs: each.nowMs,
       awaitsOpen,
       history: pack(history),
@@ -165,24 +166,24 @@ export async function storeSample(
   });
   await queryable.query({
     text: `
-      with given (symbol, version, generation, ${SAMPLE_COLUMNS}) as materialized (
-        select symbol, version, generation, history, "awaitsOpen", price, source, low, high, "lowMid", "highMid", bid, ask,
+      with given (symbol, version, place, ${SAMPLE_COLUMNS}) as materialized (
+        select symbol, version, place, history, "awaitsOpen", price, source, low, high, "lowMid", "highMid", bid, ask,
                "isDoubtful" is true, priced_at, sampled_at, ends_at, case when "isGood" then ends_at end,
                case when "isKept" is not false then coalesce(priced_at, sampled_at) end
         from json_to_recordset($1::json) as (
                symbol text, version xid, history json, "awaitsOpen" boolean, price numeric, source text, low numeric, high numeric,
                "lowMid" numeric, "highMid" numeric, bid numeric, ask numeric, "isDoubtful" boolean, "isGood" boolean, "isKept" boolean,
-               "takenMs" float8, "nowMs" float8, generation integer),
+               "takenMs" float8, "nowMs" float8, place tid),
              ${timeOf('"takenMs"')} priced_at, ${timeOf('"nowMs"')} sampled_at, ${timeOf('("nowMs" + $2::integer)')} ends_at
       ), unchanged as materialized (
         select g.* from given g,
           lateral (select from margin_prices m
-                   where m.symbol = g.symbol and m.generation = g.generation and m.xmin = g.version for update skip locked) locked
+                   where m.ctid = g.place and m.symbol = g.symbol and m.xmin = g.version for update skip locked) locked
       ), updated as (
         update margin_prices m set (${SAMPLE_COLUMNS}) = (${SAMPLE_COLUMNS.replaceAll(/\w+/g, 'u.$&')}),
           generation = m.generation + (m.generation_samples + 1) / ${GENERATION_SAMPLES},
           generation_samples = (m.generation_samples + 1) % ${GENERATION_SAMPLES}
-        from unchanged u where m.symbol = u.symbol and m.generation = u.generation
+        from unchanged u where m.ctid = u.place
       ), inserted as (
         insert into margin_prices (symbol, ${SAMPLE_COLUMNS})
         select symbol, ${SAMPLE_COLUMNS} from given where version is null order by symbol on conflict (symbol, generation) do nothing

@@ -20,29 +20,43 @@ begin
 end
 $$;
 
--- The row of a symbol in margin_prices. There is only one: the order makes the search stop before the versions that a snapshot keeps.
+-- The row of a symbol in margin_prices, with its place and version. There is only one: the order makes the search stop before the
+-- versions that a snapshot keeps. The planner doesn't know of those, and might read them all to sort that one row.
+create or replace function find_price(traded text) returns table (place tid, version xid, stored margin_prices)
+language plpgsql stable rows 1 set enable_sort = off as $body$
+begin
+  return query select m.ctid, m.xmin, m from margin_prices m where m.symbol = traded order by m.generation desc limit 1;
+end
+$body$;
+
+-- The row of a symbol in margin_prices.
 create or replace function stored_price(traded text) returns setof margin_prices language sql stable as $body$
-  select * from margin_prices where symbol = traded order by generation desc limit 1
+  select (stored).* from find_price(traded)
 $body$;
 
 -- All rows of margin_prices. A scan would read each version that a snapshot keeps, so it jumps from one symbol to the next.
-create or replace function stored_prices() returns setof margin_prices language sql stable as $body$
-  with recursive found as (
+create or replace function stored_prices() returns setof margin_prices
+language plpgsql stable rows 100 set enable_sort = off set jit = off as $body$
+begin
+  return query with recursive found as (
     (select * from margin_prices order by symbol desc, generation desc limit 1)
     union all
     select m.* from found f, lateral (select * from margin_prices where symbol < f.symbol order by symbol desc, generation desc limit 1) m)
-  select * from found
+  select * from found;
+end
 $body$;
 
 -- Gives a new row of margin_prices the key of its symbol's row, if there is one, so that the two conflict.
-create or replace function keep_one_price() returns trigger language plpgsql set enable_seqscan = off set jit = off as $body$
+create or replace function keep_one_price() returns trigger language plpgsql set enable_sort = off as $body$
+declare
+  traded text := new.symbol;
 begin
   -- With a row, its lock is enough. A split has that first, and could deadlock on a second one.
-  if not exists (select from stored_price(new.symbol)) then
-    perform pg_advisory_xact_lock(hashtextextended('first price of ' || new.symbol, 7));
+  if not exists (select from stored_price(traded)) then
+    perform pg_advisory_xact_lock(hashtextextended(traded, 9));
   end if;
   new.generation := coalesce(
-    (select generation from margin_prices where symbol = new.symbol order by generation desc limit 1 for update), new.generation);
+    (select generation from margin_prices where symbol = traded order by generation desc limit 1 for update), new.generation);
   return new;
 end
 $body$;
