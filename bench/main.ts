@@ -128,7 +128,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
 };
 
 /** Parts that start their own servers. */
-const SEPARATE = ['aged', 'idle', 'checks', 'processes'];
+const SEPARATE = ['aged', 'idle', 'checks', 'prices', 'processes'];
 /** Names that stand for several parts. */
 const SETS: Readonly<Record<string, readonly string[]>> = {
   busy: ['filled', 'cancel-all-beside', 'expiry', 'cancel', 'replacements', 'fill-all'],
@@ -303,6 +303,7 @@ const command = new Command('npm run bench --')
 "aged" counts buffers with no history, a month and a year. Its defaults are --orders 300000 --seconds 30.
 "retail" compares plain orders with those of margin accounts that pay a commission.
 "checks" fills orders beside resting ones, with and without checks. Its defaults are --orders 2000 --rounds 4 --warm-up 300.
+"prices" measures the sampler before and after an hour with an open snapshot. It needs 2 GB of disk.
 "processes" measures an idle second with one and with many of each program. Its defaults are --rounds 2 --seconds 15 --warm-up 100.
 "busy" measures cancels, replacements and fills of many orders. "bursts" runs these parts:
   plain-speed  filled orders and cancel-all, only with --against
@@ -363,6 +364,7 @@ runBenchmark(async (defer) => {
   if (parts.includes('aged')) return measureAged(defer, roots, { ...options, env });
   if (isNetwork) return measureNetwork(defer, parts, roots, { ...options, env });
   if (parts.includes('checks')) return measureChecks(defer, { ...options, env });
+  if (parts.includes('prices')) return measurePrices(roots);
   if (parts.includes('processes')) return measureProcesses(roots, env, options);
   return measureParts(defer, options, env);
 });

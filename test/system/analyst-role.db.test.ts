@@ -25,7 +25,7 @@ afterAll(async () => {
 });
 
 const list = async (text: string): Promise<unknown[]> =>
-  (await analyst.query({ text, rowMode: 'array' })).rows.flat();
+  (await analyst.query<unknown[]>({ text, rowMode: 'array' })).rows.flat();
 
 test("the manual's query counts a corrected fill with its new quantity", async () => {
   const order = await anAcceptedOrder(database.pool, { accountId: 'acme' });

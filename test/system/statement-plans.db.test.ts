@@ -54,8 +54,8 @@ import { readOffsetsOf } from '../../src/db/recovery/read-offsets';
 import { inTransaction } from '../../src/db/transaction';
 import { claimTurn } from '../../src/db/turns';
 import { addVenueQuantity } from '../../src/db/positions/venue-positions';
-import { listValuedSymbols } from '../../src/db/valuation/prices';
 import { listTroubled } from '../../src/db/valuation/dangers';
+import { listValuedSymbols } from '../../src/db/valuation/prices';
 import { findSourceVenues } from '../../src/db/venues/venue-sources';
 import { listVenueNames, recordVenueHealth } from '../../src/db/venues/venues';
 import { hashExecution } from '../../src/domain/content-hash';
@@ -93,9 +93,6 @@ const NAMES = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' })
 
 /** These have a row for each venue or source, and don't grow with trading. */
 const READ_WHOLE = / on (venues|venue_sources|venue_checks|booking_heartbeats)(_pkey)?$/;
-/** The sampler's list reads all symbols and schedules, and the first entry of the indexes in which it jumps between values. */
-const OF_SYMBOLS =
-  / on (instrument\w+|commission_schedules|plan_commissions)$|^Index.* on (balances|trading_rules)$/;
 
 /** What the statements of background tasks read whole on purpose: open work, small tables, or the last entry of an index. */
 const SWEPT: Readonly<Record<string, RegExp>> = {
@@ -103,6 +100,8 @@ const SWEPT: Readonly<Record<string, RegExp>> = {
   'find-publication-state': /^Index Scan on order_events$| on recoveries$/,
   'list-early-cancels': / on early_cancels(_pkey)?$/,
   'list-trailing-symbols': / on order_groups_live$/,
+  'list-valued-symbols':
+    / on (instrument\w+|commission_schedules|plan_commissions)$|^Index.* on (balances|trading_rules)$/,
   'record-heartbeat': / on waiting_executions$/,
   'take-due-close-outs': / on (margin_levels_\w+|close_out_claims(_pkey)?)$/,
   'wake-by-positions':

@@ -8,7 +8,7 @@ const NOW = '2026-12-31T00:00:00Z';
 function setup(readAt?: string) {
   const asked: string[] = [];
   const saved: string[] = [];
-  const reportMovements = jest.fn((_: unknown[]) => Promise.resolve());
+  const reportMovements = jest.fn<Promise<void>, [unknown[]]>(() => Promise.resolve());
   const activities = ({ after }: { after: string }, token?: string) => {
     asked.push(after);
     const fee = { id: token ?? 'first', activity_type: 'FEE', net_amount: '-1' };
