@@ -121,6 +121,20 @@ tests:
           - labels: 'ALERTS{alertname="DatabaseUnusable", alertstate="firing", cause="connections", severity="page"}'
             value: 1
 
+  - name: DatabaseUnusable fires if the cause keeps changing
+    interval: 15s
+    input_series:
+      - series: 'tekil_probe_failing{cause="standby"}'
+        values: '1 0 1 0'
+      - series: 'tekil_probe_failing{cause="slow"}'
+        values: '0 1 0 1'
+    promql_expr_test:
+      - expr: ALERTS{alertname="DatabaseUnusable", alertstate="firing"}
+        eval_time: 30s
+        exp_samples:
+          - labels: 'ALERTS{alertname="DatabaseUnusable", alertstate="firing", cause="standby", severity="page"}'
+            value: 1
+
   - name: DatabaseUnusable is quiet after a failover
     interval: 15s
     input_series:

@@ -24,14 +24,17 @@ groups:
           runbook: docs/operations.md#a-process-is-down
 
       - alert: DatabaseUnusable
-        expr: max by (installation, cause) (tekil_probe_failing{cause!="lock"}) == 1
+        # The failure must last, but its cause may change from one probe to the next.
+        expr: |
+          max by (installation, cause) (max_over_time(tekil_probe_failing{cause!="lock"}[1m])) == 1
+          and on (installation) tekil_probe_failing{cause!="lock"} == 1
         for: 30s
         keep_firing_for: 2m
         labels: { severity: page }
         annotations:
           summary: >-
             PostgreSQL cannot be used ({{ $labels.cause }}) by
-            {{- range $index, $process := printf "group by (job) (tekil_probe_failing{installation=%q, cause=%q} == 1)" $labels.installation $labels.cause | query | sortByLabel "job" }}
+            {{- range $index, $process := printf "group by (job) (max_over_time(tekil_probe_failing{installation=%q, cause=%q}[1m]) == 1)" $labels.installation $labels.cause | query | sortByLabel "job" }}
             {{- if $index }},{{ end }} {{ $process.Labels.job }}
             {{- end }}
           action: Look up the cause in the runbook; a halt needs PostgreSQL, so stop trading at the venue if you must.
