@@ -340,3 +340,11 @@ describe('a venue adapter on the kit', () => {
     await (await starting).stop();
   });
 });
+
+test("an adapter probes its journal's database under the journal's name", async () => {
+  const names: string[] = [];
+  const { schema } = await startAdapter(`probed-${randomUUID().slice(0, 8)}`, () => Promise.resolve(), {
+    onProbe: ({ clockOffsetSeconds }) => names.push(...Object.keys(clockOffsetSeconds)),
+  });
+  expect(await waitFor('a result', () => names[0])).toContain(`${schema}@`);
+});
