@@ -10,6 +10,7 @@ import {
   useStates,
   type RuleScope,
 } from './books';
+import { causeTasks } from './faults';
 import { AccountField, closeOutConsent } from './fields';
 import { quantityText } from './figures';
 import type { Schemas } from './schemas';
@@ -100,9 +101,23 @@ function Halt({ isOffered }: Offered): ReactElement {
       }
       run={halt}
     >
-      {(form) => <HaltFields accountId={textIn(form, 'accountId')} />}
+      {(form) => (
+        <>
+          <HaltFields accountId={textIn(form, 'accountId')} />
+          <Causes />
+        </>
+      )}
     </Action>
   );
+}
+
+/** Shows what may hold up the halt. The dialog can stop waiting before the server's own answer names it. */
+function Causes(): ReactElement[] {
+  return causeTasks(useOverview().data?.checks ?? []).map(({ title, about }) => (
+    <p key={title + about} className="fault">
+      {title}: {about}
+    </p>
+  ));
 }
 
 function HaltFields({ accountId }: { readonly accountId: string }): ReactElement {
