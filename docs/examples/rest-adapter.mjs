@@ -1,6 +1,7 @@
 // A complete adapter for ACME, a venue with a REST API. To use it for your venue, change the requests and `reportOf`.
 //
 //   ACME_URL=… DATABASE_URL=… KAFKA_BROKERS=… node rest-adapter.mjs
+import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { NotSentError, startVenueAdapter } from 'tekil/venue-adapter';
 
@@ -107,6 +108,15 @@ const adapter = await startVenueAdapter({
 });
 for (const signal of ['SIGINT', 'SIGTERM']) {
   process.once(signal, () => void adapter.stop().then(() => process.exit()));
+}
+// Name this address in VENUE_HEALTH_URLS. The alert VenueDown then pages if the adapter is gone or can't work.
+if (process.env.ADMIN_PORT) {
+  createServer((_, response) => {
+    Promise.all(Object.values(adapter.checks).map((check) => check())).then(
+      () => response.end('ready'),
+      (/** @type {unknown} */ error) => response.writeHead(503).end(String(error)),
+    );
+  }).listen(Number(process.env.ADMIN_PORT), process.env.ADMIN_HOST ?? '127.0.0.1');
 }
 console.log('the adapter is running');
 
