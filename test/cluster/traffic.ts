@@ -65,16 +65,21 @@ interface Client {
  * Creates the accounts beforehand, because the database is away at times.
  * @param root the installed build, whose statements fit the schema
  */
-export async function createClients(databaseUrl: string, url: string, root: string): Promise<Client[]> {
+export async function createClients(
+  databaseUrl: string,
+  url: string,
+  root: string,
+  { groups = MAX_GROUPS, timeoutMs = TIMEOUT_MS } = {},
+): Promise<Client[]> {
   const { createApiKey } = createRequire(__filename)(
     join(root, 'dist/src/db/operators/api-keys.js'),
   ) as typeof Keys;
   const pool = new Pool({ connectionString: databaseUrl });
   const clients: Client[] = [];
   await inTransaction(pool, async (connection) => {
-    for (const account of [ACCOUNT, ...Array.from({ length: MAX_GROUPS }, (_, index) => `group-${index}`)]) {
+    for (const account of [ACCOUNT, ...Array.from({ length: groups }, (_, index) => `group-${index}`)]) {
       const { key: apiKey } = await createApiKey(connection, account);
-      clients.push({ account, tekil: new Tekil({ url, apiKey, timeoutMs: TIMEOUT_MS }) });
+      clients.push({ account, tekil: new Tekil({ url, apiKey, timeoutMs }) });
     }
   });
   await pool.end();

@@ -37,10 +37,19 @@ async function compare(
     taskQueue: env.TEMPORAL_TASK_QUEUE,
     brokers: kafka.brokers,
   });
-  const ledger = await venue.ledger();
+  const unexpected = deaths().filter((death) => !death.includes(TAKEN_OVER));
+  return verdictOf(evidence, await venue.ledger(), requests, unexpected);
+}
+
+export function verdictOf(
+  evidence: Evidence,
+  ledger: Ledger,
+  requests: readonly Sent[],
+  deaths: readonly string[],
+): Verdict {
   const violations = check(evidence, {
     ledger,
-    deaths: deaths().filter((death) => !death.includes(TAKEN_OVER)),
+    deaths,
     ...{ answers: requests.flatMap(asAnswer), closedGate: [], documentedErrors: new Set() },
   });
   return {

@@ -1,0 +1,35 @@
+import { packageRoot } from '../../src/platform/package-root';
+import { PROCESSES } from '../cluster/installation';
+import type { Incidents } from './incident';
+import { PASSWORD } from './servers';
+
+/** Everyday work, which must page nobody. */
+export const QUIET_CASES: Incidents = {
+  upgrade: {
+    cause: async ({ bootstrap, pin, processes }) => {
+      await bootstrap(packageRoot());
+      for (const name of PROCESSES) {
+        processes[name].root = packageRoot();
+        await processes[name].restart();
+      }
+      await pin();
+    },
+    pages: 'nobody',
+  },
+
+  calm: { cause: () => undefined, pages: 'nobody' },
+
+  /** It also rotates the password, with a second user. */
+  restarts: {
+    cause: async ({ sql, postgres, processes, undo }) => {
+      await sql(`create role tekil_2 login password '${PASSWORD}' in role tekil_service`);
+      for (const name of PROCESSES)
+        await processes[name].restart(
+          name === 'adapter' ? undefined : { DATABASE_URL: postgres.urlOf('tekil_2') },
+        );
+      await sql('alter role tekil nologin');
+      undo(() => sql('alter role tekil login'));
+    },
+    pages: 'nobody',
+  },
+};
