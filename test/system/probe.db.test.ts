@@ -136,6 +136,21 @@ test('the head of a queue is named until its transaction ends, also between two 
   expect((await probe.run()).fault).toBeUndefined();
 });
 
+test("an adapter's role, which can't see the age of Tekil's transactions, only names one that another role waits for", async () => {
+  const lock = 'select pg_advisory_xact_lock(1)';
+  const { name } = await hold(lock, 'tekil order-worker');
+  const ofTekil = database.pool.query(lock).catch(() => undefined);
+  await untilWaiting(1);
+  expect((await look()).fault).toBeUndefined();
+  const own = await probeOnce({ connectionString: database.url, timeoutMs, ownBlockerAgeMs: 0 });
+  expect(own.blockingSessions).toEqual([name]);
+  const ofAdapter = Promise.allSettled([openPool(url.href).query(lock)]);
+  await untilWaiting(2);
+  expect((await look()).blockingSessions).toEqual([name]);
+  await cancelWaits();
+  await Promise.all([ofTekil, ofAdapter]);
+});
+
 test('a change of the schema is named, and not the dump for which it waits', async () => {
   await hold('select from holidays', 'pg_dump');
   const { client, name } = await hold('select');

@@ -71,7 +71,8 @@ export interface Blocker {
  * Lists the sessions at the head of the queues in which Tekil waits. A change of the schema counts as such a head, so a dump for
  * which it waits is never blamed.
  * @param knownIds are listed until they end, because Tekil gives up each wait after some seconds
- * @param ownAgeMs the age from which a transaction of Tekil itself counts
+ * @param ownAgeMs the age from which a transaction of Tekil itself counts. PostgreSQL hides that age from other roles, so a wait
+ * within another role is left to its own probes
  */
 export async function listBlockers(
   client: Client,
@@ -85,12 +86,12 @@ export async function listBlockers(
        select pid, waitstart from locks
        where not granted and locktype <> 'virtualxid'
          and (locktype <> 'relation' or mode in ('AccessShareLock', 'RowShareLock', 'RowExclusiveLock'))
-     ), ahead (pid) as (
-       select unnest(pg_blocking_pids(pid)) from waits join pg_stat_activity using (pid)
+     ), ahead (pid, waiting_role) as (
+       select unnest(pg_blocking_pids(pid)), usesysid from waits join pg_stat_activity using (pid)
        where datname = current_database() and waitstart < now() - interval '${MIN_LOCK_WAIT_MS} ms'
          and application_name like 'tekil %' and application_name not like '% migrate' and application_name <> '${PROBE_NAME}'
        union
-       select unnest(pg_blocking_pids(pid)) from ahead join waits using (pid)
+       select unnest(pg_blocking_pids(pid)), waiting_role from ahead join waits using (pid)
      )
      select distinct on (pid) id as "id",
             case pid when 0 then 'a prepared transaction'
@@ -98,7 +99,9 @@ export async function listBlockers(
      from locks left join pg_stat_activity using (pid)
      where id = any ($1::text[])
         or pid in (select pid from ahead except select pid from waits)
-           and (application_name like 'tekil %' and xact_start > now() - $2::integer * interval '1 ms') is not true
+           and (application_name like 'tekil %' and case
+                  when state is null then usesysid = all (select waiting_role from ahead where ahead.pid = locks.pid)
+                  else xact_start > now() - $2::integer * interval '1 ms' end) is not true
      order by pid limit ${MAX_BLOCKERS}`,
     [knownIds, ownAgeMs],
   );
