@@ -2,7 +2,10 @@ import { findConnectionLimit } from '../../db/connection-limit';
 import type { Queryable } from '../../db/pool';
 import type { Logger } from '../../platform/logger';
 
-/** The most connections to PostgreSQL that each program opens: its main pool, and the small ones of its other parts. */
+/** One for a run, and one that shows the last finding. */
+const PROBE_CONNECTIONS = 2;
+
+/** The most connections to PostgreSQL in each program's pools: its main pool, and the small ones of its other parts. */
 export function connectionsOf(
   poolSize: number,
 ): Record<'order-api' | 'order-worker' | 'fill-bridge' | 'console', number> {
@@ -16,7 +19,8 @@ export async function warnOfFewConnections(
   logger: Logger,
 ): Promise<void> {
   const { console: once, ...twice } = connectionsOf(poolSize);
-  const needed = Object.values(twice).reduce((sum, each) => sum + 2 * each, once);
+  const processes = [once, ...Object.values(twice), ...Object.values(twice)];
+  const needed = processes.reduce((sum, each) => sum + each + PROBE_CONNECTIONS, 0);
   const allowed = await findConnectionLimit(queryable);
   if (allowed >= needed) return;
   logger.warn(
