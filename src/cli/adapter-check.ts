@@ -1,7 +1,9 @@
 import { InvalidArgumentError, type Command } from 'commander';
-import { loadKafkaConfig } from '../config/config';
+import { findDatabaseUrl, loadKafkaConfig } from '../config/config';
 import { canonicalDecimal, isDecimalText } from '../domain/decimal';
 import { TIMES_IN_FORCE, type TimeInForce } from '../domain/order';
+import { addressOf, explainPin, PinError, refusalOf, type Servers } from '../platform/pin';
+import { findPin, withDatabase } from '../platform/stored-pin';
 import { kafkaServers } from '../services/shared/kafka-settings';
 import { checkAdapter, type AdapterCheckOptions } from '../venues/kit';
 import { jsonOption, printOne, printProgress, type OutputOptions } from './output';
@@ -69,12 +71,22 @@ function isTimeInForce(text: string): text is TimeInForce {
   return text !== 'gtd' && (TIMES_IN_FORCE as readonly string[]).includes(text);
 }
 
+/** `--topic-prefix` doesn't follow KAFKA_TOPIC_PREFIX, so its default can be production's. The check itself needs no database. */
+async function refuseOriginalTopics(servers: Servers): Promise<void> {
+  const url = findDatabaseUrl();
+  if (url === undefined) return;
+  const pin = await withDatabase(url, findPin).catch(() => undefined);
+  if (pin !== undefined && refusalOf(pin, addressOf(url), servers) !== undefined)
+    throw new PinError(explainPin(pin, addressOf(url), 'name its own topics with --topic-prefix'));
+}
+
 async function check(options: CheckOptions): Promise<void> {
   const config = loadKafkaConfig({
     ...(options.brokers === undefined ? {} : { KAFKA_BROKERS: options.brokers }),
     KAFKA_TOPIC_PREFIX: options.topicPrefix,
   });
   const { KAFKA_TOPIC_PREFIX: topicPrefix } = config;
+  await refuseOriginalTopics({ brokers: config.KAFKA_BROKERS, topicPrefixes: [topicPrefix] });
   const { executionTopic: topic } = options;
   const executionTopic = topic === undefined ? undefined : `${topicPrefix}${topic}`;
   const results = checkAdapter({

@@ -160,6 +160,11 @@ export function loadKafkaConfig(changes: NodeJS.ProcessEnv): KafkaConfig {
   return loadConfig({ ...addresses, ...process.env, ...changes });
 }
 
+/** For a program that also works without a database. */
+export function findDatabaseUrl(): string | undefined {
+  return process.env['DATABASE_URL'];
+}
+
 /** For venue adapters, which need a database for their journal but not Temporal. */
 export type AdapterConfig = Omit<Config, 'TEMPORAL_ADDRESS'>;
 

@@ -96,6 +96,12 @@ describe('a command', () => {
     await expect(tekil(`order repair --database-url ${copyOf(database.url)}`)).rejects.toThrow(REFUSAL);
   });
 
+  test("sends no test order from a staging copy to production's adapter, whose prefix is the default", async () => {
+    const staging = { ...onCopy(), KAFKA_TOPIC_PREFIX: 'staging.', TEMPORAL_NAMESPACE: 'staging' };
+    await expect(tekil('adapter-check', staging)).rejects.toThrow(/is pinned to .* --topic-prefix/);
+    expect(servers.connections()).toBe(0);
+  });
+
   test('can halt trading under any address', async () => {
     expect((await tekil('trading set --state HALTED --reason test', onCopy())).out).toContain('HALTED');
   });
