@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { createApiKey } from '../../src/db/operators/api-keys';
@@ -24,8 +25,13 @@ export interface History {
   readonly accounts: number;
 }
 
+/** Temporal may still have the workflows of an earlier run, whose ids contain the account. */
+const RUN = randomUUID().slice(0, 8);
+const HOLDER = `holder${RUN}`;
+const VISITOR = `visitor${RUN}`;
+
 /** The account with a third of all orders. Its last order has the id `latest`. */
-export const BUSY_ACCOUNT = 'busy';
+export const BUSY_ACCOUNT = `busy${RUN}`;
 export const TRADED = 'EURUSD';
 /** Each account has had an open bracket in this symbol since the first day. */
 export const HELD = 'GBPUSD';
@@ -122,7 +128,7 @@ async function openAccounts(at: Installation, accountIds: readonly string[]): Pr
   for (const accountId of accountIds)
     await post(at, key, 'operator/accounts', { accountId, plan: 'fx', reason });
   const deposit = { transferId: 'TOKEN-in', kind: 'DEPOSIT', currency: 'USD', amount: '10000', reason };
-  for (const accountId of ['holder', 'visitor'])
+  for (const accountId of [HOLDER, VISITOR])
     await post(at, key, 'operator/transfers', { ...deposit, accountId });
 }
 
@@ -138,7 +144,7 @@ function untilQuiet(at: Installation): Promise<void> {
 
 /** The open work is the same for each history with as many accounts. */
 export async function ageBooks(at: Installation, { days, orders, accounts }: History): Promise<void> {
-  const [holder, visitor] = [await traderOf(at, 'holder'), await traderOf(at, 'visitor')];
+  const [holder, visitor] = [await traderOf(at, HOLDER), await traderOf(at, VISITOR)];
   await openAccounts(at, [BUSY_ACCOUNT, ...Array.from({ length: accounts }, (_, index) => `c${index}`)]);
   await holder.enter('TOKEN-g', HELD);
   for (const round of [1, 2]) {
@@ -152,11 +158,11 @@ export async function ageBooks(at: Installation, { days, orders, accounts }: His
   await at.pool.query(`
     ${readFileSync(join(__dirname, 'aged-books.sql'), 'utf8')}
     insert into age.copies (account, hours) select account_id, ${24 * days + 3} from trading_rules where plan = 'fx';
-    call age.copy_account('holder');
+    call age.copy_account('${HOLDER}');
     insert into age.copies (account, hours)
     select case n % 3 when 0 then '${BUSY_ACCOUNT}' else 'c' || n % ${accounts} end, 2 + n::bigint * ${24 * days} / ${Math.max(visits, 1)}
     from generate_series(0, ${visits - 1}) n;
-    call age.copy_account('visitor');
+    call age.copy_account('${VISITOR}');
     -- The check of stops has to get rid of these by itself.
     insert into open_brackets (account_id, group_id)
     select account_id, group_id from order_groups where status = 'OPEN' or updated_at > now() - interval '7 days';
@@ -171,11 +177,11 @@ export async function ageBooks(at: Installation, { days, orders, accounts }: His
 export async function settleBrackets({ pool }: Pick<Installation, 'pool'>): Promise<void> {
   await waitFor('the ended brackets to be unlisted', async () => {
     const { rowCount } = await pool.query(
-      `select from open_brackets join order_groups using (account_id, group_id) where status = 'DONE' and account_id <> 'visitor' limit 1`,
+      `select from open_brackets join order_groups using (account_id, group_id) where status = 'DONE' and account_id <> '${VISITOR}' limit 1`,
     );
     await pool.query(`
       update open_brackets set settled_at = now() - interval '1 min'
-      where id in (select id from open_brackets where settled_at is not null and account_id <> 'visitor' for update skip locked)`);
+      where id in (select id from open_brackets where settled_at is not null and account_id <> '${VISITOR}' for update skip locked)`);
     return rowCount === 0;
   });
 }
