@@ -2,6 +2,12 @@
 
 -- Up Migration
 
+-- The locks of the migrations up to 0110, which share a transaction. Taken one by one, they would meet in a deadlock with any task or
+-- fill that has begun in between, in each attempt. Orders and fills lock orders first, and so wait here with nothing that is needed below.
+lock table orders in exclusive mode;
+lock table open_brackets, position_closes, margin_prices, day_prices, order_events, fills in access exclusive mode;
+lock table position_adjustments, money_entries in share row exclusive mode;
+
 create table read_offsets (
   cluster_id  text    not null,
   topic       text    not null,

@@ -153,6 +153,7 @@ describe('a migration', () => {
 test.each([
   ['0.6.0', '0071'],
   ['0.7.0', '0086'],
+  ['0.8.0', '0097'],
 ])(
   'the upgrade from %s holds no table that an order needs while it waits for that order',
   async (_, next) => {
