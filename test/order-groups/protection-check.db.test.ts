@@ -162,6 +162,35 @@ describe('a bracket whose position the client has sold', () => {
     expect(Object.values(desk.resting())).toEqual([100]);
   });
 
+  // A process of 0.8.0 wakes it without listing it.
+  test('is checked again if it has come back before the check has seen the bust', async () => {
+    await (await open()).enter(OTO);
+    const closing = await desk.trade('closing', -100);
+    expect(await isListed()).toBe(false);
+    await desk.amend(closing);
+    const wake = `insert into group_wakes (account_id, group_id, cause) values ($1, 'g', 'position')`;
+    await desk.tekil.pool.query(wake, [desk.tekil.accountId]);
+    await desk.rest();
+    expect(desk.resting()).toEqual({ 'g:sl:2': 100 });
+    await desk.end('g:sl:2');
+    expect(await desk.attention()).toEqual(['unprotected']);
+  });
+
+  test('gets its take profit back, however many checks pass before it is woken', async () => {
+    await (await open()).enter({ ...BRACKET, stopLoss: undefined });
+    const closing = await desk.trade('closing', -100);
+    await desk.rest();
+    await desk.tekil.pool.query(
+      `update orders set updated_at = updated_at - interval '1 h' where account_id = $1`,
+      [desk.tekil.accountId],
+    );
+    expect(await isListed()).toBe(false);
+    await desk.amend(closing);
+    for (let checks = 0; checks < 3; checks += 1) await checkProtection(desk.tekil.pool, 0, 0);
+    await desk.rest();
+    expect(Object.values(desk.resting('takeProfit'))).toEqual([100]);
+  });
+
   test('stays listed after a bust while another stop has its place', async () => {
     await (await open()).enter(OTO);
     const sale = await desk.trade('sale', -100);

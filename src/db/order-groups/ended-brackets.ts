@@ -50,21 +50,34 @@ export const LISTED_BRACKETS = `(
 /** Maximum number of corrections that one call takes. */
 const MAX_CORRECTIONS = 10_000;
 
-/** Lists the ended brackets of the corrected accounts again. */
+/** Lists the brackets of some corrections again. A live one may have come back since, because 0.8.0 also wakes unlisted brackets. */
+function listingBrackets(corrections: string): string {
+  const changed = `
+    select group_id from order_groups g
+    where (g.account_id, g.symbol) = (c.account_id, p.symbol) and g.updated_at >= c.since and ${HAS_EXITS}`;
+  return `
+    with corrections as (${corrections})
+    insert into open_brackets (account_id, group_id)
+    select c.account_id, g.group_id
+    from (select account_id, greatest(min(since), now() - ${RETURNS_FOR}) as since from corrections group by account_id) c,
+    lateral (select symbol from positions where account_id = c.account_id offset 0) p,
+    lateral (${changed} and ${HAS_ENDED} union all ${changed} and ${IS_LIVE} offset 0) g`;
+}
+
+/** Lists the brackets of the latest corrections. Those stay, so that no bracket is dropped before `wakeByCorrections` has seen it. */
 export async function listCorrectedBrackets(queryable: Queryable): Promise<void> {
   await queryable.query({
-    text: `
-      with taken as (
-        delete from corrected_accounts
-        where id = any (array(select id from corrected_accounts order by id limit ${MAX_CORRECTIONS} for update skip locked))
-        returning account_id, since
-      )
-      insert into open_brackets (account_id, group_id)
-      select c.account_id, g.group_id
-      from (select account_id, greatest(min(since), now() - ${RETURNS_FOR}) as since from taken group by account_id) c,
-      lateral (select symbol from positions where account_id = c.account_id offset 0) p,
-      lateral (select group_id from order_groups g
-               where (g.account_id, g.symbol) = (c.account_id, p.symbol) and g.updated_at >= c.since and ${HAS_ENDED} and ${HAS_EXITS}
-               offset 0) g`,
+    text: listingBrackets(`
+      select account_id, since from corrected_accounts order by id desc limit ${MAX_CORRECTIONS}`),
+  });
+}
+
+/** Lists the brackets of the oldest corrections, and deletes those. Call it in the transaction that wakes the brackets. */
+export async function takeCorrections(queryable: Queryable): Promise<void> {
+  await queryable.query({
+    text: listingBrackets(`
+      delete from corrected_accounts
+      where id = any (array(select id from corrected_accounts order by id limit ${MAX_CORRECTIONS} for update skip locked))
+      returning account_id, since`),
   });
 }

@@ -15,7 +15,7 @@ import { IS_OPEN } from '../orders/open-orders';
 import { allRows, firstRow, growingPause, type Queryable } from '../pool';
 import type { FailureKey } from '../task-failures';
 import { BLOCKED_VENUES } from '../orders/planned-commands';
-import { listCorrectedBrackets, LISTED_BRACKETS } from './ended-brackets';
+import { LISTED_BRACKETS, takeCorrections } from './ended-brackets';
 import { HAS_EXITS, IS_LIVE, IS_PLANNED } from './groups';
 import { ANNOUNCED, HELD, IS_TRADING, LOT, POSITION, REDEFINITIONS } from './situation';
 import { unfundedStops } from './unfunded';
@@ -227,7 +227,7 @@ export async function wakeByPositions(queryable: Queryable): Promise<void> {
 
 /** Wakes the brackets that have released what the books now show as kept, unless other orders have taken the place of their exits. */
 export async function wakeByCorrections(queryable: Queryable): Promise<void> {
-  await listCorrectedBrackets(queryable);
+  await takeCorrections(queryable);
   const positions = await listSparePositions(queryable);
   await isolateInTurn(queryable, 'protection', positions, async ({ brackets, history }) => {
     const grown = history === null ? [] : findTooSmall(brackets, history);
