@@ -11,6 +11,7 @@ import { countOrders, findOrderOrigin, listOrderEvents, listOrders } from '../..
 import { listAllFills, listFills, listSources, withOrderFees } from '../../src/db/positions/fill-list';
 import { listAllPositions, listPositionChanges } from '../../src/db/positions/positions';
 import { listPeriodProfits } from '../../src/db/positions/profits';
+import { inTransaction } from '../../src/db/transaction';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 /** The tables that grow with every order. */
@@ -80,6 +81,18 @@ describe('with 100,000 orders, no table is read completely', () => {
   afterAll(async () => {
     await database.drop();
   });
+
+  test(`an account's orders of a busy month don't cost all orders of that month`, () =>
+    inTransaction(database.pool, async (connection) => {
+      const minutes = 31 * 1_440;
+      const from = new Date(Date.now() - minutes * 60_000).toISOString();
+      const orders = await listOrders(connection, { accountId: 'a1', from, limit: 1_000 });
+      const { rows } = await connection.query<{ read: number }>(`
+        select (pg_stat_get_xact_tuples_returned('orders'::regclass)
+                + pg_stat_get_xact_tuples_returned('orders_accepted_at'::regclass))::integer as read`);
+      expect(orders).toHaveLength(Math.ceil(minutes / 100));
+      expect(rows[0]!.read).toBeLessThan(0.75 * minutes);
+    }));
 
   const page = { limit: 200 };
   test.each<[string, () => Promise<unknown>]>([

@@ -251,6 +251,8 @@ const MATCHES = `
         join orders r on r.account_id = f.account_id and r.client_order_id = f.client_order_id)))`;
 
 const MAX_BOUNDED_MS = 32 * 86_400_000;
+/** A period with more orders gets no range, because each page would read all of them. */
+const MAX_BOUNDED_ORDERS = 30_000;
 
 /**
  * Finds the first and the last id of a short period. PostgreSQL doesn't know that ids follow the time, and would walk back from the
@@ -261,8 +263,10 @@ async function findIdRange(queryable: Queryable, { from, to }: OrderFilter): Pro
   if (from === undefined || endMs - Date.parse(from) > MAX_BOUNDED_MS) return [undefined, undefined];
   const range = await firstRow<{ first: string; last: string }>(queryable, {
     text: `
-      select coalesce(min(id + 0), 0)::text as "first", coalesce(max(id + 0), 0)::text as "last"
-      from orders where accepted_at >= $1::timestamptz and ($2::timestamptz is null or accepted_at < $2::timestamptz)`,
+      select coalesce(min(id), 0)::text as "first", coalesce(max(id), 0)::text as "last"
+      from (select id from orders where accepted_at >= $1::timestamptz and ($2::timestamptz is null or accepted_at < $2::timestamptz)
+            order by accepted_at limit ${MAX_BOUNDED_ORDERS + 1}) period
+      having count(*) <= ${MAX_BOUNDED_ORDERS}`,
     values: [from, to],
   });
   return [range?.first, range?.last];
