@@ -207,7 +207,7 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
       KAFKA_BROKERS: address,
       QUOTE_GATE_URL: `http://${address}`,
     });
-    const { code, output } = await machine.attempt(`${settings} tekil status`);
+    const { code, output } = await machine.attempt(`(unset VENUE_DATABASE_URL; ${settings} tekil status)`);
     silent.close();
     expect(code).toBe(1);
     expect(output.split('\n').filter((line) => !line.startsWith('FAILED'))).toEqual([]);
