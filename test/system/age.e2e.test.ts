@@ -25,9 +25,9 @@ import { waitFor } from '../support/wait-for';
 
 /** A small form of `npm run bench -- aged`. It finds the tasks in their list and the routes in the OpenAPI document. */
 
-const HISTORY = { days: 365, orders: 15_000, accounts: 2 };
-/** The orders, events, fills and entries each have more pages than this. */
-const MAX_BUFFERS = 200;
+const HISTORY = { days: 365, orders: 22_500, accounts: 2 };
+/** The orders, events, fills and entries each have more pages than this. Some statements need 200 for their fixed work. */
+const MAX_BUFFERS = 300;
 const TIMEOUT_MS = 600_000;
 
 const stops: (() => Promise<unknown>)[] = [];

@@ -9,7 +9,10 @@ import { prepareTemporalOnPostgres } from '../support/temporal-on-postgres';
 import { startRelay, type Relay } from './relay';
 
 /** As in deploy/temporal. With several partitions, new tasks overtake a backlog. */
-export const ONE_PARTITION = { 'matching.numTaskqueueWritePartitions': 1, 'matching.numTaskqueueReadPartitions': 1 };
+export const ONE_PARTITION = {
+  'matching.numTaskqueueWritePartitions': 1,
+  'matching.numTaskqueueReadPartitions': 1,
+};
 
 /**
  * Returns a function that starts Temporal, always on the same port. TEMPORAL_SERVER_BIN selects a server on PostgreSQL, as in
