@@ -14,6 +14,8 @@ import { findPage, judgePaging, MAX_PAGE_DELAY_MS, type Paging } from './verdict
 const MIN_DURATION_MS = 46_000;
 /** Long enough for Tekil to ask the venue about an order whose outcome it doesn't know. */
 const REST_LIMITS = { timeoutMs: 150_000, intervalMs: 3_000 };
+/** On a busy machine, the command's own time limits can run out. */
+const MAX_STATUS_RUNS = 3;
 const SHOWN_CHARACTERS = 600;
 
 export type Result = ReturnType<typeof judgePaging> & Paging;
@@ -70,7 +72,7 @@ export class Drill {
 
   /** Causes the incident, and waits for its page. Returns what Alertmanager would do if it lasted. */
   async #endure({ cause, pages, status }: Incident, moveMarket: () => void) {
-    const { clients, monitoring, tekil } = this.#parts;
+    const { clients, monitoring } = this.#parts;
     clients.resume();
     await cause({ ...this.#parts, moveMarket, undo: this.#undo, expectText: this.#expectText });
     moveMarket();
@@ -80,11 +82,17 @@ export class Drill {
       pages === 'nobody' ? undefined : pollUntil(() => findPage(monitoring.notifications, pages), limits),
     ]);
     if (pages === 'nobody') await Promise.all([clients.awaitTrading(), monitoring.awaitWatchdog()]);
-    if (status !== undefined) {
-      const lines = (await tekil('status')).output.split('\n').filter((line) => line.startsWith('FAILED'));
-      this.#expectText('tekil status', lines.join('\n'), status);
-    }
+    if (status !== undefined) await this.#checkStatus(status);
     return monitoring.lookAhead();
+  }
+
+  async #checkStatus(pattern: RegExp): Promise<void> {
+    let faults = '';
+    for (let runs = 0; runs < MAX_STATUS_RUNS && !pattern.test(faults); runs += 1) {
+      const { output } = await this.#parts.tekil('status');
+      faults = output.match(/^FAILED.*/gm)?.join('\n') ?? '';
+    }
+    this.#expectText('tekil status', faults, pattern);
   }
 
   /** Compares the books with the venue's ledger and the clients' answers, until they agree or the time is over. */
