@@ -136,7 +136,6 @@ const REQUIRED: Readonly<Record<string, string>> = {
   side: 'buy',
   quantity: '1',
   day: daysAgo(1),
-  month: daysAgo(0).slice(0, 7),
   from: daysAgo(1),
   to: daysAgo(0),
   limit: '5',
@@ -188,9 +187,11 @@ const EXEMPT: readonly RegExp[] = [
   /order-count\?to$/,
   /overview$/,
   /allowed-quantity/,
-  // These read all history: an account's P&L without a first day, and the search for a part of a person's name.
+  // These read all history: an account's P&L without a first day, its own audit entries, and the search for a person's name.
   /^\/v1\/profits($|\?to|\?by)/,
-  /log\?by$/,
+  /log\?(by|accountId)$/,
+  // A month costs up to 31 days, with the statements of a day.
+  /months\//,
   // These need a second parameter, or a booked night.
   /(positions|fills)\?by$/,
   /closures\?from$/,
