@@ -10,6 +10,7 @@ import { countMessages } from '../../src/kafka/topic-reader';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { packageRoot } from '../../src/platform/package-root';
+import { addressOf } from '../../src/platform/pin';
 import { TESTER } from '../support/author';
 import { freeTestPort } from '../support/ports';
 import { startService } from '../support/service-process';
@@ -44,8 +45,9 @@ async function startVenue(price: string): Promise<() => Promise<void>> {
 async function followManual(): Promise<string> {
   const manual = readFileSync(join(packageRoot(), 'docs/backup.md'), 'utf8');
   const steps = manual.split('### PostgreSQL was restored from a backup')[1]!.split('\n#')[0]!;
+  const address = addressOf(system.database.url);
   let output = '';
-  for (const [, words] of steps.matchAll(/`tekil ([^`]+)`/g)) {
+  for (const [, words] of steps.replace('HOST:PORT/DATABASE', address).matchAll(/`tekil ([^`]+)`/g)) {
     const env = { PATH: process.env['PATH'], ...system.env, TEMPORAL_SCHEDULE_PREFIX: system.taskQueue };
     output += (
       await promisify(execFile)(
