@@ -187,6 +187,8 @@ const EXEMPT: readonly RegExp[] = [
   /order-count\?to$/,
   /overview$/,
   /allowed-quantity/,
+  // It looks up each account once for each of 30 days.
+  /open-days$/,
   // These read all history: an account's P&L without a first day, its own audit entries, and the search for a person's name.
   /^\/v1\/profits($|\?to|\?by)/,
   /log\?(by|accountId)$/,
