@@ -1,6 +1,6 @@
 import { assert } from '../domain/assert';
 import { BOOKS_STATE } from './books';
-import { IS_UNSETTLED } from './closes/closes';
+import { IS_UNSETTLED } from './close-status';
 import { IS_LIVE } from './order-groups/groups';
 import { IS_OPEN } from './orders/open-orders';
 import { firstRow, type Queryable } from './pool';

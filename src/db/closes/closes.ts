@@ -3,6 +3,7 @@ import type { Sender } from '../../contracts/order-messages';
 import type { AcceptedClose } from '../../domain/closes/acceptance';
 import type { CloseKey, CloseLink, CloseRequest, CloseStatus } from '../../domain/closes/close';
 import { ARE_BOOKS_COMPLETE, THIS_DATABASE } from '../books';
+import { IS_UNSETTLED } from '../close-status';
 import { IS_OPEN } from '../order-status';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 
@@ -29,8 +30,6 @@ export const BY_KEY = 'c.account_id = $1::text and c.close_id = $2::text';
 export const SALES = `unnest(c.sales) s (id),
   lateral (select * from orders where account_id = c.account_id and client_order_id = s.id offset 0) o`;
 
-/** True for a close that needs rounds, as SQL. That is the condition of an index. */
-export const IS_UNSETTLED = `(status = 'OPEN' or is_overdue and not is_settled)`;
 export const IS_PLAIN_STOP = '(stop_price is not null and group_id is null)';
 
 const SELECT = `

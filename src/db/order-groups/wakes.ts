@@ -10,6 +10,7 @@ import {
 import type { PositionHistory } from '../../domain/order-groups/shares';
 import { quoteText, type Quote } from '../../domain/price';
 import { ARE_BOOKS_COMPLETE } from '../books';
+import { IS_UNSETTLED } from '../close-status';
 import { isolateBatch, isolateInTurn } from '../isolation';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, firstRow, growingPause, type Queryable } from '../pool';
@@ -193,7 +194,7 @@ const BOOKED = `(
 /** True if `held_for_exits` or announced fills may take something off that. */
 const MAY_HOLD_LESS = `(
   g.symbol in (select symbol from instrument_terms where settlement = 'spot')
-  or g.account_id in (select account_id from position_closes where status = 'OPEN' or is_overdue and not is_settled)
+  or g.account_id in (select account_id from position_closes where ${IS_UNSETTLED})
   or g.account_id in (select account_id from orders where missing_quantity is not null))`;
 
 /** Wakes the brackets whose share of a position has become too small, and the groups whose position was split or renamed. */

@@ -1,8 +1,10 @@
+import { IS_UNSETTLED } from '../close-status';
+
 /** Selects the brackets that are only `DONE` because they have made room for a close, as SQL. The condition is about `account_id`. */
 function doneForCloses(condition: string): string {
   return `
     select g.* from (
-      select account_id, symbol from position_closes where (status = 'OPEN' or is_overdue and not is_settled) and ${condition}
+      select account_id, symbol from position_closes where ${IS_UNSETTLED} and ${condition}
       union
       select account_id, (select symbol from order_groups where (account_id, group_id) = (w.account_id, w.group_id))
       from group_wakes w where cause = 'position' and ${condition}) c,
