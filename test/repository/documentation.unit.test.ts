@@ -7,6 +7,7 @@ import { tekilProgram } from '../../src/cli/program';
 import { CONFIG_VARIABLES } from '../../src/config/config';
 import { ERROR_CODES } from '../../src/contracts/error-codes';
 import { packageRoot } from '../../src/platform/package-root';
+import { commandReference, COMMANDS_PAGE } from '../support/command-reference';
 import { isRunnable } from '../support/commands';
 import {
   anchorsOf,
@@ -137,6 +138,10 @@ describe('the documentation', () => {
         .map((code) => `${page}: ${code}`),
     );
     expect(unknown).toEqual([]);
+  });
+
+  test('has the current reference of the commands; "npm run generate" updates it', () => {
+    expect(readPage(COMMANDS_PAGE)).toBe(commandReference());
   });
 
   test('names only npm scripts that exist', () => {
