@@ -80,7 +80,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
     compare(bench, 'at three times the highest rate', async (rig) =>
       measureOverload(rig, await highestRate(bench, rig), bench.seconds * 1_000),
     ),
-  quiet: (bench) => compare({ ...bench, builds: [bench.tekil] }, 'the answer', measureQuiet),
+  quiet: (bench) => compare(bench, 'the answer', measureQuiet),
   'cancel-all': (bench) =>
     compare(bench, cancelAllTitle(bench), (rig) => measureCancelAll(rig, bench.orders)),
   'cancel-all-beside': cancelAllBeside,
@@ -102,7 +102,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
   },
   valuation: ({ servers }) => measureValuation(servers.databaseUrl, servers.processes['PostgreSQL'] ?? NaN),
   nights: ({ servers }) => measureNights(servers.databaseUrl),
-  halt: ({ servers, env, rounds }) => measureHalts(servers, env, rounds),
+  halt: ({ servers, builds, env, rounds }) => measureHalts(servers, builds, env, rounds),
   'price-streams': ({ tekil, streams, seconds }) => measurePriceStreams(tekil, streams, seconds),
   memory: async (bench) =>
     measureMemory(bench.tekil, (await highestRate(bench, bench.tekil)) / 2, bench.minutes),
@@ -123,7 +123,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
     }));
     await runRounds('processed events that are read again', cases, rounds);
   },
-  retail: (bench) => compareRetail(bench.tekil, bench),
+  retail: (bench) => compareRetail(bench.builds, bench),
   night: ({ tekil }) => measureNight(tekil),
 };
 

@@ -59,16 +59,26 @@ async function measureRound(call: Call): Promise<Round> {
   return round;
 }
 
-/** Each size has an installation of its own. */
-export function measureHalts(servers: Servers, env: Env, rounds: number): Promise<unknown> {
+/** Each build and size has an installation of its own. */
+export function measureHalts(
+  servers: Servers,
+  builds: readonly Rig[],
+  env: Env,
+  rounds: number,
+): Promise<unknown> {
   return withCleanup(async (defer) => {
     const cases: Case[] = [];
-    for (const size of SIZES) {
-      const rig = await startRig(defer, servers, { id: `rules_${size}`, env: { ...env, ...UNLIMITED } });
-      const call = await prepare(rig, size);
-      await measureRound(call);
-      cases.push({ name: `${size} rules`, run: () => measureRound(call) });
-    }
+    for (const { id, root } of builds)
+      for (const size of SIZES) {
+        const rig = await startRig(defer, servers, {
+          id: `${id}_${size}`,
+          root,
+          env: { ...env, ...UNLIMITED },
+        });
+        const call = await prepare(rig, size);
+        await measureRound(call);
+        cases.push({ name: `${id}, ${size} rules`, run: () => measureRound(call) });
+      }
     return runRounds('a halt of all trading', cases, rounds);
   });
 }

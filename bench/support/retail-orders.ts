@@ -1,4 +1,3 @@
-import { importInstruments } from '../../src/db/trading/instruments';
 import type { OrderKey } from '../../src/domain/order';
 import { anInstrument } from '../../test/money/funded-account';
 import { TESTER } from '../../test/support/author';
@@ -6,23 +5,52 @@ import { RATE, runRounds, steadyRound, type Round, type Work } from './cases';
 import { atRate, load, percentile } from './measurements';
 import { filledOrders } from './order-lives';
 import { latenciesOf, measureLatency } from './order-loads';
+import { functionsOf } from './own-functions';
 import { openRetailClients, WARM_UP_CLIENTS, type RetailClients } from './retail-clients';
 import type { Rig } from './rig';
 
 type Options = Readonly<Record<'rounds' | 'seconds' | 'warmUp' | 'groups', number>>;
 
+interface Broker {
+  readonly rig: Rig;
+  readonly clients: RetailClients;
+  readonly work: Work;
+}
+
 /** Compares the orders of retail clients with plain ones: at their highest rates, and then both at half the lower one. */
-export async function compareRetail(rig: Rig, options: Options): Promise<void> {
+export async function compareRetail(builds: readonly [Rig, ...Rig[]], options: Options): Promise<void> {
+  const [tekil] = builds;
   const durationMs = options.seconds * 1_000;
-  const compare = (title: string, ofRetail: () => Promise<Round>, ofPlain: () => Promise<Round>) => {
-    const cases = [
-      { name: 'retail', run: ofRetail },
-      { name: 'plain', run: ofPlain },
-    ];
-    return runRounds(title, cases, options.rounds);
+  const brokers: Broker[] = [];
+  for (const rig of builds) brokers.push(await openBroker(rig, options));
+  const compare = (
+    title: string,
+    ofRetail: (broker: Broker) => Promise<Round>,
+    ofPlain: () => Promise<Round>,
+  ) => {
+    const cases = brokers.map((broker) => ({
+      name: `retail, ${broker.rig.id}`,
+      run: () => ofRetail(broker),
+    }));
+    return runRounds(title, [...cases, { name: 'plain', run: ofPlain }], options.rounds);
   };
+  const measured = await compare(
+    'filled orders',
+    ({ work }) => steadyRound(work, durationMs),
+    async () => steadyRound(await filledOrders(tekil), durationMs),
+  );
+  const rates = measured.map((rounds) => rounds.map((round) => round[RATE] ?? 0));
+  const perSecond = Math.min(...rates.map((each) => percentile(each, 0.5))) / 2;
+  await compare(
+    'at half the lower rate',
+    ({ rig, clients }) => retailLatency(rig, clients, perSecond, durationMs),
+    () => measureLatency(tekil, perSecond, durationMs),
+  );
+}
+
+async function openBroker(rig: Rig, options: Options): Promise<Broker> {
   // Once there are instruments, plain orders need one, too.
-  await importInstruments(
+  await functionsOf(rig).importInstruments(
     rig.pool,
     [anInstrument('EURUSD', { baseCurrency: 'EUR', tickSize: '0.00001' })],
     TESTER,
@@ -31,18 +59,7 @@ export async function compareRetail(rig: Rig, options: Options): Promise<void> {
   const work = await retailOrders(rig, clients);
   await load(WARM_UP_CLIENTS, options.warmUp, work.call);
   await work.finish();
-  const measured = await compare(
-    'filled orders',
-    () => steadyRound(work, durationMs),
-    async () => steadyRound(await filledOrders(rig), durationMs),
-  );
-  const rates = measured.map((rounds) => rounds.map((round) => round[RATE] ?? 0));
-  const perSecond = Math.min(...rates.map((each) => percentile(each, 0.5))) / 2;
-  await compare(
-    'at half the lower rate',
-    () => retailLatency(rig, clients, perSecond, durationMs),
-    () => measureLatency(rig, perSecond, durationMs),
-  );
+  return { rig, clients, work };
 }
 
 export async function retailOrders(rig: Rig, clients: RetailClients): Promise<Required<Work>> {
