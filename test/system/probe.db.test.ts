@@ -176,8 +176,8 @@ test('a halt that a lock holds up names the session, over HTTP and in the comman
   const words = ['trading', 'set', '--state', 'HALTED', '--reason', 'a test', '--database-url', database.url];
   const runs = jest.spyOn(Probe.prototype, 'run');
   for (const halt of [
-    () => change('HALTED').then(({ status, body }) => status === 503 && body),
     () => runTekil(registerTrading, words).catch(String),
+    () => change('HALTED').then(({ status, body }) => status === 503 && body),
   ]) {
     runs.mockClear();
     const outcome = halt();
@@ -186,6 +186,11 @@ test('a halt that a lock holds up names the session, over HTTP and in the comman
     );
     await cancelWaits();
     expect(await outcome).toContain(`because a session holds a lock that Tekil needs: ${name}`);
+    // Nothing waits any more, but a probe that comes only now still pages.
+    expect((await look()).blockingSessions).toEqual([name]);
+    await database.pool.query(`
+      select pg_terminate_backend(pid, ${timeoutMs}) from pg_stat_activity
+      where datname = current_database() and application_name like 'tekil blocked by %'`);
   }
 });
 

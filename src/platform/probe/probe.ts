@@ -8,6 +8,7 @@ import {
   commitNothing,
   listBlockers,
   PROBE_NAME,
+  prolongNotice,
   readServerState,
   showNotice,
   waitsForStandby,
@@ -41,7 +42,7 @@ export class Probe {
 
   /** Never rejects. */
   async run(): Promise<ProbeResult> {
-    this.#notice = undefined;
+    const earlier = this.#notice;
     const result = await this.#examine().catch((error: unknown) => ({
       fault: this.#explain(error),
       blockingSessions: [],
@@ -49,6 +50,7 @@ export class Probe {
       certificateEndsAtMs: undefined,
     }));
     this.#fault = result.fault;
+    if (this.#notice === earlier) this.#notice = undefined;
     await this.#disconnect(this.#notice);
     return result;
   }
@@ -56,6 +58,12 @@ export class Probe {
   /** Removes the notice, and makes a run in progress fail. */
   close(): Promise<void> {
     return this.#disconnect();
+  }
+
+  /** Like `close`, but the notice stays until the probes of other processes have seen it. */
+  handOver(): Promise<void> {
+    if (this.#notice !== undefined) prolongNotice(this.#notice);
+    return this.close();
   }
 
   async #examine(): Promise<ProbeResult & { readonly fault: Fault | undefined }> {

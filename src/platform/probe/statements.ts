@@ -114,3 +114,10 @@ export async function showNotice(client: Client, notice: string): Promise<void> 
     [notice],
   );
 }
+
+/** Keeps the session and its notice after the client has left: PostgreSQL sees that only at the end of a statement. */
+export function prolongNotice(client: Client): void {
+  client
+    .query(`set statement_timeout = 0; select pg_sleep(${NOTICE_LIFE_MS / 1_000})`)
+    .catch(() => undefined);
+}

@@ -12,9 +12,9 @@ const TIMEOUT_MS = 5_000;
 const SHORT_TIMEOUT_MS = 3_000;
 const HELD_UP_AFTER_MS = 1_000;
 
-/** The probes of this process, by the pool whose database they watch. */
-const watches = new WeakMap<
-  Pool,
+/** The probes of this process, by the connection string that they watch. */
+const watches = new Map<
+  string | undefined,
   { readonly latest: () => ProbeResult | undefined; readonly hurry: () => void }
 >();
 
@@ -40,10 +40,10 @@ export function startProbe(
     }
   };
   const { hurry, stop } = repeat(run, () => (causesOf(latest).length === 0 ? CALM_PAUSE_MS : FAULT_PAUSE_MS));
-  watches.set(pool, { latest: () => latest, hurry });
+  watches.set(connectionString, { latest: () => latest, hurry });
   return {
     stop: () => {
-      watches.delete(pool);
+      watches.delete(connectionString);
       // pg never settles a connection attempt that is ended, so the run in progress isn't awaited.
       void stop();
       return probe.close();
@@ -65,7 +65,7 @@ function logChanges(before: readonly string[], result: ProbeResult, logger: Logg
 /** Describes the latest result for a pool's database. A command has none, so it probes now. */
 export async function checkProbe(pool: Pool): Promise<{ readonly isGood: boolean; readonly detail: string }> {
   const options = { connectionString: pool.options.connectionString, timeoutMs: SHORT_TIMEOUT_MS };
-  const findings = findingsOf(watches.get(pool)?.latest() ?? (await probeOnce(options)));
+  const findings = findingsOf(watches.get(options.connectionString)?.latest() ?? (await probeOnce(options)));
   if (findings.length === 0)
     return { isGood: true, detail: 'a new connection commits; no blocking session, no wrong clock' };
   return { isGood: false, detail: findings.map(({ cause, detail }) => `${cause}: ${detail}`).join('; ') };
@@ -83,7 +83,7 @@ export function watchDelay(pool: Pool): () => ProbeResult['fault'] {
   const look = async (signal: AbortSignal): Promise<void> => {
     fault = (await probe.run()).fault;
     if (signal.aborted) await probe.close();
-    else if (fault !== undefined) watches.get(pool)?.hurry();
+    else if (fault !== undefined) watches.get(connectionString)?.hurry();
   };
   const timer = setTimeout(() => {
     looks = repeat(look, HELD_UP_AFTER_MS);
@@ -91,7 +91,8 @@ export function watchDelay(pool: Pool): () => ProbeResult['fault'] {
   return () => {
     clearTimeout(timer);
     void looks?.stop();
-    void probe.close();
+    // A command ends now. Its wait may have fallen between two probes of the processes, and only those can page.
+    void (watches.has(connectionString) ? probe.close() : probe.handOver());
     return fault;
   };
 }
