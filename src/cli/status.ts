@@ -2,6 +2,7 @@ import { Option, type Command } from 'commander';
 import { z } from 'zod';
 import { loadConfig } from '../config/config';
 import { noteMissingDefault } from '../db/plans/default-plan';
+import { checkAgainIfBusy } from '../platform/busy-process';
 import { noteMissingPin } from '../services/shared/installation-pin';
 import { readStatus, type StatusLine } from '../services/shared/status';
 import { cellsIn, jsonOption, printRows, tableOption, type OutputOptions } from './output';
@@ -10,6 +11,9 @@ import { parseField, printNotes, withPool } from './shared';
 /** A daily backup, and another day until the recovery has run. */
 const BACKUP_AGE_HOURS = 48;
 const HOUR_MS = 3_600_000;
+/** A third of the time limit of a check. */
+const MAX_BUSY_MS = 1_000;
+const BUSY_NOTE = 'this machine is overloaded, so a check may have timed out although its server works';
 const hours = z
   .string()
   .regex(/^[1-9]\d{0,4}$/, 'must be a whole number of hours from 1 to 99999')
@@ -31,12 +35,17 @@ export function registerStatus(program: Command): void {
     .addOption(jsonOption())
     .action(async ({ backupAgeHours, json, table }: OutputOptions & { readonly backupAgeHours: number }) => {
       const config = loadConfig();
-      const lines = await readStatus(config, backupAgeHours * HOUR_MS);
+      const { result: lines, isDoubtful } = await checkAgainIfBusy(
+        () => readStatus(config, backupAgeHours * HOUR_MS),
+        hasTimedOut,
+        MAX_BUSY_MS,
+      );
       const width = Math.max(...lines.map(({ name }) => name.length));
       const text = lines.map(
         ({ state, name, detail }) => `${state.padEnd(7)}  ${name.padEnd(width)}  ${detail}`,
       );
       await printRows({ json, table }, lines, () => text, cellsIn(['state', 'name', 'detail']));
+      if (isDoubtful) printNotes([BUSY_NOTE]);
       if (lines.some(({ name, state }) => name === 'PostgreSQL' && state === 'ok')) {
         // A note never changes the exit code.
         await withPool('status', config.DATABASE_URL, async (pool) => {
@@ -47,6 +56,11 @@ export function registerStatus(program: Command): void {
       // Connections to a silent server would keep the process alive.
       process.stdout.write('', () => process.exit(exitCodeOf(lines)));
     });
+}
+
+/** Each client has its own words for that. */
+function hasTimedOut(lines: readonly StatusLine[]): boolean {
+  return lines.some(({ state, detail }) => state === 'FAILED' && /answer|time(d )?out/i.test(detail));
 }
 
 function exitCodeOf(lines: readonly StatusLine[]): number {

@@ -14,8 +14,6 @@ import { findPage, judgePaging, MAX_PAGE_DELAY_MS, type Paging } from './verdict
 const MIN_DURATION_MS = 46_000;
 /** Long enough for Tekil to ask the venue about an order whose outcome it doesn't know. */
 const REST_LIMITS = { timeoutMs: 150_000, intervalMs: 3_000 };
-/** On a busy machine, the command's own time limits can run out. */
-const MAX_STATUS_RUNS = 3;
 const SHOWN_CHARACTERS = 600;
 
 export type Result = ReturnType<typeof judgePaging> & Paging;
@@ -87,12 +85,8 @@ export class Drill {
   }
 
   async #checkStatus(pattern: RegExp): Promise<void> {
-    let faults = '';
-    for (let runs = 0; runs < MAX_STATUS_RUNS && !pattern.test(faults); runs += 1) {
-      const { output } = await this.#parts.tekil('status');
-      faults = output.match(/^FAILED.*/gm)?.join('\n') ?? '';
-    }
-    this.#expectText('tekil status', faults, pattern);
+    const { output } = await this.#parts.tekil('status');
+    this.#expectText('tekil status', output.match(/^FAILED.*/gm)?.join('\n') ?? '', pattern);
   }
 
   /** Compares the books with the venue's ledger and the clients' answers, until they agree or the time is over. */

@@ -15,7 +15,7 @@ import { readConsumerLag, readMovementLag } from '../../kafka/consumer-lag';
 import type { Logger } from '../../platform/logger';
 import { settleWithin } from '../../platform/deadline';
 import { checkProbe } from '../../platform/probe/watch';
-import { listPollers } from '../../temporal/pollers';
+import { listAllPollers } from '../../temporal/pollers';
 import { readSchedules } from '../../temporal/schedules';
 import type { Pool } from '../../db/pool';
 import { checkQuotes } from './gate-board';
@@ -137,7 +137,7 @@ async function checkStores(config: Config, parts: SystemParts): Promise<Omit<Che
 }
 
 async function checkWorkers(temporal: Client, config: Config): Promise<Omit<CheckBody, 'name'>> {
-  const { length: count } = await listPollers(temporal, config.TEMPORAL_TASK_QUEUE);
+  const { length: count } = await listAllPollers(temporal, config.TEMPORAL_TASK_QUEUE);
   return { isGood: count > 0, detail: `${count} ${nounFor(count, 'process')} at work on orders` };
 }
 
