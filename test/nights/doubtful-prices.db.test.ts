@@ -134,7 +134,7 @@ test('a halt and a price name the booked nights that they contradict, and change
   await broker.night(WED, { GBPUSD: '2.5' });
   const [wednesday, tuesday] = [WED, TUE].map(
     (day) =>
-      `the night of ${day} is booked with GBPUSD at 2.5. If that is wrong, revise it with "tekil night prices FILE --day ${day}"`,
+      `the night of ${day} is booked with GBPUSD at 2.5. If that is wrong, revise it with "tekil night prices FILE --day ${day} --reason TEXT"`,
   );
   expect(await setState('HALTED')).toBe(wednesday);
   expect(await givePrice('1.25')).toEqual([wednesday, tuesday]);

@@ -38,6 +38,49 @@ function withoutActions(command: Command): Command {
   return command;
 }
 
+/** Values for the placeholders that a command would refuse. */
+const SAMPLES: Readonly<Record<string, string>> = {
+  DAY: '2026-03-14',
+  NAME: 'retail',
+  'HOST:PORT/DATABASE': 'postgres.example.com:5432/tekil',
+};
+
+/** Returns the command that the first words name, and the other words. */
+function findCommand(command: Command, words: readonly string[]): [Command, readonly string[]] {
+  const below = command.commands.find((each) => each.name() === words[0]);
+  return below === undefined ? [command, words] : findCommand(below, words.slice(1));
+}
+
+const root = tekilProgram();
+
+/**
+ * Checks code in a page's text. A command with `tekil` and an option must be complete, unless it is only mentioned. Any other
+ * must name a command and options that exist.
+ */
+function faultOfInline(code: string, isMention = false): string | undefined {
+  const call = /^(?:npx )?tekil ([a-z].*)/.exec(code)?.[1];
+  const words = wordsOf(call ?? code);
+  const [command, rest] = findCommand(root, words);
+  if (call === undefined && !isRunnable(command)) return undefined;
+  const flags = rest.filter((word) => word.startsWith('--'));
+  const unknown = flags.find((flag) => !command.options.some(({ long }) => long === flag));
+  if (unknown !== undefined) return `unknown option ${unknown}`;
+  return call === undefined ? undefined : faultOfCall(words, !isMention && flags.length > 0);
+}
+
+function faultOfCall(words: readonly string[], isComplete: boolean): string | undefined {
+  const [command, [next = '--']] = findCommand(root, words);
+  if (command.commands.length > 0 && !next.startsWith('--')) return `unknown command ${next}`;
+  if (!isComplete) return undefined;
+  const args = words.map((word) => SAMPLES[word] ?? word);
+  try {
+    withoutActions(tekilProgram()).parse(args, { from: 'user' });
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
 describe('the documentation', () => {
   beforeAll(() => {
     // Commands that need a database refuse to be called without its address.
@@ -121,23 +164,24 @@ describe('the documentation', () => {
     await program.parseAsync([...words], { from: 'user' });
   });
 
-  test('names only commands of tekil that exist', () => {
-    const unknown = pages.flatMap((page) =>
-      codeIn(page)
-        .filter((code) => /^(npx )?tekil [a-z]/.test(code))
-        .filter((code) => {
-          const words = wordsOf(code.replace(/^npx /, '')).slice(1);
-          let command: Command | undefined = tekilProgram();
-          while (command !== undefined && command.commands.length > 0 && words.length > 0) {
-            const word = words.shift();
-            if (isRunnable(command) && word?.startsWith('-') === true) break;
-            command = command.commands.find((each) => each.name() === word);
-          }
-          return command === undefined;
-        })
-        .map((code) => `${page}: ${code}`),
-    );
-    expect(unknown).toEqual([]);
+  test.each(pages)('%s: the commands in its text work as written', (page) => {
+    const faults = codeIn(page).flatMap((code) => {
+      // The changelog names what is new in a command.
+      const fault = faultOfInline(code, page === 'CHANGELOG.md' || code.endsWith('…'));
+      return fault === undefined ? [] : [`${code}: ${fault}`];
+    });
+    expect(faults).toEqual([]);
+  });
+
+  test.each([
+    ['tekil plan set retail --margin USD --close-out on', "required option '--reason"],
+    ['tekil plan set --margin USD --reason TEXT', "missing required argument 'plan'"],
+    ['tekil trading set --state PAUSED --reason TEXT', "'PAUSED' is invalid"],
+    ['tekil plan set --leverage …', 'unknown option --leverage'],
+    ['plan set --leverage', 'unknown option --leverage'],
+    ['tekil plan create', 'unknown command create'],
+  ])('would not pass with `%s` in its text', (code, fault) => {
+    expect(faultOfInline(code)).toContain(fault);
   });
 
   test('has the current reference of the commands; "npm run generate" updates it', () => {

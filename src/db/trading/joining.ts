@@ -93,7 +93,7 @@ function noteUnchecked({ plan, funds }: TradingRuleChange, traders: readonly Tra
   const notes: string[] = [];
   if (ordering !== '')
     notes.push(
-      `the open orders of ${ordering} were not checked against the plan ${plan}, and can still fill. "tekil trading cancel-all --account ACCOUNT --keep-reducing" cancels them`,
+      `the open orders of ${ordering} were not checked against the plan ${plan}, and can still fill. "tekil trading cancel-all --account ACCOUNT --keep-reducing --reason TEXT" cancels them`,
     );
   if (funds != null && holding !== '')
     notes.push(

@@ -146,7 +146,7 @@ async function doubt(
   const days = prices.filter(({ isOpen }) => isOpen).map(({ day }) => day);
   if (days.length > 0) await markDoubtful(queryable, symbol, days);
   return prices.slice(0, MAX_NAMED_NIGHTS).map(({ day, price, isOpen }) => {
-    const command = `"tekil night prices FILE --day ${day}"`;
+    const command = `"tekil night prices FILE --day ${day} --reason TEXT"`;
     return isOpen
       ? `the night of ${day} books nothing more with ${symbol} at ${price}, and waits for its closing price. Give it with ${command}`
       : `the night of ${day} is booked with ${symbol} at ${price}. If that is wrong, revise it with ${command}`;
