@@ -11,10 +11,15 @@ alter table margin_prices
 comment on table margin_prices is 'The prices at which accounts are valued: one row for each symbol. Read it with stored_price or stored_prices';
 comment on column margin_prices.generation is 'It rises after a few samples, which leaves the old versions of the row under other keys';
 
--- The sampler of 0.6.0, which stores no band, needs the old key. The changelog says when to drop it.
+-- The sampler of 0.6.0 needs the old key. It may be running if this upgrade began at its schema, or if a recent price has no band.
+-- The changelog says when to drop the index.
 do $$
+declare
+  -- All migrations of one upgrade have the time of its transaction.
+  earlier text[] := array(select name from pgmigrations where run_on <> localtimestamp);
 begin
-  if exists (select from margin_prices where band_until is null and price is not null and sampled_at > now() - interval '1 hour') then
+  if '0070_margin' = any (earlier) and '0074_price_bands' <> all (earlier)
+    or exists (select from margin_prices where band_until is null and price is not null and sampled_at > now() - interval '1 hour') then
     create unique index margin_prices_symbol on margin_prices (symbol);
   end if;
 end
