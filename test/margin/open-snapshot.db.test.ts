@@ -98,7 +98,7 @@ test('the statements of 0.8.0 take turns with ours, and lose no reading', async 
   expect((await pool.query('select from margin_prices')).rowCount).toBe(SYMBOLS.length);
 });
 
-test('a turn tells how old the prices were when it had replaced them', async () => {
+test('a turn tells if prices were due, and how old they were when it had replaced them', async () => {
   const HOUR_MS = 3_600_000;
   const hours: number[] = [];
   let clockMs = 0;
@@ -113,7 +113,6 @@ test('a turn tells how old the prices were when it had replaced them', async () 
     onTurn: (ageMs) => hours.push(Math.round(ageMs / HOUR_MS)),
   });
   await ageSamples(market, 7_200);
-  await turn();
-  await turn();
+  expect([await turn(), await turn()]).toEqual([true, false]);
   expect(hours).toEqual([3, 0]);
 });

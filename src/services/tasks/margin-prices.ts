@@ -29,12 +29,15 @@ export interface SamplerOptions extends SampleTerms {
   readonly onTurn?: (ageMs: number) => void;
 }
 
-/** Returns one turn of the sampler. It rejects if a page has failed or was left out, after the others are stored. */
+/**
+ * Returns one turn of the sampler, which resolves with false if no symbol was due. It rejects if a page has failed or was left out, after
+ * the others are stored.
+ */
 export function samplePrices(
   pool: Pool,
   quotesOf: QuoteReader,
   options: SamplerOptions,
-): () => Promise<void> {
+): () => Promise<boolean> {
   const { monotonicMs = () => performance.now() } = options;
   const withGate = createLimiter(PARALLEL_PAGES);
   let list = { symbols: [] as string[], urgent: 0, untilMs: 0 };
@@ -47,15 +50,19 @@ export function samplePrices(
       };
     const { symbols, urgent } = list;
     let oldestMs = 0;
+    let wasDue = false;
     const sampleFrom = async (first: number): Promise<void> => {
       if (first >= urgent && monotonicMs() - startMs > TURN_MS)
         throw new Error(`there was only time for ${first} of ${symbols.length} symbols`);
       const ageMs = await samplePage(pool, symbols.slice(first, first + PAGE_SYMBOLS), quotesOf, options);
+      if (ageMs === undefined) return;
+      wasDue = true;
       if (first < urgent) oldestMs = Math.max(oldestMs, ageMs);
     };
     const length = Math.ceil(symbols.length / PAGE_SYMBOLS);
     const pages = Array.from({ length }, (_, page) => withGate(() => sampleFrom(page * PAGE_SYMBOLS)));
     await finishAll(pages).finally(() => options.onTurn?.(oldestMs));
+    return wasDue;
   };
 }
 
@@ -75,18 +82,18 @@ async function listSymbols(
 
 /**
  * If the gate doesn't answer, nothing is stored: another process may reach it.
- * @returns the age of the oldest sample when it was replaced
+ * @returns the age of the oldest sample when it was replaced, or undefined if none was due
  */
 export async function samplePage(
   pool: Pool,
   symbols: readonly string[],
   quotesOf: QuoteReader,
   options: SamplerOptions,
-): Promise<number> {
+): Promise<number | undefined> {
   const { monotonicMs = () => performance.now() } = options;
   const startMs = monotonicMs();
   const due = await beginSample(pool, symbols, options.everyMs ?? EVERY_MS);
-  if (due.length === 0) return 0;
+  if (due.length === 0) return undefined;
   const verdicts = await quotesOf(due.map(({ symbol }) => symbol));
   await storeSample(
     pool,

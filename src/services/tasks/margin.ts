@@ -3,7 +3,7 @@ import type { Config } from '../../config/config';
 import { judgeLevels, PAGE_ACCOUNTS } from '../../db/margin/levels';
 import type { Pool } from '../../db/pool';
 import type { Lifecycle } from '../../platform/lifecycle';
-import { createQuoteReader, type QuoteReader } from '../../quotes/client/quote-reader';
+import { createQuoteReader } from '../../quotes/client/quote-reader';
 import { openPool } from '../shared/process-resources';
 import { samplePrices } from './margin-prices';
 import { startTask, type TaskParts } from './start-task';
@@ -21,24 +21,14 @@ export function startMarginWatch(lifecycle: Lifecycle, parts: TaskParts & { read
   const gate = { url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS };
   const { MARGIN_MAX_JUMP_PERCENT: percent, MARGIN_JUMP_DOUBT_MS: doubtMs } = config;
   const maxJump = percent === undefined ? undefined : { percent, doubtMs };
-  const quotesOf = createQuoteReader(gate);
-  let readings = 0;
-  const read: QuoteReader = (symbols) => {
-    readings += 1;
-    return quotesOf(symbols);
-  };
-  const sample = samplePrices(pool, read, {
+  const sample = samplePrices(pool, createQuoteReader(gate), {
     tradingDayEnd: config.TRADING_DAY_END,
     maxJump,
     onTurn: (ageMs) => {
       metrics.priceAgeSeconds.set(ageMs / 1_000);
     },
   });
-  startMarginTasks(lifecycle, parts, pool, async () => {
-    const before = readings;
-    await sample();
-    return readings > before;
-  });
+  startMarginTasks(lifecycle, parts, pool, sample);
 }
 
 /** @param sample resolves with false if no price was due. All processes with that result share one turn of judging. */
@@ -46,7 +36,7 @@ export function startMarginTasks(
   lifecycle: Lifecycle,
   parts: TaskParts,
   pool: Pool,
-  sample: () => Promise<unknown>,
+  sample: () => Promise<boolean>,
 ): void {
   let samples = 0;
   let judged = 0;
@@ -58,7 +48,7 @@ export function startMarginTasks(
     // A sample that fails counts, too: prices expire then.
     let hasNews = true;
     try {
-      hasNews = (await sample()) !== false;
+      hasNews = await sample();
     } finally {
       samples += 1;
       if (hasNews) owed = samples;
