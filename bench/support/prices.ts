@@ -3,6 +3,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { gzipSync } from 'node:zlib';
 import type * as books from '../../src/db/books';
 import type * as levels from '../../src/db/margin/levels';
 import type * as migrations from '../../src/db/migrations';
@@ -32,7 +33,12 @@ const HOUR_SAMPLES = 3_600;
 const FIRST_SAMPLES = 16;
 const MAX_MEASURED_MS = 20_000;
 const ORDER_PAUSE_MS = 700;
-const SETTINGS = ['shared_preload_libraries=pg_stat_statements', 'wal_level=logical', 'max_wal_size=8GB'];
+const SETTINGS = [
+  'shared_preload_libraries=pg_stat_statements',
+  'shared_buffers=2GB',
+  'wal_level=logical',
+  'max_wal_size=8GB',
+];
 
 type Build = typeof books & typeof levels & typeof migrations & typeof orders & typeof sampler;
 
@@ -60,14 +66,15 @@ const MARKET = `
   insert into trading_rules (account_id, margin_currency, reason, changed_by) select account_id, 'USD', 'a benchmark', 'bench' from balances;
   create extension pg_stat_statements`;
 
-/** Each quote moves by up to five cents, and is old enough to be a reading of its own. */
+/** Each quote moves by up to five cents, and is old enough to be a reading of its own. Equal prices or ages would compress too well. */
 function movingQuotes(): (symbol: string) => GateVerdict {
   const random = seeded(1);
   const cents = new Map<string, number>();
   return (symbol) => {
-    const bid = (cents.get(symbol) ?? 15_000) + Math.round(10 * random() - 5);
+    const bid = (cents.get(symbol) ?? 15_000 + 137 * Number(symbol.slice(1))) + Math.round(10 * random() - 5);
     cents.set(symbol, bid);
-    return aVerdict(symbol, { bid: bid / 100, ask: (bid + 3) / 100, sourceAgeMs: 2_500 });
+    const sourceAgeMs = 2_500 + Math.round(500 * random());
+    return aVerdict(symbol, { bid: bid / 100, ask: (bid + 3) / 100, sourceAgeMs });
   };
 }
 
@@ -118,6 +125,16 @@ async function costOf(
   );
 }
 
+/** Returns the average bytes that `work` adds to a compressed archive. All its WAL must fit into one segment. */
+async function archivedBytesOf(pool: Pool, times: number, work: () => Promise<unknown>): Promise<number> {
+  await pool.query('select pg_switch_wal()');
+  await load(1, times, work);
+  const { rows } = await pool.query<{ wal: Buffer }>(
+    `select pg_read_binary_file('pg_wal/' || file_name, 0, file_offset) as wal from pg_walfile_name_offset(pg_switch_wal())`,
+  );
+  return gzipSync(Buffer.concat(rows.map(({ wal }) => wal))).length / times;
+}
+
 async function startDatabase(defer: Defer, build: Build): Promise<Pool> {
   const dataDir = mkdtempSync(join(tmpdir(), 'tekil-bench-'));
   defer(() => {
@@ -151,7 +168,10 @@ async function measureBuild(defer: Defer, build: Build): Promise<Round> {
 
   for (let count = 0; count < FIRST_SAMPLES; count += 1) await second();
   await pool.query('vacuum analyze');
-  const fresh = await costOf(pool, 'an idle second', 2 * GENERATION_SAMPLES, second);
+  const fresh = {
+    ...(await costOf(pool, 'an idle second', 2 * GENERATION_SAMPLES, second)),
+    'an idle second: kB of WAL after gzip': (await archivedBytesOf(pool, GENERATION_SAMPLES, second)) / 1_000,
+  };
   const dump = await pool.connect();
   defer(() => {
     dump.release(true);
@@ -163,7 +183,7 @@ async function measureBuild(defer: Defer, build: Build): Promise<Round> {
   // The table has no WAL any more.
   const { 'after the hour: kB of WAL': _, ...reads } = aged;
 
-  defer(repeat(sample, 1_000).stop);
+  defer(repeat(() => sample().then(() => undefined), 1_000).stop);
   let refused = 0;
   for (let number = 0; number < ACCOUNTS; number += 1) {
     await pause(ORDER_PAUSE_MS);
