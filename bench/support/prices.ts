@@ -8,7 +8,7 @@ import type * as books from '../../src/db/books';
 import type * as levels from '../../src/db/margin/levels';
 import type * as migrations from '../../src/db/migrations';
 import type * as orders from '../../src/db/orders/accept-order';
-import type { Pool } from '../../src/db/pool';
+import { createPool, type Pool } from '../../src/db/pool';
 import { GENERATION_SAMPLES } from '../../src/db/valuation/prices';
 import { startPostgres } from '../../src/dev/postgres';
 import type { GateVerdict } from '../../src/domain/quote-gate';
@@ -32,6 +32,8 @@ const HOUR_SAMPLES = 3_600;
 /** They fill the readings of each symbol. */
 const FIRST_SAMPLES = 16;
 const MAX_MEASURED_MS = 20_000;
+/** Four times the default. Without a limit, a build that reads old versions spends minutes on one statement. */
+const STATEMENT_TIMEOUT_MS = 20_000;
 const ORDER_PAUSE_MS = 700;
 const SETTINGS = [
   'shared_preload_libraries=pg_stat_statements',
@@ -135,7 +137,8 @@ async function archivedBytesOf(pool: Pool, times: number, work: () => Promise<un
   return gzipSync(Buffer.concat(rows.map(({ wal }) => wal))).length / times;
 }
 
-async function startDatabase(defer: Defer, build: Build): Promise<Pool> {
+/** The build's own statements use `limited`. */
+async function startDatabase(defer: Defer, build: Build): Promise<{ pool: Pool; limited: Pool }> {
   const dataDir = mkdtempSync(join(tmpdir(), 'tekil-bench-'));
   defer(() => {
     rmSync(dataDir, { recursive: true, force: true });
@@ -147,23 +150,49 @@ async function startDatabase(defer: Defer, build: Build): Promise<Pool> {
   defer(() => pool.end());
   await pool.query(MARKET);
   await build.recordChecked(pool, (await build.findPublicationState(pool)).database);
-  return pool;
+  const limits = {
+    size: 2 * ACCOUNTS,
+    statementTimeoutMs: STATEMENT_TIMEOUT_MS,
+    connectTimeoutMs: STATEMENT_TIMEOUT_MS,
+  };
+  const limited = createPool({ ...limits, connectionString: url, applicationName: 'tekil' }, silentLogger());
+  defer(() => limited.end());
+  return { pool, limited };
+}
+
+function reportFailure(error: unknown): undefined {
+  console.error('Failed after the hour:', error);
+}
+
+/** Sends an order for each account, without waiting for the earlier ones. */
+async function countOutcomes(send: (number: number) => Promise<string>): Promise<Round> {
+  const sent = [];
+  for (let number = 0; number < ACCOUNTS; number += 1) {
+    await pause(ORDER_PAUSE_MS);
+    sent.push(send(number).catch(reportFailure));
+  }
+  const counts: Record<string, number> = {};
+  for (const outcome of await Promise.all(sent)) {
+    const name = `orders: ${outcome ?? 'failed'}`;
+    counts[name] = (counts[name] ?? 0) + 1;
+  }
+  return counts;
 }
 
 async function measureBuild(defer: Defer, build: Build): Promise<Round> {
-  const pool = await startDatabase(defer, build);
+  const { pool, limited } = await startDatabase(defer, build);
   const quote = movingQuotes();
   const sample = build.samplePrices(
-    pool,
+    limited,
     (symbols) => Promise.resolve(new Map(symbols.map((each) => [each, quote(each)]))),
     // With a clock that stands still, each turn lists the symbols.
     { tradingDayEnd: DEADLINE_RULES.tradingDayEnd, everyMs: 0, monotonicMs: () => 0 },
   );
-  const second = () => sample().then(() => build.judgeLevels(pool));
-  const isRefused = async (number: number): Promise<boolean> => {
+  const second = () => sample().then(() => build.judgeLevels(limited));
+  const sendOrder = async (number: number): Promise<string> => {
     const order = anOrderCommand({ accountId: `account-${number}`, symbol: 'S0' });
-    const { result } = await build.storeOrder(pool, order, { evidence: quote('S0') });
-    return result.outcome !== 'accepted';
+    const { result } = await build.storeOrder(limited, order, { evidence: quote('S0') });
+    return result.outcome;
   };
 
   for (let count = 0; count < FIRST_SAMPLES; count += 1) await second();
@@ -179,18 +208,16 @@ async function measureBuild(defer: Defer, build: Build): Promise<Round> {
   await dump.query('set idle_in_transaction_session_timeout = 0');
   await dump.query('begin isolation level repeatable read; select');
   await addOldVersions(pool);
-  const aged = await costOf(pool, 'after the hour', GENERATION_SAMPLES, second);
+  const aged = await costOf(pool, 'after the hour', GENERATION_SAMPLES, second).catch(reportFailure);
   // The table has no WAL any more.
-  const { 'after the hour: kB of WAL': _, ...reads } = aged;
+  const { 'after the hour: kB of WAL': _, ...reads } = aged ?? {};
 
-  defer(repeat(() => sample().then(() => undefined), 1_000).stop);
-  let refused = 0;
-  for (let number = 0; number < ACCOUNTS; number += 1) {
-    await pause(ORDER_PAUSE_MS);
-    if (await isRefused(number)) refused += 1;
-  }
+  const tryToSample = () => sample().then(() => undefined, reportFailure);
+  await tryToSample();
+  defer(repeat(tryToSample, 1_000).stop);
+  const outcomes = await countOutcomes(sendOrder);
   const megabytes = await numberOf(pool, `pg_total_relation_size('margin_prices') / 1e6`);
-  return { ...fresh, ...reads, 'MB of prices': megabytes, [`refused of ${ACCOUNTS} orders`]: refused };
+  return { ...fresh, ...reads, 'MB of prices': megabytes, ...outcomes };
 }
 
 export async function measurePrices(roots: Readonly<Record<string, string>>): Promise<void> {
