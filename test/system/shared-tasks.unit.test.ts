@@ -4,9 +4,9 @@ import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { startMarginTasks } from '../../src/services/tasks/margin';
-import { claimOrAssume, pauseAfter, type ClaimTurn } from '../../src/services/tasks/shared-turns';
+import { claimOrAssume, type ClaimTurn } from '../../src/services/tasks/shared-turns';
 import { startTask, type TaskParts } from '../../src/services/tasks/start-task';
-import type { TaskName } from '../../src/services/tasks/task-list';
+import { TASKS, type TaskName } from '../../src/services/tasks/task-list';
 
 // Jest's clock doesn't reach this module by itself.
 jest.mock('node:timers/promises', () => ({
@@ -17,6 +17,7 @@ beforeEach(() => jest.useFakeTimers({ now: 0 }));
 afterEach(() => jest.useRealTimers());
 
 const hang = () => new Promise<never>(() => undefined);
+const takes = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 const fail = () => Promise.reject(new Error('no answer'));
 
 /** Starts three processes, of which the first gets the turns. */
@@ -61,18 +62,18 @@ describe('a shared task', () => {
   test('runs at the start of each process, then once in its interval, and is alive in all of them', async () => {
     const { runs, turnsIn, areAlive } = await setup();
     expect(runs[2]).toHaveBeenCalledTimes(1);
-    expect(await turnsIn(10)).toEqual([10, 0, 0]);
+    expect(await turnsIn(9)).toEqual([10, 0, 0]);
     expect(await areAlive()).toEqual([true, true, true]);
   });
 
   test.each([
     ['hangs', hang, 1],
-    ['fails', fail, 10],
-    ['finds work for all', () => Promise.resolve(true), 10],
-  ])('that %s in one process runs in another from the next interval on', async (_, run, own) => {
+    ['fails', fail, 9],
+    ['finds work for all', () => Promise.resolve(true), 9],
+  ])('that %s in one process runs in another from the same interval on', async (_, run, own) => {
     const { runs, turnsIn } = await setup();
     runs[0]!.mockImplementation(run);
-    expect(await turnsIn(10)).toEqual([own, 9, 0]);
+    expect(await turnsIn(9)).toEqual([own, 10, 0]);
   });
 
   test.each([
@@ -94,10 +95,30 @@ describe('a shared task', () => {
     expect(await turnsIn(3)).not.toContain(0);
   });
 
-  test('pauses after a slow turn', () => {
-    const turn = { isOurs: true, remainingMs: 995 };
-    expect([100, 800, 5_000].map((workedMs) => pauseAfter(turn, workedMs, 1_000))).toEqual([900, 800, 1_000]);
+  test.each([
+    ['during its run', (run: jest.Mock) => run.mockImplementation(hang)],
+    ['during its run, and thaws', (run: jest.Mock) => run.mockImplementationOnce(() => takes(1_850))],
+  ])('waits no longer than its pause if a process freezes %s', async (_, freeze) => {
+    const { runs, turnsIn } = await setup();
+    const times: number[] = [];
+    for (const run of runs) run.mockImplementation(() => Promise.resolve(times.push(Date.now())));
+    await turnsIn(2);
+    freeze(runs[0]!);
+    await turnsIn(6);
+    const gaps = times.map((time, index) => (times[index + 1] ?? Date.now()) - time);
+    expect(Math.max(...gaps)).toBeLessThanOrEqual(TASKS.group_markets.pauseMs);
   });
+
+  test.each([200, 800, 2_000])(
+    'that takes %i ms runs at most twice in an interval, and pauses in each process',
+    async (workMs) => {
+      const { runs, turnsIn } = await setup();
+      for (const run of runs) run.mockImplementation(() => takes(workMs));
+      const turns = await turnsIn(18);
+      expect(turns.reduce((sum, each) => sum + each)).toBeLessThanOrEqual(40);
+      expect(Math.max(...turns)).toBeLessThanOrEqual(Math.ceil(18_000 / (workMs + Math.min(workMs, 1_000))));
+    },
+  );
 });
 
 test('any other task runs in each process', async () => {

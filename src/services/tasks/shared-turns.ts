@@ -6,8 +6,8 @@ import type { TaskName } from './task-list';
 const CLAIM_TIMEOUT_MS = 250;
 /** A timer may fire a little early. */
 const TIMER_MARGIN_MS = 5;
-/** The process with the last turn asks first, because it has the connection and the plans. */
-const HEAD_START_MS = 50;
+/** The share of a task's pause in which the process in charge has to finish. The rest is the interval, so a takeover is still in time. */
+const GRACE_SHARE = 0.1;
 
 export type ClaimTurn = (task: TaskName, intervalMs: number) => Promise<Turn>;
 
@@ -23,8 +23,37 @@ export function claimOrAssume(claim: ClaimTurn, logger: Logger): ClaimTurn {
   };
 }
 
-/** Returns the pause until the next claim. Slow work is followed by a pause of its own length, up to a whole interval. */
-export function pauseAfter({ isOurs, remainingMs }: Turn, workedMs: number, intervalMs: number): number {
-  if (!isOurs) return remainingMs + HEAD_START_MS;
-  return Math.max(remainingMs + TIMER_MARGIN_MS - workedMs, Math.min(workedMs, intervalMs));
+/**
+ * Returns one turn of a shared task, which resolves with the pause after it. The process in charge runs the task first, and only then
+ * claims the interval. If it freezes, fails or finds work for all, one other process gets that interval, and is in charge from then on.
+ */
+export function shareTurns(
+  claim: (intervalMs: number) => Promise<Turn>,
+  run: (stopping: AbortSignal) => Promise<unknown>,
+  pauseMs: number,
+): (stopping: AbortSignal) => Promise<number> {
+  const graceMs = Math.round(pauseMs * GRACE_SHARE);
+  const intervalMs = pauseMs - graceMs;
+  let isInCharge = true;
+  /** Returns the time of the next turn. */
+  const claimInterval = async (): Promise<number> => {
+    const { isOurs, remainingMs } = await claim(intervalMs);
+    isInCharge = isOurs;
+    return performance.now() + remainingMs + (isOurs ? TIMER_MARGIN_MS : graceMs);
+  };
+  return async (stopping) => {
+    let nextAtMs: number | undefined;
+    if (!isInCharge) nextAtMs = await claimInterval();
+    const startedAtMs = performance.now();
+    if (isInCharge && (await run(stopping)) === true) return pauseMs;
+    const workedMs = performance.now() - startedAtMs;
+    if (workedMs > intervalMs) {
+      // The result is too old to count for the present interval.
+      isInCharge = false;
+      return pauseMs;
+    }
+    nextAtMs ??= await claimInterval();
+    // Slow work is followed by a pause of its own length.
+    return Math.max(nextAtMs - performance.now(), workedMs);
+  };
 }

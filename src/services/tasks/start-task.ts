@@ -2,7 +2,7 @@ import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { repeat, type HurriedRepetition } from '../../platform/repeat';
-import { pauseAfter, type ClaimTurn } from './shared-turns';
+import { shareTurns, type ClaimTurn } from './shared-turns';
 import { TASKS, type TaskDeclaration, type TaskName } from './task-list';
 import type { WorkWatch } from './work-watch';
 
@@ -32,18 +32,10 @@ export function startTask(
   };
   let nextPauseMs = pauseMs;
   let hasSucceeded = false;
-  // A process whose last turn has failed or found work claims nothing. So the next process finds the same, and soon each one does.
-  let mayClaim = false;
-  /** Returns the pause after the turn. */
-  const runOrLeave = async (stopping: AbortSignal): Promise<number> => {
-    const claim = mayClaim ? await claimTurn?.(name, pauseMs) : undefined;
-    const startedAtMs = performance.now();
-    if (claim?.isOurs !== false) {
-      mayClaim = false;
-      mayClaim = (await run(stopping)) !== true && isShared === true;
-    }
-    return claim === undefined ? pauseMs : pauseAfter(claim, performance.now() - startedAtMs, pauseMs);
-  };
+  const runOrLeave =
+    isShared === true && claimTurn !== undefined
+      ? shareTurns((intervalMs) => claimTurn(name, intervalMs), run, pauseMs)
+      : (stopping: AbortSignal) => run(stopping).then(() => pauseMs);
   const turn = async (stopping: AbortSignal): Promise<void> => {
     if (hasSucceeded && awaits !== undefined) await watch?.rest({ awaits, pauseMs }, stopping);
     if (stopping.aborted) return;

@@ -16,7 +16,7 @@ export interface TaskDeclaration {
   readonly maxPauseMs?: number;
   /** The task rests while there is none of this work. */
   readonly awaits?: readonly Work[];
-  /** A check of the whole installation, with its state and result in PostgreSQL. One process takes its turn in each `pauseMs`. */
+  /** A check of the whole installation, with its state and result in PostgreSQL. One process takes its turn within each `pauseMs`. */
   readonly isShared?: true;
   /** The alert if it keeps failing: TaskStalled pages, and MeasurementOld opens a ticket. */
   readonly alert: 'page' | 'ticket' | 'none';
