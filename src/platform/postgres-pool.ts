@@ -109,6 +109,11 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
   return pool;
 }
 
+/** Changes a pool's `idleMs`, for each connection from its next use on. */
+export function keepIdleFor(pool: Pool, idleMs: number): void {
+  pool.options.idleTimeoutMillis = idleMs;
+}
+
 /** Members of pg's pool that aren't public. */
 interface PoolInternals {
   /** The oldest comes first. */

@@ -19,6 +19,7 @@ import { findSteadyQuotes } from '../../db/valuation/steady-quotes';
 import type { Lifecycle } from '../../platform/lifecycle';
 import { createLimiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
+import { keepIdleFor } from '../../platform/postgres-pool';
 import { createGateClient } from '../../quotes/client/gate-client';
 import { createQuoteReader, type QuoteReader } from '../../quotes/client/quote-reader';
 import { orderWorkflowSettings } from '../shared/order-workflows';
@@ -65,9 +66,10 @@ export function startGroupPlanner(lifecycle: Lifecycle, pool: Pool, parts: Group
   const finders = { findInstruments: createNameFinder(pool), findTerms: createTermsFinder(pool) };
   const { publish, turn, drain } = createCommandPublisher({ ...parts, ...finders, pool });
   lifecycle.started('commands on their way', drain);
-  const publishMeanwhile = (): void => {
-    pool.options.idleTimeoutMillis = WARM_FOR_MS;
-    void Promise.allSettled([publish(), publishCancels()]);
+  const publishMeanwhile = (): void => void Promise.allSettled([publish(), publishCancels()]);
+  const afterPlans = (): void => {
+    keepIdleFor(pool, WARM_FOR_MS);
+    publishMeanwhile();
   };
   const gate = { url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS };
   const planning = { pool, askGate: createGateClient(gate).askGate, rules: orderWorkflowSettings(config) };
@@ -75,24 +77,24 @@ export function startGroupPlanner(lifecycle: Lifecycle, pool: Pool, parts: Group
   // A close and its brackets take turns, and the position lacks an exit meanwhile.
   const groups = startTask(lifecycle, parts, 'group_wakes', () =>
     planDueGroups(planning, () => {
-      publishMeanwhile();
+      afterPlans();
       closes.hurry();
     }),
   );
   const closes = startTask(lifecycle, parts, 'closes', () =>
     planCloses(planning, () => {
-      publishMeanwhile();
+      afterPlans();
       groups.hurry();
     }),
   );
   startTask(lifecycle, parts, 'group_commands', turn);
   startTask(lifecycle, parts, 'group_markets', () => watchMarkets(pool, quotesOf));
-  startTask(lifecycle, parts, 'close_outs', () => planCloseOuts(planning, publishMeanwhile));
+  startTask(lifecycle, parts, 'close_outs', () => planCloseOuts(planning, afterPlans));
   return { publish, publishMeanwhile };
 }
 
 /** A group whose plan fails holds up no other, and is due again later. */
-export async function planDueGroups(parts: GroupParts, publishMeanwhile: () => void): Promise<void> {
+export async function planDueGroups(parts: GroupParts, afterPlans: () => void): Promise<void> {
   const limited = createLimiter(PARALLEL_PLANS);
   for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
     const due = await takeDueGroups(parts.pool, GROUPS_PER_BATCH);
@@ -103,13 +105,13 @@ export async function planDueGroups(parts: GroupParts, publishMeanwhile: () => v
       'group_wakes',
       due,
       (key) => limited(() => advanceDueGroup(planning, key)),
-      publishMeanwhile,
+      afterPlans,
     );
   }
 }
 
 /** Like `planDueGroups`. One price can put many accounts into close-out, so each round expects the symbol of the one before. */
-export async function planCloseOuts(parts: GroupParts, publishMeanwhile: () => void): Promise<void> {
+export async function planCloseOuts(parts: GroupParts, afterPlans: () => void): Promise<void> {
   // A connection is left for the plans of groups.
   const limited = createLimiter(PARALLEL_PLANS - 1);
   let likely: string[] = [];
@@ -121,12 +123,12 @@ export async function planCloseOuts(parts: GroupParts, publishMeanwhile: () => v
       const symbol = await advanceCloseOut(planning, accountId, likely);
       likely = symbol === undefined ? [] : [symbol];
     };
-    await isolateAtOnce(parts.pool, 'close_outs', due, (id) => limited(() => round(id)), publishMeanwhile);
+    await isolateAtOnce(parts.pool, 'close_outs', due, (id) => limited(() => round(id)), afterPlans);
   }
 }
 
 /** Plans one batch. Closes have their own task and leave connections free, so they hold up no close-out. */
-export async function planCloses(parts: GroupParts, publishMeanwhile: () => void): Promise<void> {
+export async function planCloses(parts: GroupParts, afterPlans: () => void): Promise<void> {
   const due = await takeDueCloses(parts.pool, CLOSES_PER_BATCH);
   if (due.length === 0) return;
   const limited = createLimiter(PARALLEL_PLANS - 1);
@@ -137,7 +139,7 @@ export async function planCloses(parts: GroupParts, publishMeanwhile: () => void
     'closes',
     items,
     (key) => limited(() => advanceClose(planning, key, key.symbols)),
-    publishMeanwhile,
+    afterPlans,
   );
 }
 
