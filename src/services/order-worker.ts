@@ -71,7 +71,7 @@ export async function runOrderWorker(
     const tasks = { ...parts, watch: commands.watch, claimTurn: commands.claimTurn };
     const load = startRepairs(lifecycle, { ...maintenance, claimTurn: commands.claimTurn }, taskSlots);
     startOrderChecks(lifecycle, { ...parts, producer: commands.producer, load });
-    startBacklogSampling(lifecycle, config, metrics, logger);
+    startBacklogSampling(lifecycle, pool, parts);
     startBacklogWatch(lifecycle, parts);
     startProtectionCheck(lifecycle, tasks);
     startMarginWatch(lifecycle, tasks);

@@ -1,3 +1,4 @@
+import { Pool } from 'pg';
 import { loadConfig } from '../../src/config/config';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
@@ -22,7 +23,7 @@ afterEach(async () => {
   await database.drop();
 });
 
-function startSampling(): Metrics {
+function startSampling(mainPool = database.pool): Metrics {
   const metrics = createMetrics();
   const config = loadConfig({
     DATABASE_URL: database.url,
@@ -31,7 +32,7 @@ function startSampling(): Metrics {
     DEDUP_WINDOW_DAYS: '30',
     SAMPLE_INTERVAL_MS: '20',
   });
-  startBacklogSampling(lifecycle, config, metrics, silentLogger());
+  startBacklogSampling(lifecycle, mainPool, { config, metrics, logger: silentLogger() });
   return metrics;
 }
 
@@ -69,6 +70,15 @@ describe('the backlog metrics', () => {
       tekil_parked_fills_of_positions: 0,
       tekil_parked_executions_oldest_open_age_seconds: 0,
     });
+  });
+
+  test('are measured while the main pool has no connection', async () => {
+    const mainPool = new Pool({ connectionString: database.url });
+    await mainPool.end();
+    const metrics = startSampling(mainPool);
+    const taken = 'tekil_samples_total{sample="parked",outcome="taken"}';
+    await waitFor('a second round', async () => ((await shown(metrics))[taken] ?? 0) > 1);
+    expect(await shown(metrics)).toMatchObject({ tekil_parked_executions_open: 0 });
   });
 
   test('count an order that two sources have acknowledged', async () => {

@@ -26,31 +26,34 @@ import { countFailingAccounts } from '../../db/task-failures';
 import { REASONS } from '../../domain/attention';
 import { HELD_STATES } from '../../domain/repair';
 import type { Lifecycle } from '../../platform/lifecycle';
-import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { startSampler, type Sample } from '../../platform/sampler';
 import { openPool } from '../shared/process-resources';
 import { shareSamples, type SharedSample } from './shared-samples';
+import type { TaskParts } from './start-task';
 
 /** These queries normally take milliseconds. A metric is not worth a longer one. */
 const STATEMENT_TIMEOUT_MS = 1_000;
+/** The connection stays open for this much longer than the pause between two rounds. */
+const IDLE_MARGIN_MS = 2_000;
 const SECONDS_PER_DAY = 86_400;
 
 /**
- * Starts measuring the dedup rows and everything that waits for an operator or a venue. It has its own database
- * connection, so it never takes one from an activity. Only order-worker runs it, because one measurement is enough.
+ * Starts measuring the dedup rows and everything that waits for an operator or a venue. The process that measures opens a connection
+ * for that, so it takes none from an activity. Only order-worker runs it, because one measurement is enough.
+ * @param mainPool runs the short statements that every process needs
  */
 export function startBacklogSampling(
   lifecycle: Lifecycle,
-  config: Config,
-  metrics: Metrics,
-  logger: Logger,
+  mainPool: Pool,
+  { config, metrics, logger }: TaskParts & { readonly config: Config },
 ): void {
   const pool = openPool(
     lifecycle,
     { ...config, DATABASE_POOL_SIZE: 1, DATABASE_STATEMENT_TIMEOUT_MS: STATEMENT_TIMEOUT_MS },
     logger,
     'tekil backlog sampler',
+    { kept: 0, idleMs: config.SAMPLE_INTERVAL_MS + IDLE_MARGIN_MS },
   );
   const samples = [
     dedupSample(pool, metrics, config.DEDUP_WINDOW_DAYS * SECONDS_PER_DAY),
@@ -66,9 +69,9 @@ export function startBacklogSampling(
     termsSample(pool, metrics),
     nightSample(pool, metrics, config),
   ];
-  const shared = shareSamples(pool, samples, config.SAMPLE_INTERVAL_MS, logger);
+  const shared = shareSamples(mainPool, samples, config.SAMPLE_INTERVAL_MS, logger);
   // The age of a snapshot is kept in memory.
-  const all = [...shared.samples, snapshotsSample(pool, metrics)];
+  const all = [...shared.samples, snapshotsSample(mainPool, metrics)];
   const sampler = startSampler(all, config.SAMPLE_INTERVAL_MS, metrics, logger, shared.round);
   lifecycle.started('backlog sampler', () => sampler.stop());
 }
