@@ -13,6 +13,7 @@ import { findDedupLayout, type DedupLayout } from './retention/dedup-layout';
 export const MIGRATIONS_DIRECTORY = join(packageRoot(), 'migrations');
 /** node-pg-migrate records the applied migrations here, by file name without extension. */
 const MIGRATIONS_TABLE = 'pgmigrations';
+const STOPS_PROCESSES = '.stops-processes';
 
 interface MigrateOptions {
   readonly connectionString: string;
@@ -75,7 +76,7 @@ async function selectDedupLayout(client: Client, requested: DedupLayout | undefi
 
 /** True for a migration that processes without it must not survive, e.g. `0020_split_orders.stops-processes`. */
 export function stopsProcesses(migration: string): boolean {
-  return migration.endsWith('.stops-processes');
+  return migration.endsWith(STOPS_PROCESSES);
 }
 
 /**
@@ -83,9 +84,10 @@ export function stopsProcesses(migration: string): boolean {
  * @throws {NewerDatabaseError} if a newer version has applied a migration that stops them.
  */
 export async function checkMigrations(queryable: Queryable): Promise<void> {
+  const stopping = await listAppliedMigrations(queryable, STOPS_PROCESSES);
+  if (stopping.length === 0) return;
   const known = await listKnownMigrations();
-  const applied = await listAppliedMigrations(queryable);
-  const unknown = applied.filter((name) => stopsProcesses(name) && !known.includes(name));
+  const unknown = stopping.filter((name) => !known.includes(name));
   if (unknown.length === 0) return;
   throw new NewerDatabaseError(
     `This version of Tekil can't work with the database since the migration ${unknown.join(', ')}. Start the version that added it.`,
@@ -112,9 +114,11 @@ async function listKnownMigrations(): Promise<string[]> {
   return files.filter((file) => file.endsWith('.sql')).map((file) => basename(file, '.sql'));
 }
 
-async function listAppliedMigrations(queryable: Queryable): Promise<string[]> {
+async function listAppliedMigrations(queryable: Queryable, ending = ''): Promise<string[]> {
   const applied = await allRows<{ name: string }>(queryable, {
-    text: `select name as "name" from public.${MIGRATIONS_TABLE} order by id`,
+    // Not prepared: it runs before a pooler that changes the connection is refused.
+    text: `select name as "name" from public.${MIGRATIONS_TABLE} where name like $1::text order by id`,
+    values: [`%${ending}`],
   });
   return applied.map(({ name }) => name);
 }

@@ -1,5 +1,7 @@
 import { firstRow, type PoolClient } from '../../src/db/pool';
+import { inTransaction } from '../../src/db/transaction';
 import { claimTurn } from '../../src/db/turns';
+import { beginSample } from '../../src/db/valuation/prices';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { shareSamples } from '../../src/services/tasks/shared-samples';
@@ -51,6 +53,16 @@ describe('the turn of a task', () => {
       where pid = pg_backend_pid() and locktype = 'advisory'`;
     expect(await firstRow(one, { text })).toEqual({ id: null, locks: 1 });
   });
+});
+
+test('the search for due prices, which each order-worker runs every second, keeps its plan', async () => {
+  const text = `select generic_plans::integer as "reused" from pg_prepared_statements where name = 'begin-sample'`;
+  const plans = await inTransaction(database.pool, async (connection) => {
+    // PostgreSQL always plans the first five calls.
+    for (let call = 0; call < 8; call += 1) await beginSample(connection, ['EURUSD'], 1_000);
+    return firstRow(connection, { text });
+  });
+  expect(plans).toEqual({ reused: 3 });
 });
 
 describe('a shared sample', () => {

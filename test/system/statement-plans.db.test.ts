@@ -11,6 +11,7 @@ import { BookingQueue } from '../../src/db/executions/booking-queue';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';
 import { findAccountSnapshot } from '../../src/db/margin/account-snapshot';
 import { findMargin, findOrderCost } from '../../src/db/margin/accounts';
+import { checkAftermath } from '../../src/db/margin/aftermath';
 import { findCloseOutPrice } from '../../src/db/margin/close-out-price';
 import { postEntries } from '../../src/db/money/entries';
 import { createApiKey, findClient, findKeyHolder } from '../../src/db/operators/api-keys';
@@ -98,6 +99,7 @@ const READ_WHOLE = / on (venues|venue_sources|venue_checks|booking_heartbeats)(_
 const SWEPT: Readonly<Record<string, RegExp>> = {
   'count-unfinished-repairs': / on order_repairs(_unfinished_idx)?$/,
   'find-publication-state': /^Index Scan on order_events$| on recoveries$/,
+  'list-aftermath-changes': /^Index Scan on close_out_watches$/,
   'list-early-cancels': / on early_cancels(_pkey)?$/,
   'list-trailing-symbols': / on order_groups_live$/,
   'list-valued-symbols':
@@ -152,6 +154,7 @@ describe('no statement of a hot path scans a table:', () => {
     await claimTurn(pool, 'protection', 1);
     await findPublicationState(pool);
     await wakeByPositions(pool);
+    await checkAftermath(pool, 1);
     await listTrailingSymbols(pool);
     await repeatEarlyCancels(pool);
     await countUnfinished(pool);

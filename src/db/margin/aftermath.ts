@@ -70,7 +70,8 @@ const CHANGES = `
 export async function checkAftermath(pool: Pool, graceMs: number): Promise<void> {
   const changes = await inTransaction(
     pool,
-    (connection) => allRows<Change>(connection, { text: CHANGES, values: [graceMs] }),
+    (connection) =>
+      allRows<Change>(connection, { name: 'list-aftermath-changes', text: CHANGES, values: [graceMs] }),
     { readsByKey: true },
   );
   await isolateInTurn(pool, 'protection', changes, ({ id, closesOut, since, state, ...key }) =>

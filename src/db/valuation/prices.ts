@@ -124,7 +124,8 @@ export async function beginSample(
              (select state = 'HALTED' from trading_rules r where r.account_id = '' and r.symbol = s.symbol) is true as "isHalted",
              (select ${msOf('moment')} from generate_series(date_trunc('minute', last.at) + '1 minute', clock.at, '15 minutes') moment
               where not exists (select from closed_hours(s.symbol, moment) offset 0) limit 1) as "openMs"
-      from clock, unnest($1::text[]) s (symbol)
+      -- The subquery hides the array's length, for which PostgreSQL would plan each call again.
+      from clock, unnest((select $1::text[])) s (symbol)
            left join lateral (select place, version, (stored).* from find_price(s.symbol)) m on true,
            lateral (select coalesce(m.history, ${FIRST_HISTORY}) as history) h,
            lateral (select ${timeOf(`(h.history ->> 'sampledMs')::float8`)} as at offset 0) last
