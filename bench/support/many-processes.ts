@@ -4,7 +4,7 @@ import { printRounds, type Round } from './cases';
 import { load, table } from './measurements';
 import { restBrackets } from './order-groups';
 import { startService, withCleanup, type Defer, type Env } from './processes';
-import { processorMs, type Processes } from './processor-time';
+import { ownProcessorMs, processorMs, type Processes } from './processor-time';
 import { openRetailClients, WARM_UP_CLIENTS } from './retail-clients';
 import { startRig, startServers, type Rig } from './rig';
 
@@ -81,9 +81,11 @@ async function measureBuild(defer: Defer, rig: Rig, options: ProcessOptions): Pr
     });
     await pause(SETTLE_MS);
     const column: Column = { name: `${rig.id}, ${count} of each`, measured: [] };
+    const printPools = await watchPools(rig);
     while (column.measured.length < options.rounds)
       column.measured.push(await measureSecond(rig, processes, options.seconds));
-    await printDetails(rig, column.name, options.seconds);
+    await printStatements(rig, column.name, options.seconds);
+    printPools(column.name);
     columns.push(column);
   }
   return columns;
@@ -111,22 +113,34 @@ async function measureSecond({ pool }: Rig, processes: Processes, seconds: numbe
   return { ...rows[0], ...times };
 }
 
-/** Prints the pools and the most expensive statements of the last round. */
-async function printDetails({ pool }: Rig, title: string, seconds: number): Promise<void> {
-  const print = async (head: readonly string[], text: string): Promise<void> => {
-    const { rows } = await pool.query<string[]>({ rowMode: 'array', text });
-    console.error(`${table([title, ...head], rows)}\n`);
-  };
+/** Prints the most expensive statements of the last round. */
+async function printStatements({ pool }: Rig, title: string, seconds: number): Promise<void> {
   const sums = ['calls', 'plans', 'total_plan_time', 'total_exec_time'].map(
     (column) => `round(sum(${column})::numeric / ${seconds}, 2)`,
   );
-  await print(
-    ['calls', 'plans', 'planning ms', 'execution ms'],
-    `select coalesce(left(regexp_replace(query, '[\\s|]+', ' ', 'g'), 80), 'all'), ${sums.join()} from ${OWN_STATEMENTS}
-     group by rollup (query) order by sum(total_plan_time + total_exec_time) desc limit ${LISTED_STATEMENTS}`,
-  );
-  await print(
-    ['connections'],
-    'select application_name, count(*) from pg_stat_activity where datname = current_database() group by 1 order by 1',
-  );
+  const { rows } = await pool.query<string[]>({
+    rowMode: 'array',
+    text: `
+      select coalesce(left(regexp_replace(query, '[\\s|]+', ' ', 'g'), 80), 'all'), ${sums.join()} from ${OWN_STATEMENTS}
+      group by rollup (query) order by sum(total_plan_time + total_exec_time) desc limit ${LISTED_STATEMENTS}`,
+  });
+  console.error(`${table([title, 'calls', 'plans', 'planning ms', 'execution ms'], rows)}\n`);
+}
+
+/** Returns a function that prints the connections that have stayed open since. The rest of PostgreSQL's time went into short ones. */
+async function watchPools({ pool }: Rig): Promise<(title: string) => void> {
+  const { rows } = await pool.query<{ name: string; pids: number[] }>(`
+    select coalesce(nullif(application_name, ''), datname, 'the server itself') as "name", array_agg(pid) as "pids"
+    from pg_stat_activity group by 1 order by 1`);
+  const before = new Map(rows.flatMap(({ pids }) => pids.map((pid) => [pid, ownProcessorMs(pid)] as const)));
+  const startedAtMs = performance.now();
+  const usedBy = (pid: number): number => (ownProcessorMs(pid) ?? NaN) - (before.get(pid) ?? NaN);
+  return (title) => {
+    const seconds = (performance.now() - startedAtMs) / 1_000;
+    const lines = rows.map(({ name, pids }) => {
+      const times = pids.map(usedBy).filter(Number.isFinite);
+      return [name, String(times.length), (times.reduce((sum, ms) => sum + ms, 0) / seconds).toFixed(1)];
+    });
+    console.error(`${table([title, 'lasting connections', 'CPU ms a second'], lines)}\n`);
+  };
 }

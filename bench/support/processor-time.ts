@@ -34,6 +34,11 @@ export function processorMs(processes: Processes): Record<string, number> {
   throw new Error(`one of these processes has ended: ${Object.keys(processes).join(', ')}`);
 }
 
+/** The processor time of one process without its descendants; undefined if it has ended. */
+export function ownProcessorMs(pid: number): number | undefined {
+  return readTime(pid)[0]?.ownMs;
+}
+
 /** Returns nothing if the process has ended. */
 function readTime(pid: number): ProcessTime[] {
   try {
