@@ -84,6 +84,7 @@ async function measureBuild(defer: Defer, rig: Rig, options: ProcessOptions): Pr
     const printPools = await watchPools(rig);
     while (column.measured.length < options.rounds)
       column.measured.push(await measureSecond(rig, processes, options.seconds));
+    console.error(column.name, column.measured);
     await printStatements(rig, column.name, options.seconds);
     printPools(column.name);
     columns.push(column);
