@@ -5,11 +5,8 @@ FROM ${NODE_IMAGE} AS build
 WORKDIR /app
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts --no-audit --no-fund
-COPY tsconfig.json tsconfig.build.json ./
-COPY src ./src
-COPY workflows ./workflows
-COPY activities ./activities
-COPY docs/openapi.json ./docs/openapi.json
+# .dockerignore lists the files.
+COPY . .
 RUN npm run build
 
 FROM ${NODE_IMAGE} AS dependencies

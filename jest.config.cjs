@@ -8,7 +8,7 @@ const swc = [
 ];
 
 /** These packages are ES modules. They are compiled like our own files. */
-const ES_MODULES = '(node-pg-migrate|saxen|openid-client|oauth4webapi|jose)';
+const ES_MODULES = '(node-pg-migrate|saxen|openid-client|oauth4webapi|jose|marked|github-slugger)';
 
 /** One project for each kind of test; the kind is part of the file name: `*.db.test.ts`. */
 const project = (kind) => ({

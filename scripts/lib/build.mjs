@@ -3,14 +3,10 @@ import { join } from 'node:path';
 import { ROOT } from './checkout.mjs';
 import { run } from './run.mjs';
 
-const SOURCES = ['src', 'workflows', 'activities'];
-const SETTINGS = [
-  'docs/openapi.json',
-  'package.json',
-  'package-lock.json',
-  'tsconfig.json',
-  'tsconfig.build.json',
-];
+const SOURCES = ['src', 'workflows', 'activities', 'docs', 'deploy'];
+const SETTINGS = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json'];
+/** The files at the root that are part of the manual. */
+const MANUAL = /\.(md|example|yml)$|^Dockerfile$/;
 /** The last file that `npm run build` writes. */
 const LAST_OUTPUT = join(ROOT, 'dist', 'client', 'tekil.js');
 const BUILD_TIMEOUT_MS = 1_200_000;
@@ -31,5 +27,6 @@ function newestSourceMs() {
     folder,
     ...readdirSync(join(ROOT, folder), { recursive: true }).map((file) => join(folder, file)),
   ]);
-  return Math.max(...[...files, ...SETTINGS].map((file) => statSync(join(ROOT, file)).mtimeMs));
+  const pages = readdirSync(ROOT).filter((file) => MANUAL.test(file));
+  return Math.max(...[...files, ...pages, ...SETTINGS].map((file) => statSync(join(ROOT, file)).mtimeMs));
 }

@@ -5,6 +5,7 @@ import { Route, Switch } from 'wouter';
 import { textIn } from './action';
 import { ApiError, callSession, isSignedOut, messageOf, SESSION_KEY, useRead } from './api';
 import { Frame } from './frame';
+import { OUTAGE_HELP } from './help';
 import { AccountsPage } from './pages/accounts';
 import { AuditLogPage } from './pages/audit-log';
 import { BalancesPage, EntriesPage } from './pages/balances';
@@ -126,6 +127,9 @@ function Outage({ fault }: { readonly fault: string }): ReactElement {
           {fault}.
         </p>
         <p className="quiet">This page keeps trying. You stay signed in if you were.</p>
+        <p>
+          <a href={OUTAGE_HELP}>What to do in an outage</a>
+        </p>
       </div>
     </main>
   );
@@ -139,7 +143,8 @@ function SignIn(): ReactElement {
         <SignOnLink />
         <SignInForm />
         <p className="quiet">
-          <code>tekil api-key create --account NAME --operator</code> creates a key.
+          <code>tekil api-key create --account NAME --operator</code> creates a key. The{' '}
+          <a href="/docs/">manual</a> needs none.
         </p>
       </div>
     </main>

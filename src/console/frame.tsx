@@ -1,10 +1,12 @@
 import { useEffect, useRef, type ReactElement, type ReactNode } from 'react';
+import { useLocation } from 'wouter';
 import { callSession, useLive, useRefresh, type Session } from './api';
 import { readOwnRules } from './books';
 import { CancelProgress } from './cancel-progress';
 import { useNow, useSilence } from './clock';
 import { HaltButton } from './halt';
 import { HaltBanner } from './halt-banner';
+import { helpFor } from './help';
 import { Known, NamedFault } from './known';
 import { Lights } from './lights';
 import { useLiveUpdates } from './live';
@@ -66,6 +68,7 @@ function UtcClock(): ReactElement {
 }
 
 function Navigation({ session }: { readonly session: Session }): ReactElement {
+  const [here] = useLocation();
   const signOut = (): void => {
     // Loading the page again forgets everything that it has read.
     const reload = (): void => {
@@ -77,6 +80,9 @@ function Navigation({ session }: { readonly session: Session }): ReactElement {
     <nav aria-label="Pages">
       <Menu />
       <span className="grow" />
+      <a href={helpFor(here)} target="_blank">
+        Help
+      </a>
       <button
         type="button"
         className="link"

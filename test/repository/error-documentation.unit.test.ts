@@ -42,5 +42,7 @@ describe('docs/errors.md', () => {
       );
     }
     expect(html).not.toMatch(/```|\]\(/);
+    expect(html).toContain('<table>');
+    expect(html).not.toMatch(/href="(?!#|https:)/);
   });
 });

@@ -1,0 +1,29 @@
+export const OUTAGE_HELP = '/docs/operations.md#the-first-five-minutes';
+
+/** The place in the manual for each page of the console, by the first part of its path. */
+export const HELP = new Map([
+  ['accounts', '/docs/console.md#answer-a-clients-call'],
+  ['audit', '/docs/audit-log.md'],
+  ['balances', '/docs/money.md'],
+  ['commissions', '/docs/commissions.md'],
+  ['controls', '/docs/limits.md'],
+  ['days', '/docs/positions.md#to-which-day-does-a-trade-belong'],
+  ['decisions', '/docs/operations.md#something-is-in-quarantine'],
+  ['fills', '/docs/executions.md'],
+  ['firm', '/docs/plans.md#what-has-the-firm-earned-and-what-is-it-exposed-to'],
+  ['groups', '/docs/console.md#check-the-protection'],
+  ['instruments', '/docs/limits.md#define-instruments'],
+  ['margin', '/docs/margin.md'],
+  ['night', '/docs/plans.md#the-night'],
+  ['orders', '/docs/console.md#find-an-order'],
+  ['plans', '/docs/plans.md'],
+  ['positions', '/docs/positions.md'],
+  ['quotes', '/docs/quote-gate.md'],
+  ['reconciliation', '/docs/reconciliation.md'],
+  ['swaps', '/docs/plans.md#the-night'],
+  ['system', OUTAGE_HELP],
+]);
+
+export function helpFor(path: string): string {
+  return HELP.get(path.split('/')[1] ?? '') ?? '/docs/console.md';
+}

@@ -1,0 +1,130 @@
+import { tekilProgram } from '../../src/cli/program';
+import { CONFIG_VARIABLES } from '../../src/config/config';
+import { HELP } from '../../src/console/help';
+import { buildManual } from '../../src/console/manual/build';
+import { addressOf, MENU } from '../../src/console/manual/contents';
+import { renderPage } from '../../src/console/manual/render';
+import { createSearch, excerptOf, type Entry } from '../../src/console/manual/search';
+import { ERROR_CODES } from '../../src/contracts/error-codes';
+import { packageRoot } from '../../src/platform/package-root';
+import { commandsOf } from '../support/commands';
+import { alertRules } from '../support/deployed-rules';
+import { anchorsOf, documentationPages, readPage } from '../support/documentation';
+
+const { files, sources } = buildManual(packageRoot());
+const search = createSearch(JSON.parse(String(files.get('search.json'))) as Entry[]);
+const alerts = alertRules(['alerts.yml', 'causes.yml', 'watchdog.yml']);
+
+/** The browser test loads these. */
+const ELSEWHERE = /^(https?:|mailto:|data:|\/$|\/docs\/api\/$|\/docs\/assets\/)/;
+
+function exists(address: string, from = ''): boolean {
+  const [path = '', anchor] = address.split('#');
+  const name = path === '' ? from : path.replace('/docs/', '') || 'index';
+  const content = files.get(name) ?? files.get(`${name}.html`);
+  return content !== undefined && (anchor === undefined || content.includes(` id="${anchor}"`));
+}
+
+describe('the manual in the browser', () => {
+  test('has every page in the menu of src/console/manual/contents.ts', () => {
+    const listed = Object.values(MENU).flatMap((names) => Object.keys(names));
+    expect(documentationPages().filter((page) => !listed.includes(page))).toEqual([]);
+  });
+
+  test('has the anchors that the pages have on GitHub', () => {
+    const addresses = documentationPages().flatMap((page) =>
+      anchorsOf(page).map((anchor) => `${addressOf(page)}#${anchor}`),
+    );
+    expect(addresses.filter((address) => !exists(address))).toEqual([]);
+    const { sections } = renderPage('a.md', "## Added\n## Added\n## P&L of `a_b`, _it's_ [here](b.md)?");
+    expect(sections.map(({ anchor }) => anchor)).toEqual(['added', 'added-1', 'pl-of-a_b-its-here']);
+  });
+
+  test('contains the target of every link, and every picture', () => {
+    const links = [...files]
+      .filter(([name]) => name.endsWith('.html'))
+      .flatMap(([from, html]) =>
+        [...String(html).matchAll(/ (?:href|src)="([^"]*)"/g)].map(([, to = '']) => ({ from, to })),
+      );
+    expect(links.length).toBeGreaterThan(1_000);
+    expect(links.filter(({ from, to }) => !ELSEWHERE.test(to) && !exists(to, from))).toEqual([]);
+  });
+
+  test("has the place of each of the console's help links", () => {
+    expect([...HELP.values()].filter((address) => !exists(address))).toEqual([]);
+  });
+
+  test("leads from each alert's address to its runbook", () => {
+    for (const { alert, annotations } of alerts)
+      expect(files.get(`alerts/${alert}.html`)).toContain(`url=/${annotations['runbook']}"`);
+  });
+
+  test("shows only files that .dockerignore lets into the image's build", () => {
+    const allowed = readPage('.dockerignore')
+      .match(/(?<=^!).+/gm)!
+      .map((pattern) => new RegExp(`^${pattern.replaceAll('.', '\\.').replaceAll('*', '[^/]*')}(/|$)`));
+    expect(sources.filter((file) => !allowed.some((pattern) => pattern.test(file)))).toEqual([]);
+  });
+
+  test('shows only the names of the files in a linked folder', () => {
+    expect(files.get('files/deploy/kubernetes.html')).toContain('kustomization.yaml');
+    expect(sources).not.toContain('deploy/kubernetes/kustomization.yaml');
+  });
+
+  test('shows markup in code as text', () => {
+    expect(renderPage('a.md', '`<b>`\n```csv\n<b>\n```\n```js\n"<b>"\n```').html).not.toContain('<b>');
+  });
+});
+
+describe('the search', () => {
+  const commands = commandsOf(tekilProgram()).map(([words]) => ({
+    words,
+    address: `/docs/commands.md#tekil-${words.replaceAll(' ', '-')}`,
+  }));
+  const placeOf = (query: string, expected: string) =>
+    search(query).findIndex(({ address }) => address === expected);
+
+  test.each([
+    ['alert', alerts.map(({ alert, annotations }) => [alert, `/${annotations['runbook']}`])],
+    ['error code', Object.keys(ERROR_CODES).map((code) => [code, `/docs/errors.md#${code.toLowerCase()}`])],
+    ['setting', CONFIG_VARIABLES.map((name) => [name, `/docs/settings#${name.toLowerCase()}`])],
+    ['command', commands.map(({ words, address }) => [`tekil ${words}`, address])],
+  ])('finds the section of each %s first, and among the first three in lower case', (_kind, cases) => {
+    expect(cases.length).toBeGreaterThan(30);
+    expect(cases.filter(([name, address]) => placeOf(name!, address!) !== 0)).toEqual([]);
+    expect(
+      cases.filter(([name, address]) => ![0, 1, 2].includes(placeOf(name!.toLowerCase(), address!))),
+    ).toEqual([]);
+  });
+
+  test.each([
+    ['DatabaseLo', '/docs/operations.md#a-session-holds-a-lock'],
+    ['DatabseLocked', '/docs/operations.md#a-session-holds-a-lock'],
+    ['database locked', '/docs/operations.md#a-session-holds-a-lock'],
+    ['trading set', '/docs/commands.md#tekil-trading-set'],
+    ['npx tekil status', '/docs/commands.md#tekil-status'],
+    ['How do I rotate the password?', '/docs/operations.md#rotate-the-databases-password'],
+  ])('finds "%s" among the first three', (query, expected) => {
+    expect(
+      search(query)
+        .slice(0, 3)
+        .map(({ address }) => address),
+    ).toContain(expected);
+  });
+
+  test.each(['', ' ', '(*\\', 'qqqqzzzz'])('finds nothing for "%s"', (query) => {
+    expect(search(query)).toEqual([]);
+  });
+
+  test("shows a setting's meaning and default", () => {
+    expect(search('DATABASE_CONNECT_TIMEOUT_MS')[0]?.text).toBe(
+      'Time limit for opening a connection. Default: 2000',
+    );
+  });
+
+  test('shows the part of a long section that has the words', () => {
+    const text = `${'hay '.repeat(200)}needle ${'hay '.repeat(200)}`;
+    const [result] = createSearch([{ address: '/', place: '', heading: 'Barn', alerts: [], text }])('nedle');
+    expect(excerptOf(result!, 'nedle')).toMatch(/^… (hay )+needle hay.*…$/);
+  });
+});
