@@ -34,6 +34,19 @@ spec:
     - name: http
       port: 8060
 ---
+# Route /docs here. Without PostgreSQL, no console is ready, but each still serves the manual.
+apiVersion: v1
+kind: Service
+metadata:
+  name: console-manual
+spec:
+  publishNotReadyAddresses: true
+  selector:
+    app: console
+  ports:
+    - name: http
+      port: 8060
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { decimal, decimalText } from '../domain/decimal';
-import { packageRoot } from '../platform/package-root';
 import { MARGIN_ACCOUNT, MARGIN_SYMBOL } from './first-data';
 import { commandText, dataFolder, type LocalVenue } from './home';
 import type { RunningSystem } from './running-system';
@@ -81,7 +80,7 @@ Tekil is running.
   Kafka        ${system.kafkaBrokers}
   Quote gate   ${system.gateUrl}${controlText(system)}
   Logs         ${logFolder}
-  Manual       ${join(packageRoot(), 'README.md')}
+  Manual       ${system.consoleUrl}/docs/
 ${venue === 'none' ? adapterText(system) : (paper?.notice ?? '')}
 Open a second terminal and buy ${order.quantity} ${order.symbol} (${FILLED_BY[venue]}):
 

@@ -6,19 +6,12 @@ import { PERMISSIONS_OF } from '../domain/api-key-scopes';
 import { API } from './api';
 import { createApi } from './app';
 import { holderOf } from './authentication';
+import { documentationRoutes, PAGE_HEADERS, setHeaders } from './console-pages';
 import { ConsoleSessions, sessionEndOf } from './console-sessions';
 import type { ApiDeps, OperatorDeps } from './dependencies';
 import { operation, type Operations } from './operation';
 import type { SignOn } from './operators/sign-on';
 import { ProblemError } from './responses';
-
-/** Nothing is loaded from elsewhere, and no script or style is part of the page itself. Icons of the style sheet are data URLs. */
-const PAGE_HEADERS = {
-  'Content-Security-Policy':
-    "default-src 'self';img-src 'self' data:;object-src 'none';base-uri 'none';frame-ancestors 'none'",
-  'Referrer-Policy': 'no-referrer',
-  'X-Content-Type-Options': 'nosniff',
-};
 
 export interface ConsoleDeps extends ApiDeps, OperatorDeps {
   /** The folder with the built pages. */
@@ -38,14 +31,11 @@ export function createConsole(deps: ConsoleDeps): Express {
   const app = express();
   app.disable('x-powered-by');
   const sessions = new ConsoleSessions(deps.keyPool);
-  const setHeaders = (response: Response): void => {
-    response.set(PAGE_HEADERS);
-  };
   app.use(
     '/assets',
     express.static(join(deps.pages, 'assets'), { setHeaders, immutable: true, maxAge: '1y' }),
   );
-  app.use('/docs/api', express.static(join(deps.pages, 'reference'), { setHeaders }));
+  app.use(documentationRoutes(deps.pages));
   const { signOn } = deps;
   if (signOn !== undefined) app.use(signOn.routes(deps.pages, PAGE_HEADERS));
   const restore = signOn === undefined ? [sessions.restore] : [sessions.restore, signOn.restore];

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { loadConfig } from '../config/config';
 import { signOnSettingsOf } from '../config/sign-on';
 import { createConsole } from '../http/console';
+import { createStartingConsole } from '../http/console-pages';
 import { SignOn } from '../http/operators/sign-on';
 import { AnswerBoard } from '../http/orders/answer-board';
 import { EventStreams } from '../http/orders/event-streams';
@@ -31,6 +32,19 @@ export async function runConsole(): Promise<void> {
   const logger = createLogger('console', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
+    const pages = join(packageRoot(), 'dist', 'console');
+    // The manual is needed most in an outage, so it doesn't wait for the servers.
+    let app = createStartingConsole(pages);
+    const certificate = certificateOf(config.CONSOLE_TLS_CERT_FILE, config.CONSOLE_TLS_KEY_FILE);
+    const server = await serve(
+      createServer({ keepAliveTimeout: config.HTTP_KEEP_ALIVE_MS }, certificate, (request, response) => {
+        app(request, response);
+      }),
+      {
+        host: config.CONSOLE_HOST,
+        port: config.CONSOLE_PORT,
+      },
+    );
     const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil console', {
       size: CONNECTIONS,
     });
@@ -39,7 +53,7 @@ export async function runConsole(): Promise<void> {
     const stores = storesOf(config, 'tekil-books', { pool, temporal: temporal.client, logger });
     const books = await startBooksGuard(lifecycle, stores);
     const eventStreams = new EventStreams(pool, logger, metrics);
-    const app = createConsole({
+    app = createConsole({
       ...connectOperatorParts(lifecycle, config, temporal.client, pool, logger),
       ...orderSettingsOf(config),
       answers: new AnswerBoard(),
@@ -55,19 +69,12 @@ export async function runConsole(): Promise<void> {
       trustedProxies: config.API_TRUSTED_PROXIES,
       bodyLimitBytes: config.API_BODY_LIMIT_BYTES,
       requestDeadlineMs: REQUEST_DEADLINE_MS,
-      pages: join(packageRoot(), 'dist', 'console'),
+      pages,
       signOn: settings === undefined ? undefined : new SignOn({ settings, pool, logger, metrics }),
       temporalUiUrl: config.TEMPORAL_UI_URL,
       temporalNamespace: config.TEMPORAL_NAMESPACE,
     });
-    const certificate = certificateOf(config.CONSOLE_TLS_CERT_FILE, config.CONSOLE_TLS_KEY_FILE);
-    const server = await serve(
-      createServer({ keepAliveTimeout: config.HTTP_KEEP_ALIVE_MS }, certificate, app),
-      {
-        host: config.CONSOLE_HOST,
-        port: config.CONSOLE_PORT,
-      },
-    );
+    // Registered only now, so that it closes before the connections that its requests use.
     lifecycle.started('console server', () => server.close());
     lifecycle.started('event streams', () => eventStreams.close());
     logger.info({ host: config.CONSOLE_HOST, port: server.port }, 'console started');

@@ -76,6 +76,7 @@ describeWith(
       mayMoveMoney: true,
     });
     expect(await sandbox.run(`curl --silent --fail ${CONSOLE}`)).toContain('<script');
+    expect(await sandbox.run(`curl --silent --fail ${CONSOLE}/docs/settings`)).toContain('DATABASE_URL');
     expect(await compose.exec('order-api', ['id', '-u'])).toBe('1000\n');
 
     const readBooks = () => Promise.all([tekil('api-key', 'list'), tekil('balances', 'list')]);

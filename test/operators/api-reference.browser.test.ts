@@ -57,6 +57,11 @@ testWithBrowser(
 
       expect(requests.filter((url) => !url.startsWith(address))).toEqual([]);
       expect(errors).toEqual([]);
+
+      await page.getByRole('link', { name: 'Manual', exact: true }).click();
+      await page.getByRole('navigation', { name: 'Manual' }).waitFor();
+      const errorPage = await fetch(new URL('/docs/errors', address));
+      expect(await errorPage.text()).toContain('<title>API errors</title>');
     } finally {
       await browser.close();
       await server.close();

@@ -228,7 +228,9 @@ export function testInstallation(installation: Installation): void {
     expect((await fetch(/Venue +(\S+)/.exec(system.output)![1]!)).status).toBe(200);
     const reference = await fetch(/Reference +(\S+)/.exec(system.output)![1]!);
     expect(await reference.text()).toContain('API reference');
-    expect(existsSync(/Manual +(.+)/.exec(system.output)![1]!)).toBe(true);
+    const manual = /Manual +(.+)/.exec(system.output)![1]!;
+    for (const page of ['', 'settings', 'files/Dockerfile', 'images/quote-gate.png', 'search.json'])
+      expect([page, (await fetch(manual + page, { method: 'HEAD' })).status]).toEqual([page, 200]);
     expect(await user.paste('mkdir sub && cd sub && npx tekil positions list')).toContain(
       'demo  EURUSD  10 at',
     );
