@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Kafka, logLevel } from 'kafkajs';
+import { createKafka } from '../../src/kafka/client';
 import { withAdmin } from '../../src/kafka/connections';
+import { silentLogger } from '../../src/platform/logger';
 import type { ProcessName } from '../cluster/installation';
 import { waitFor } from '../support/wait-for';
 import { idAtVenue } from '../torture/checker/judge';
@@ -82,7 +83,8 @@ async function skipFills({ processes, env, moveMarket, venue }: Stage): Promise<
     );
     return filled.every((id) => ids.has(id));
   });
-  await withAdmin(new Kafka({ brokers, logLevel: logLevel.NOTHING }), async (admin) => {
+  const kafka = createKafka({ brokers, clientId: 'operator', requestTimeoutMs: 5_000 }, silentLogger());
+  await withAdmin(kafka, async (admin) => {
     const partitions = await admin.fetchTopicOffsets(topic);
     await admin.setOffsets({ groupId: 'tekil-fill-bridge', topic, partitions });
   });
