@@ -54,7 +54,7 @@ interface Bench extends Options {
   readonly servers: Servers;
   readonly tekil: Rig;
   /** This build, and the other one. */
-  readonly builds: readonly Rig[];
+  readonly builds: readonly [Rig, ...Rig[]];
   /** The highest rates of filled orders that were measured so far. */
   readonly rates: Map<Rig, number>;
 }
