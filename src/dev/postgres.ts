@@ -25,6 +25,8 @@ export interface PostgresOptions {
   readonly port?: number | undefined;
   /** Further settings of the server, as `name=value`. */
   readonly settings?: readonly string[];
+  /** The major version of a new cluster, if it must be this one. */
+  readonly major?: number;
 }
 
 export interface PostgresServer extends RunningServer {
@@ -45,7 +47,7 @@ const RETRY_INTERVAL_MS = 250;
  * @throws {StartError} with the end of the server's log.
  */
 export async function startPostgres(options: PostgresOptions): Promise<PostgresServer> {
-  const binaries = await provide(postgresFor(options.dataDir));
+  const binaries = await provide(postgresFor(options.dataDir, options.major));
   const port = options.port ?? (await freePort());
   const files = createFilesOf(options.dataDir, 'postgres');
   const cluster = clusterOf(files);
@@ -78,9 +80,9 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
 }
 
 /** The program for a data directory: a cluster opens only with the major version that has created it. */
-export function postgresFor(dataDir: string): PostgresProgram {
+export function postgresFor(dataDir: string, newMajor?: number): PostgresProgram {
   const file = join(clusterOf(filesOf(dataDir, 'postgres')), 'PG_VERSION');
-  return postgres(existsSync(file) ? Number(readFileSync(file, 'utf8')) : undefined);
+  return postgres(existsSync(file) ? Number(readFileSync(file, 'utf8')) : newMajor);
 }
 
 function settingsOf(port: number, { durable, settings: further = [] }: PostgresOptions): readonly string[] {
