@@ -32,16 +32,19 @@ const WAITS_SINCE = `least(orders.updated_at, case
 
 /**
  * The orders that have waited for too long, whatever has stopped them. The first condition is that of the index `orders_waiting`, so
- * resting orders cost nothing.
+ * resting orders cost nothing. Without `offset 0`, the planner reads an index of all orders instead, once for each account.
  */
 const OVERDUE = `
   select ${KEY}, bool_or(needs_step) as needs_step from (
-    select ${KEY}, status = 'PENDING_NEW' or cancel_requested_at is not null as needs_step from orders
-    where (status in ('PENDING_NEW', 'UNACKNOWLEDGED')
-           or status in ('NEW', 'PARTIALLY_FILLED')
-              and (cancel_requested_at is not null
-                   or stop_price is null and (order_type = 'market' or time_in_force in ('ioc', 'fok'))))
-      and ${WAITS_SINCE} < ${before('$1')} and not ${mayBeAnswered('orders.venue', WAITS_SINCE, '$1')}
+    select ${KEY}, status = 'PENDING_NEW' or cancel_requested_at is not null as needs_step from (
+      select * from orders
+      where status in ('PENDING_NEW', 'UNACKNOWLEDGED')
+         or status in ('NEW', 'PARTIALLY_FILLED')
+            and (cancel_requested_at is not null
+                 or stop_price is null and (order_type = 'market' or time_in_force in ('ioc', 'fok')))
+      offset 0
+    ) orders
+    where ${WAITS_SINCE} < ${before('$1')} and not ${mayBeAnswered('orders.venue', WAITS_SINCE, '$1')}
     union all
     select ${KEY}, true from order_replacements r
     where status = 'PENDING' and created_at < ${before('$2')}
