@@ -30,6 +30,8 @@ const IDLE = 'an idle second';
 /** Each connection plans its statements meanwhile. */
 const WARM_UP_MS = 15_000;
 const SHOWN_STATEMENTS = 6;
+/** The cheapest counts, because a request can meet a new connection or a rare background task. */
+const ATTEMPTS = 5;
 
 const timeAgo = (days: number): string => `${daysAgo(days)}T00:00:00Z`;
 
@@ -72,12 +74,10 @@ async function measureRig(rig: Rig, history: History, seconds: number): Promise<
       const status = await read(`/v1/${path}`);
       if (status !== 200) throw new Error(`${path} was answered with ${status}`);
     };
-    await request();
-    const costs = await costsDuring(rig.pool, request);
-    round[name] = sum(
-      costs.filter(({ text }) => !background.has(text)),
-      'buffers',
-    );
+    for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
+      const costs = (await costsDuring(rig.pool, request)).filter(({ text }) => !background.has(text));
+      round[name] = Math.min(round[name] ?? Infinity, sum(costs, 'buffers'));
+    }
   }
   console.error(`${rig.id}, ${rig.root}: ${JSON.stringify(round)}`);
   return round;
