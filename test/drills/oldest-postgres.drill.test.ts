@@ -63,9 +63,10 @@ afterAll(() => lifecycle.stop());
 test('the server has the oldest version that the manual allows', async () => {
   const client = new Client({ connectionString: url, connectionTimeoutMillis: CONNECT_TIMEOUT_MS });
   await client.connect();
-  const { rows } = await client
-    .query(`select split_part(current_setting('server_version'), '.', 1) as "major"`)
-    .finally(() => client.end());
+  lifecycle.started('client', () => client.end());
+  const { rows } = await client.query(
+    `select split_part(current_setting('server_version'), '.', 1) as "major"`,
+  );
   const major = /PostgreSQL +\| version (\d+) or later/.exec(readPage('docs/production.md'))?.[1];
   expect(rows).toEqual([{ major }]);
 });
