@@ -92,7 +92,7 @@ export const orderRequestBody = z
       description:
         'Only if there are several venues: the order goes to this one or is refused. Left out: Tekil chooses.',
     }),
-  })
+  } satisfies Record<Exclude<keyof OrderRequest, 'accountId'>, z.ZodType>)
   .superRefine(checkTradingFields)
   .refine((order) => order.reduceOnly !== true || endsAtOnce(order), {
     path: ['reduceOnly'],

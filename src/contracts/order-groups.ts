@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { ORDER_TYPES, SIDES, TIMES_IN_FORCE } from '../domain/order';
 import { GROUP_STATUSES, ROLES, type GroupProgress, type GroupRequest } from '../domain/order-groups/group';
+import { HEADER_FIELDS, type HeaderField } from '../domain/request-fields';
 import {
   accountIdField,
   amountField,
@@ -14,7 +15,14 @@ import {
   symbolField,
   utcField,
 } from './fields';
-import { checkTradingFields, orderBody, reduceOnlyField, TRADING_FIELDS, type OrderBody } from './order-api';
+import {
+  checkTradingFields,
+  orderBody,
+  orderRequestBody,
+  reduceOnlyField,
+  TRADING_FIELDS,
+  type OrderBody,
+} from './order-api';
 import { closeOrigin } from './position-closes';
 import { venueField } from './venues';
 
@@ -236,8 +244,10 @@ export type GroupChange = GroupProgress & {
 /** The header of a NEW_ORDER with what the order has beside its command. Only a recovery reads it. */
 export const ORIGIN_HEADER = 'tekil-origin';
 
+const headerFields = Object.fromEntries(HEADER_FIELDS.map((field) => [field, orderRequestBody.shape[field]]));
+
 export const orderOrigin = z.object({
-  reduceOnly: z.boolean().exactOptional(),
+  ...(headerFields as Pick<typeof orderRequestBody.shape, HeaderField>),
   group: z
     .object({
       role: z.enum(ROLES),

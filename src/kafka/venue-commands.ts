@@ -10,6 +10,7 @@ import { ORIGIN_HEADER, type OrderOriginHeader } from '../contracts/order-groups
 import { messageOf, type VenueCommand } from '../contracts/venue-command';
 import { ROUTED_BY_HEADER } from '../contracts/venues';
 import { orderWorkflowId } from '../domain/order';
+import { headerFieldsOf } from '../domain/request-fields';
 import { venueOf, type Route, type Routed } from '../domain/venue';
 import type { Metrics } from '../platform/metrics';
 import { rememberFailures, sendError } from './producers';
@@ -35,11 +36,11 @@ export async function outgoingCommand(
   { findInstruments, findTerms }: SymbolFinders,
   full: Routed<VenueCommand> & OrderOriginHeader,
 ): Promise<OutgoingCommand & { readonly instruments: VenueInstruments }> {
-  const { symbol, route, reduceOnly, group, close, closeOut, commission } = full;
+  const { symbol, route, group, close, closeOut, commission } = full;
   const outgoing = { command: messageOf(full), instruments: await findInstruments(symbol), route };
   if (full.command !== 'NEW_ORDER') return outgoing;
   const origin = {
-    ...(reduceOnly === true ? { reduceOnly } : {}),
+    ...headerFieldsOf(full),
     ...(group === undefined ? {} : { group }),
     ...(close === undefined ? {} : { close }),
     ...(closeOut === undefined ? {} : { closeOut }),
@@ -104,7 +105,7 @@ export function createVenueCommandProducer(
   };
 }
 
-function kafkaMessageOf(
+export function kafkaMessageOf(
   command: VenueCommand | CheckCommand,
   { instruments = {}, route, terms, origin }: Omit<OutgoingCommand, 'command'>,
 ): Message {

@@ -62,20 +62,26 @@ interface SentCommand extends Routed<VenueCommand>, OrderOriginHeader {
   readonly wasRouted?: boolean;
 }
 
+/** Returns null for the check of an open order, and undefined for an unreadable message. */
+export function parseSentCommand(
+  { value, headers = {} }: Pick<KafkaMessage, 'value' | 'headers'>,
+  venue: string,
+): SentCommand | null | undefined {
+  const sent = parseValue(venueCommand, value);
+  if (sent === undefined) return parseValue(checkCommand, value) && null;
+  const origin = headers[ORIGIN_HEADER]?.toString();
+  const command = {
+    ...sent,
+    ...(origin === undefined ? {} : parseValue(orderOrigin, Buffer.from(origin))),
+  };
+  const routedBy = routedByField.safeParse(headers[ROUTED_BY_HEADER]?.toString()).data;
+  if (routedBy === undefined && venue === MAIN_VENUE) return command;
+  return { ...command, route: { venue, routedBy: routedBy ?? 'rule' }, wasRouted: routedBy !== undefined };
+}
+
 /** Reads the commands of one venue. An order that belongs to another one stays there, and is left for a person. */
 function restoreSent(search: Search, venue: string, topic: string): Promise<void> {
-  const parse = ({ value, headers = {} }: KafkaMessage): SentCommand | null | undefined => {
-    const sent = parseValue(venueCommand, value);
-    if (sent === undefined) return parseValue(checkCommand, value) && null;
-    const origin = headers[ORIGIN_HEADER]?.toString();
-    const command = {
-      ...sent,
-      ...(origin === undefined ? {} : parseValue(orderOrigin, Buffer.from(origin))),
-    };
-    const routedBy = routedByField.safeParse(headers[ROUTED_BY_HEADER]?.toString()).data;
-    if (routedBy === undefined && venue === MAIN_VENUE) return command;
-    return { ...command, route: { venue, routedBy: routedBy ?? 'rule' }, wasRouted: routedBy !== undefined };
-  };
+  const parse = (message: KafkaMessage) => parseSentCommand(message, venue);
   return readValues(search, topic, parse, async (commands) => {
     const orders = commands.filter(({ command }) => command === 'NEW_ORDER');
     await restoreMissing(search, orders);
@@ -156,7 +162,7 @@ function isKnownToKafka(order: SentCommand, decidedAt: Memories['decidedAt']): b
 }
 
 /** The command with which the order was accepted. Its latest workflow may have started with other terms. */
-function firstCommand(
+export function firstCommand(
   { command, attempt, sendBy, type, route, wasRouted, commission, ...request }: SentCommand,
   recorded: AcceptOrderCommand | undefined,
 ): AcceptOrderCommand {

@@ -1,6 +1,8 @@
+import { hash } from 'node:crypto';
 import { orderRequestBody } from '../../src/contracts/order-api';
-import { differingFields, requestHash } from '../../src/domain/content-hash';
+import { requestHash } from '../../src/domain/content-hash';
 import type { OrderRequest } from '../../src/domain/order';
+import { differingFields, REQUEST_FIELDS } from '../../src/domain/request-fields';
 
 const body = {
   clientOrderId: 'A-1',
@@ -56,6 +58,19 @@ describe('the request hash', () => {
   // Computed with sha256sum from ["EURUSD","buy","1","limit","1.0845","gtc",null].
   test('never changes, because stored hashes are compared with it', () => {
     expect(hashOf()).toBe('cc714563b8921327d36b9794415c81afb825ec30445a4cabf4c05765c867a2b3');
+  });
+
+  test('keeps the places of the optional fields', () => {
+    const expireAt = '2026-01-01T00:00:00Z';
+    const request = { ...requestOf(), reduceOnly: true, venue: 'b', stopPrice: '1.08', expireAt };
+    const text = `["EURUSD","buy","1","limit","1.0845","gtc","${expireAt}","1.08",{"venue":"b"},{"reduceOnly":true},{"closeOut":true}]`;
+    expect(requestHash({ ...request, closeOut: true })).toBe(hash('sha256', text));
+    expect(hashOf({ reduceOnly: false })).toBe(hashOf());
+  });
+
+  test('has only one optional field without its name, so that none is taken for another', () => {
+    const bare = Object.entries(REQUEST_FIELDS).filter(([, { hashed }]) => hashed === 'bare');
+    expect(bare.map(([field]) => field)).toEqual(['stopPrice']);
   });
 
   test('the fields in which two requests differ are named', () => {

@@ -2,6 +2,7 @@ import { SALE_PREFIX } from '../../domain/closes/close';
 import type { Charged } from '../../domain/commission-terms';
 import type { OrderKey, OrderRequest } from '../../domain/order';
 import type { Linked } from '../../domain/order-groups/group';
+import { requestFromRow } from '../../domain/request-fields';
 import type { ResumableOrder } from '../../domain/resumed-order';
 import type { Routed } from '../../domain/venue';
 import { IS_UNSENT_COMMAND } from '../books';
@@ -58,15 +59,9 @@ async function findGroupFacts(queryable: Queryable, orderId: string): Promise<Gr
 
 /** An order as it was requested, with its route and its present quantity and prices. */
 export function orderRequestOf(order: OrderRow): Charged<Routed<Linked<OrderRequest>>> {
-  const { accountId, clientOrderId, symbol, side, quantity, type, timeInForce } = order;
-  const { limitPrice, stopPrice, expireAt, reduceOnly, requestedVenue, route, closeOut, commission } = order;
+  const { requestedVenue, route, closeOut, commission } = order;
   return {
-    ...{ accountId, clientOrderId, symbol, side, quantity, type, timeInForce },
-    ...(limitPrice === null ? {} : { limitPrice }),
-    ...(stopPrice === null ? {} : { stopPrice }),
-    ...(expireAt === null ? {} : { expireAt }),
-    ...(reduceOnly ? { reduceOnly } : {}),
-    ...(requestedVenue === null ? {} : { venue: requestedVenue }),
+    ...requestFromRow({ ...order, venue: requestedVenue }),
     ...(route === null ? {} : { route }),
     ...(closeOut ? { closeOut } : {}),
     ...(commission === null ? {} : { commission }),

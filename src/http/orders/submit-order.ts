@@ -5,12 +5,14 @@ import type { BooksState } from '../../contracts/system-state';
 import { hasParkedExecutions } from '../../db/executions/parked-executions';
 import { recordRefusal, rememberedRefusal, type Refusal } from '../../db/orders/accept-order';
 import { findOrder, findSubmission, type OrderRow, type Submission } from '../../db/orders/orders';
+import { orderRequestOf } from '../../db/orders/resumable-orders';
 import { requireWritable, type Pool } from '../../db/pool';
 import { listVenueNames } from '../../db/venues/venues';
 import { assert } from '../../domain/assert';
-import { differingFields, requestHash, type HashedField } from '../../domain/content-hash';
+import { requestHash } from '../../domain/content-hash';
 import { deadlinesOf, type DeadlineRules } from '../../domain/deadlines';
 import type { OrderKey, OrderRequest } from '../../domain/order';
+import { differingFields, type RequestField } from '../../domain/request-fields';
 import { settleWithin } from '../../platform/deadline';
 import type { ClosedRun, OrderWorkflows } from '../../temporal/interfaces';
 import { invalidRequest } from '../parse-request';
@@ -51,7 +53,7 @@ export type SubmitOutcome =
       readonly replayed: boolean;
     }
   /** The idempotency key was already used for a request that differs in these fields. */
-  | { readonly kind: 'reused'; readonly fields: readonly HashedField[] }
+  | { readonly kind: 'reused'; readonly fields: readonly RequestField[] }
   /** The answer isn't known yet. The client can safely send the same request again. */
   | { readonly kind: 'pending' }
   /** Too many new orders are in progress, so this one was not started. */
@@ -133,7 +135,7 @@ async function storedOutcome(
   if (order.requestHash !== attempt.requestHash) {
     return {
       kind: 'reused',
-      fields: differingFields({ ...order, venue: order.requestedVenue }, attempt.request),
+      fields: differingFields(orderRequestOf(order), attempt.request),
     };
   }
   return { kind: 'answered', ...answerFromOrder(order), replayed: true };
