@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { loadConfig } from '../config/config';
+import { loadSettings } from '../config/config';
 import type { DayReport, Report } from '../contracts/day-report';
 import { dayField, monthField } from '../contracts/fields';
 import { IncompleteBooksError } from '../db/books';
@@ -69,8 +69,8 @@ export function addDayCommands(statement: Command): void {
       withPool('statement', databaseUrl, async (pool) => {
         printNotes(await refuseMisspeltNames(pool, { accountId }));
         const end = await readDayEnd(pool);
-        const report = await findDayReport(pool, { accountId, day: await resolveDay(pool, day, end) }, end);
-        await printReport(pool, report, format);
+        const key = { accountId, day: await resolveDay(pool, day, end) };
+        await printReport(pool, format, () => findDayReport(pool, key, end));
       }),
     );
   add('month', 'print the reports of a month, added up', monthOption())
@@ -78,8 +78,8 @@ export function addDayCommands(statement: Command): void {
     .action(({ databaseUrl, account: accountId, month, format }: MonthOptions) =>
       withPool('statement', databaseUrl, async (pool) => {
         printNotes(await refuseMisspeltNames(pool, { accountId }));
-        const report = await findMonthReport(pool, { accountId, month }, await readDayEnd(pool));
-        await printReport(pool, report, format);
+        const end = await readDayEnd(pool);
+        await printReport(pool, format, () => findMonthReport(pool, { accountId, month }, end));
       }),
     );
   add('close-day', 'store the report of a trading day, which then never changes, and print it')
@@ -95,8 +95,10 @@ export function addDayCommands(statement: Command): void {
     .action(close);
 }
 
-async function printReport(pool: Pool, report: Report, format: ReportFormat): Promise<void> {
-  printFile(await formatReport(pool, report, format, loadConfig().FIRM_NAME));
+/** Checks the firm's name before `produce` is called, which may close a day for good. */
+async function printReport(pool: Pool, format: ReportFormat, produce: () => Promise<Report>): Promise<void> {
+  const { FIRM_NAME } = loadSettings('FIRM_NAME');
+  printFile(await formatReport(pool, await produce(), format, FIRM_NAME));
 }
 
 function dayOption(): Option {
@@ -141,7 +143,7 @@ function close(
       return report;
     };
     if (account !== undefined) {
-      await printReport(pool, await closeFor(account), format);
+      await printReport(pool, format, () => closeFor(account));
       return;
     }
     const open = await listOpenAccounts(pool, day);

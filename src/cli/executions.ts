@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { loadConfig } from '../config/config';
+import { loadTemporalConfig } from '../config/config';
 import {
   SET_ASIDE_REASONS,
   type DecisionBody,
@@ -174,7 +174,7 @@ async function carryOut(
       return;
     }
     // Connect first: without Temporal the order's workflow could not be informed of the decision.
-    const config = loadConfig();
+    const config = loadTemporalConfig();
     await withTemporal({ ...config, databaseUrl }, createLogger('executions', 'warn'), async (client) => {
       const decided = await decide();
       report({ json }, command, decided);

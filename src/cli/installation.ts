@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { loadConfig } from '../config/config';
+import { loadConfig, loadSettings } from '../config/config';
 import { addressOf, type Pin } from '../platform/pin';
 import { findPin, withDatabase } from '../platform/stored-pin';
 import { pinInstallation, replacePin } from '../services/shared/installation-pin';
@@ -41,7 +41,7 @@ export function registerInstallation(program: Command): void {
     .description('remove the pin with all its addresses, so that nothing is refused')
     .addOption(jsonOption())
     .action(async (options: OutputOptions) => {
-      await replacePin(loadConfig(), undefined);
+      await replacePin(loadSettings('DATABASE_URL', 'VENUE_DATABASE_URL'), undefined);
       printPin(options, undefined);
     });
 }

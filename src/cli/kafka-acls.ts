@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
 import { AclOperationTypes, AclResourceTypes, ResourcePatternTypes, type AclEntry } from 'kafkajs';
-import { loadConfig } from '../config/config';
+import { loadKafkaConfig } from '../config/config';
 import { MAIN_VENUE } from '../domain/venue';
 import { relayAcls, requiredAcls, type KafkaUsers } from '../kafka/acls';
 import { withAdmin } from '../kafka/connections';
@@ -38,7 +38,7 @@ export function registerKafkaAcls(program: Command): void {
     .option('--group <id>', 'consumer group of the venue adapter (default: VENUE_GROUP_ID)')
     .addOption(jsonOption())
     .action(async ({ venue, source, group, fillRelay, json, ...users }: AclOptions) => {
-      const config = loadConfig();
+      const config = loadKafkaConfig({});
       const feeds = executionFeeds(config);
       const commands = commandTopics(config);
       const commandTopic = commands.get(venue);

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { loadConfig } from '../config/config';
+import { loadTemporalConfig } from '../config/config';
 import { STICKY_TIMEOUT_MS } from '../domain/overdue';
 import { HELD_REASONS } from '../domain/repair';
 import { createLogger } from '../platform/logger';
@@ -40,7 +40,7 @@ export function addOrderRepair(group: Command): void {
 }
 
 async function repair({ databaseUrl, json, by, reason }: ActionOptions): Promise<void> {
-  const config = loadConfig();
+  const config = loadTemporalConfig();
   const found = {
     workflows: 0,
     repaired: [] as string[],

@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { loadConfig } from '../config/config';
+import { loadTemporalConfig } from '../config/config';
 import { symbolField } from '../contracts/fields';
 import { orderResource, type OrderBody } from '../contracts/order-api';
 import { refuseMisspeltNames } from '../db/known-names';
@@ -119,7 +119,7 @@ function cellsOfOrder(order: OrderBody): Cells {
 /** A repair needs Temporal, because an order can turn out to be open. */
 async function verify(options: VerifyOptions): Promise<void> {
   if (!options.mend) return compareAll(options);
-  const config = loadConfig();
+  const config = loadTemporalConfig();
   await withTemporal(
     { ...config, databaseUrl: options.databaseUrl },
     createLogger('order', 'warn'),

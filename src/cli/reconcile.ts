@@ -1,5 +1,5 @@
 import { Option, type Command } from 'commander';
-import { loadConfig } from '../config/config';
+import { loadTemporalConfig } from '../config/config';
 import { decimalField } from '../contracts/fields';
 import { DIFFERENCE_DECISIONS, POSITION_CAUSES, type DifferenceBody } from '../contracts/differences';
 import type { Once } from '../db/once';
@@ -7,8 +7,10 @@ import { decideOnce } from '../db/reconciliation/decide-once';
 import { listDifferences, type DifferenceCommand } from '../db/reconciliation/differences';
 import { recheckDifferences } from '../db/reconciliation/compare-statements';
 import { createLogger } from '../platform/logger';
+import { guardCommand } from '../services/shared/installation-pin';
 import { connectExecutionDelivery } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
+import { temporalServer } from '../services/shared/temporal-server';
 import { allPages, jsonOption, printList, printOne, tableOption, type ReadOptions } from './output';
 import { dryRunOption } from './dry-runs';
 import { keyed, keyOption } from './retries';
@@ -95,15 +97,24 @@ async function decide(
   once: Once,
 ): Promise<void> {
   await withPool('reconcile', databaseUrl, async (pool) => {
-    const { difference, adopted, notes } = await decideOnce(pool, once, command);
+    const { difference, adopted, notes } = await decideOnce(pool, once, command, () =>
+      checkTemporalSettings(databaseUrl),
+    );
     printOne({ json }, difference, describeDifference);
     printNotes(notes);
     if (adopted === undefined) return;
-    const config = loadConfig();
+    const config = loadTemporalConfig();
     await withTemporal({ ...config, databaseUrl }, createLogger('reconcile', 'warn'), async (client) => {
       await connectExecutionDelivery(config, client, pool).deliver(adopted);
     });
   });
+}
+
+/** Only the approval of a trade needs Temporal. @throws if a setting, the file with the keys or the pin would prevent the delivery */
+async function checkTemporalSettings(databaseUrl: string): Promise<void> {
+  const config = loadTemporalConfig();
+  temporalServer(config);
+  await guardCommand(config, databaseUrl);
 }
 
 function describeDifference(difference: DifferenceBody): string {

@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { loadConfig } from '../config/config';
+import { loadConfig, loadConfigFor, loadSettings, loadTemporalConfig } from '../config/config';
 import type { LostActionDecision } from '../contracts/system-state';
 import type { Author } from '../db/audit-log';
 import type { Pool } from '../db/pool';
@@ -12,11 +12,13 @@ import {
   LostActionRefusedError,
   taskOf,
 } from '../db/recovery/lost-actions';
+import type { ReplayParts } from '../db/recovery/replays';
 import { readPayload } from '../kafka/parse-execution';
 import { createLogger } from '../platform/logger';
 import { recover, type RecoveryOptions } from '../recovery/recovery';
-import type { RecoveryParts } from '../recovery/recovery-parts';
-import { connectRecovery } from '../services/shared/connect-recovery';
+import { connectRecovery, createRecoveryPool } from '../services/shared/connect-recovery';
+import { connectExecutionDelivery } from '../services/shared/order-workflows';
+import { withTemporal } from '../services/shared/temporal-client';
 import { jsonOption, printList, printOne, printProgress, tableOption, type OutputOptions } from './output';
 import { operatorOption, printable, reasonOption, withPool } from './shared';
 
@@ -82,14 +84,6 @@ function run({ dryRun = false, list, apply, dismiss, end, reason, by, json, tabl
   return runRecovery({ json }, { isDryRun: dryRun, endedBy: end === true ? author('--end') : undefined });
 }
 
-function connect(
-  say: RecoveryParts['say'],
-  repairs: boolean,
-  work: (parts: RecoveryParts) => Promise<void>,
-): Promise<void> {
-  return connectRecovery(loadConfig(), createLogger('recover', 'warn'), say, repairs, work);
-}
-
 function runRecovery(output: OutputOptions, options: RecoveryOptions): Promise<void> {
   const { isDryRun = false } = options;
   const steps: string[] = [];
@@ -97,7 +91,7 @@ function runRecovery(output: OutputOptions, options: RecoveryOptions): Promise<v
     steps.push(line);
     printProgress(output, line);
   };
-  return connect(say, !isDryRun, async (parts) => {
+  return connectRecovery(loadConfig(), createLogger('recover', 'warn'), say, !isDryRun, async (parts) => {
     const others = await recover(parts, options);
     const waiting = await listWaitingActions(parts.pool);
     const left = [...others, ...waiting.map(taskOf)];
@@ -124,7 +118,7 @@ async function requireRecovered(pool: Pool): Promise<void> {
 }
 
 function printLostActions({ json, table }: OutputOptions): Promise<void> {
-  return withPool('recover', loadConfig().DATABASE_URL, async (pool) => {
+  return withPool('recover', loadSettings('DATABASE_URL').DATABASE_URL, async (pool) => {
     await requireRecovered(pool);
     const lost = await listLostActions(pool);
     const cellsOf = ({ number, state, text, canBeApplied }: (typeof lost)[number]) => ({
@@ -145,6 +139,30 @@ function printLostActions({ json, table }: OutputOptions): Promise<void> {
   });
 }
 
+/** An action that is applied may book executions, of which Temporal must hear. A dismissal needs only the database. */
+async function connectDecisions(
+  decision: LostActionDecision['decision'],
+  work: (pool: Pool, parts: ReplayParts) => Promise<void>,
+): Promise<void> {
+  const config = loadConfigFor(['DATABASE_URL']);
+  const logger = createLogger('recover', 'warn');
+  const pool = createRecoveryPool(config, logger);
+  const workWith = (executions: ReplayParts['executions']): Promise<void> =>
+    work(pool, { executions, readPayload, tradingDayEnd: config.TRADING_DAY_END });
+  try {
+    if (decision === 'dismiss') {
+      await workWith({ deliver: () => Promise.reject(new Error('a dismissal must not book executions')) });
+      return;
+    }
+    const settings = { ...loadTemporalConfig(), databaseUrl: config.DATABASE_URL };
+    await withTemporal(settings, logger, (client) =>
+      workWith(connectExecutionDelivery(settings, client, pool)),
+    );
+  } finally {
+    await pool.end();
+  }
+}
+
 function decide(
   output: OutputOptions,
   decision: LostActionDecision['decision'],
@@ -152,12 +170,8 @@ function decide(
   author: Author,
 ): Promise<void> {
   const done = decision === 'apply' ? 'applied' : 'dismissed';
-  const say = (line: string): void => {
-    printProgress(output, line);
-  };
-  return connect(say, false, async ({ pool, delivery }) => {
+  return connectDecisions(decision, async (pool, parts) => {
     await requireRecovered(pool);
-    const parts = { executions: delivery, readPayload, tradingDayEnd: loadConfig().TRADING_DAY_END };
     const all = (await listWaitingActions(pool)).filter(
       ({ canBeApplied }) => canBeApplied || decision === 'dismiss',
     );
@@ -166,7 +180,7 @@ function decide(
       try {
         await decideLostAction(pool, { number, decision, ...author }, parts);
         decided.push(number);
-        say(`${number}: ${done}`);
+        printProgress(output, `${number}: ${done}`);
       } catch (error) {
         if (!(error instanceof LostActionRefusedError)) throw error;
         console.error(printable(`${number}: not ${done}: ${error.message}`));

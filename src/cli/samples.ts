@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { loadConfig } from '../config/config';
+import { loadConfigFor } from '../config/config';
 import { DEMO_ACCOUNT, enterSamples, type SampleKeys } from '../dev/first-data';
 import { firstOrderText, marginOrderText } from '../dev/start';
 import { jsonOption, printOne, type OutputOptions } from './output';
@@ -19,7 +19,7 @@ export function registerSamples(program: Command): void {
     .option('--console-url <url>', 'address of the console to print', 'http://127.0.0.1:8060')
     .addOption(jsonOption())
     .action(async (options: SamplesOptions) => {
-      const config = loadConfig();
+      const config = loadConfigFor(['DATABASE_URL']);
       await withPool('samples', config.DATABASE_URL, async (pool) => {
         const keys = await enterSamples(pool, config);
         printOne(options, { entered: keys !== undefined, ...keys }, () =>

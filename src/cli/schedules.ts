@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { loadConfig } from '../config/config';
+import { loadTemporalConfig } from '../config/config';
 import { createLogger } from '../platform/logger';
 import { ensureSchedules } from '../services/shared/bootstrap';
 import { readSchedules, type AppliedSchedule, type ScheduleStatus } from '../temporal/schedules';
@@ -17,7 +17,7 @@ export function registerSchedules(program: Command): void {
     .addOption(tableOption())
     .addOption(jsonOption())
     .action(async (options: OutputOptions) => {
-      const applied = await ensureSchedules(loadConfig(), createLogger('schedules', 'warn'));
+      const applied = await ensureSchedules(loadTemporalConfig(), createLogger('schedules', 'warn'));
       await printList(options, applied, describeApplied, cellsIn(['id', 'outcome', 'paused', 'note']));
     });
   group
@@ -26,7 +26,7 @@ export function registerSchedules(program: Command): void {
     .addOption(tableOption())
     .addOption(jsonOption())
     .action(async (options: OutputOptions) => {
-      const config = loadConfig();
+      const config = loadTemporalConfig();
       const schedules = await withTemporal(config, createLogger('schedules', 'warn'), (client) =>
         readSchedules(client, config.TEMPORAL_SCHEDULE_PREFIX),
       );

@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { z } from 'zod';
-import { loadConfig } from '../config/config';
+import { loadSettings } from '../config/config';
 import {
   cancelAllRequestBody,
   OTHER_TERMS,
@@ -189,7 +189,7 @@ function cancelAllInScope(
   once: Once,
 ): Promise<void> {
   const { reason, ...scope } = parseRuleOptions(cancelAllRequestBody, options);
-  return withPool('trading', databaseUrl ?? loadConfig().DATABASE_URL, (pool) =>
+  return withPool('trading', databaseUrl ?? loadSettings('DATABASE_URL').DATABASE_URL, (pool) =>
     cancelAll(pool, scope, { by, reason, json }, once),
   );
 }
@@ -222,7 +222,7 @@ function describeRule(rule: TradingRule): string {
 function cellsOfRule({ accountId, symbol, state, ...rule }: TradingRule) {
   const mark = (name: string): string => (rule.exceptions.includes(name) ? ' (exception)' : '');
   const limits = ORDER_LIMITS.flatMap((limit) => {
-    if (rule[limit] === null && mark(limit) === '') return [];
+    if (rule[limit] == null && mark(limit) === '') return [];
     const currency = limit === 'maxOrderValue' && rule.valueCurrency !== null ? ` ${rule.valueCurrency}` : '';
     return [`${limit} ${rule[limit] ?? 'none'}${currency}${mark(limit)}`];
   });

@@ -125,10 +125,9 @@ function isServiceLink([name, value = '']: readonly [string, string | undefined]
   return name.endsWith('_PORT') && /^(tcp|udp|sctp):\/\/([\d.]+|\[[\da-f:]+\]):\d+$/.test(value);
 }
 
-/** Reads and checks the environment. @throws {ConfigError} */
-export function loadConfig(source: NodeJS.ProcessEnv = process.env): Config {
+function parseEnvironment<T>(schema: z.ZodType<T>, source: NodeJS.ProcessEnv): T {
   const variables = Object.entries(source).filter((variable) => !isServiceLink(variable));
-  const parsed = checkedEnvironment.safeParse(Object.fromEntries(variables));
+  const parsed = schema.safeParse(Object.fromEntries(variables));
   if (parsed.success) return parsed.data;
   const problems = parsed.error.issues.map((issue) => {
     const variable = issue.path.map(String).join('.');
@@ -138,26 +137,65 @@ export function loadConfig(source: NodeJS.ProcessEnv = process.env): Config {
   throw new ConfigError(`Invalid configuration:\n${problems.join('\n')}`);
 }
 
+/** Reads and checks the environment. @throws {ConfigError} */
+export function loadConfig(source: NodeJS.ProcessEnv = process.env): Config {
+  return parseEnvironment(checkedEnvironment, source);
+}
+
+/** Reads and checks only these settings. @throws {ConfigError} */
+export function loadSettings<Name extends keyof Config>(...names: readonly Name[]): Pick<Config, Name> {
+  const schema = z.object(Object.fromEntries(names.map((name) => [name, environment.shape[name]])));
+  return parseEnvironment<unknown>(schema, process.env) as Pick<Config, Name>;
+}
+
+/** These pass the check in the place of an address that a program doesn't need. */
+const UNUSED_ADDRESSES = {
+  DATABASE_URL: 'postgres://unused',
+  TEMPORAL_ADDRESS: 'unused:0',
+  KAFKA_BROKERS: 'unused:0',
+};
+
+type Server = keyof typeof UNUSED_ADDRESSES;
+
+/** The settings of a program that uses only some servers. The pin also compares the other addresses, if they are set. */
+export type ConfigFor<Used extends Server> = Omit<Config, Server> &
+  Partial<Pick<Config, Server>> &
+  Pick<Config, Used>;
+
+/** Like `loadConfig`, but the addresses of the other servers may be missing. @throws {ConfigError} */
+export function loadConfigFor<Used extends Server>(
+  used: readonly Used[],
+  source: NodeJS.ProcessEnv = process.env,
+): ConfigFor<Used> {
+  const isLeftOut = (name: string): boolean =>
+    name in UNUSED_ADDRESSES && !used.some((server) => server === name) && (source[name] ?? '') === '';
+  const unused = Object.entries(UNUSED_ADDRESSES).filter(([name]) => isLeftOut(name));
+  const config = loadConfig({ ...source, ...Object.fromEntries(unused) });
+  return Object.fromEntries(Object.entries(config).filter(([name]) => !isLeftOut(name))) as ConfigFor<Used>;
+}
+
 /** For processes that use none of the three servers: quote-health and codec-server. */
-export type StandaloneConfig = Omit<Config, 'DATABASE_URL' | 'TEMPORAL_ADDRESS' | 'KAFKA_BROKERS'>;
+export type StandaloneConfig = ConfigFor<never>;
 
 /** Like `loadConfig`, but the addresses of the servers may be missing. @throws {ConfigError} */
 export function loadStandaloneConfig(source: NodeJS.ProcessEnv = process.env): StandaloneConfig {
-  const addresses = {
-    DATABASE_URL: 'postgres://unused',
-    TEMPORAL_ADDRESS: 'unused:0',
-    KAFKA_BROKERS: 'unused:0',
-  };
-  return loadConfig({ ...addresses, ...source });
+  return loadConfigFor([], source);
 }
 
 /** For programs that use only Kafka, such as the check of a venue adapter. */
-export type KafkaConfig = Omit<Config, 'DATABASE_URL' | 'TEMPORAL_ADDRESS'>;
+export type KafkaConfig = ConfigFor<'KAFKA_BROKERS'>;
 
 /** Reads the environment with some changes. The addresses of the other servers may be missing. @throws {ConfigError} */
 export function loadKafkaConfig(changes: NodeJS.ProcessEnv): KafkaConfig {
-  const addresses = { DATABASE_URL: 'postgres://unused', TEMPORAL_ADDRESS: 'unused:0' };
-  return loadConfig({ ...addresses, ...process.env, ...changes });
+  return loadConfigFor(['KAFKA_BROKERS'], { ...process.env, ...changes });
+}
+
+/** For commands that use Temporal, and at most the database of their `--database-url`. */
+export type TemporalConfig = ConfigFor<'TEMPORAL_ADDRESS'>;
+
+/** @throws {ConfigError} */
+export function loadTemporalConfig(): TemporalConfig {
+  return loadConfigFor(['TEMPORAL_ADDRESS']);
 }
 
 /** For a program that also works without a database. */
@@ -166,12 +204,12 @@ export function findDatabaseUrl(): string | undefined {
 }
 
 /** For venue adapters, which need a database for their journal but not Temporal. */
-export type AdapterConfig = Omit<Config, 'TEMPORAL_ADDRESS'>;
+export type AdapterConfig = ConfigFor<'DATABASE_URL' | 'KAFKA_BROKERS'>;
 
 /** Like `loadConfig`, for a venue adapter. @throws {ConfigError} */
 export function loadAdapterConfig(source: NodeJS.ProcessEnv = process.env): AdapterConfig {
   const { VENUE_DATABASE_URL: own, DATABASE_URL: shared = own } = source;
-  return loadConfig({ TEMPORAL_ADDRESS: 'unused:0', ...source, DATABASE_URL: shared });
+  return loadConfigFor(['DATABASE_URL', 'KAFKA_BROKERS'], { ...source, DATABASE_URL: shared });
 }
 
 /** The names of all variables, in order. Tests compare .env.example and docker-compose.yml with them. */

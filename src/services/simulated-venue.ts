@@ -1,5 +1,5 @@
 import type { Kafka } from 'kafkajs';
-import { loadConfig } from '../config/config';
+import { loadAdapterConfig } from '../config/config';
 import { executionEvent, type ExecutionEvent } from '../contracts/execution-event';
 import { venueCommand } from '../contracts/venue-command';
 import { createAcknowledgedProducer } from '../kafka/producers';
@@ -23,7 +23,7 @@ const MAX_RECORDS = 100_000;
 
 /** The simulated venue with its venue adapter, quote feed and control API, for demonstrations and tests. */
 export async function runSimulatedVenue(): Promise<void> {
-  const config = loadConfig();
+  const config = loadAdapterConfig();
   const logger = createLogger('simulated-venue', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {

@@ -82,6 +82,7 @@ describe('a command', () => {
     'bootstrap',
     'recover',
     'recover --dry-run',
+    'recover --apply all --reason test',
     'order repair',
     'order verify --mend',
     'schedules apply',
@@ -90,6 +91,13 @@ describe('a command', () => {
   ])('"%s" on a copy reaches neither Kafka nor Temporal', async (line) => {
     await expect(tekil(line, onCopy())).rejects.toThrow(REFUSAL);
     expect(servers.connections()).toBe(0);
+  });
+
+  test.each([
+    ['order repair', 'KAFKA_BROKERS'],
+    ['kafka-acls', 'TEMPORAL_ADDRESS'],
+  ])('"%s" on a copy is also refused without %s', async (line, unused) => {
+    await expect(tekil(line, { ...onCopy(), [unused]: undefined })).rejects.toThrow(REFUSAL);
   });
 
   test('is refused if only --database-url names the copy', async () => {

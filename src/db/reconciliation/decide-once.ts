@@ -39,9 +39,21 @@ async function findMarginAccount(
   return row?.accountId;
 }
 
-/** Like `decideDifference`, but a retry can't bring back a proposal that was replaced. It delivers a trade only while that is adopted. */
-export async function decideOnce(pool: Pool, once: Once, command: DifferenceCommand): Promise<Decided> {
-  const decided = await once.run(pool, (connection) => decideWithNotes(connection, command));
+/**
+ * Like `decideDifference`, but a retry can't bring back a proposal that was replaced. It delivers a trade only while that is adopted.
+ * @param checkDelivery is called before a trade's adoption is committed, and undoes it by throwing
+ */
+export async function decideOnce(
+  pool: Pool,
+  once: Once,
+  command: DifferenceCommand,
+  checkDelivery?: () => Promise<void>,
+): Promise<Decided> {
+  const decided = await once.run(pool, async (connection) => {
+    const result = await decideWithNotes(connection, command);
+    if (result.adopted !== undefined && !once.isDryRun) await checkDelivery?.();
+    return result;
+  });
   if (once.replayed === undefined || decided.adopted === undefined) return decided;
   const stillAdopted = await firstRow(pool, {
     text: `select from statement_differences where id = $1::bigint and decision ->> 'decision' = 'adopt'`,

@@ -1,4 +1,4 @@
-import type { Config } from '../../config/config';
+import type { Config, TemporalConfig } from '../../config/config';
 import { migrate } from '../../db/migrations';
 import { createPool } from '../../db/pool';
 import type { DedupLayout } from '../../db/retention/dedup-layout';
@@ -18,10 +18,13 @@ import { withTemporal } from './temporal-client';
  * @param dedupLayout see `migrate`.
  */
 export async function bootstrap(config: Config, logger: Logger, dedupLayout?: DedupLayout): Promise<void> {
+  // These read files that the settings name, so a wrong path changes nothing.
+  const temporal = temporalServer(config);
+  const topics = topicOptions(config);
   await guardCommand(config, config.DATABASE_URL);
   await migrate({ connectionString: config.DATABASE_URL, dedupLayout }, logger);
-  await ensureSearchAttributes(temporalServer(config));
-  await ensureTopics(topicOptions(config), logger);
+  await ensureSearchAttributes(temporal);
+  await ensureTopics(topics, logger);
   await ensureVenues(config, logger);
   // Last, because a scheduled cleanup can start at once and needs the tables and topics.
   await ensureSchedules(config, logger);
@@ -53,7 +56,7 @@ export async function ensureVenues(config: Config, logger: Logger): Promise<void
 const SCHEDULE_LIMITS = { timeoutMs: 30_000, intervalMs: 500 } as const;
 
 /** Creates or updates the schedules of this installation. Repeated and concurrent calls are safe. */
-export async function ensureSchedules(config: Config, logger: Logger): Promise<AppliedSchedule[]> {
+export async function ensureSchedules(config: TemporalConfig, logger: Logger): Promise<AppliedSchedule[]> {
   const options = {
     taskQueue: maintenanceTaskQueue(config.TEMPORAL_TASK_QUEUE),
     prefix: config.TEMPORAL_SCHEDULE_PREFIX,

@@ -1,7 +1,7 @@
-import type { Config } from '../../config/config';
+import type { Config, ConfigFor } from '../../config/config';
 import { lockRecovery } from '../../db/books';
 import { requireRecoveryRights } from '../../db/recovery/recovery-runs';
-import { createPool, type PoolClient } from '../../db/pool';
+import { createPool, type Pool, type PoolClient } from '../../db/pool';
 import { requireAllVenues } from '../../db/venues/register-venues';
 import { ensureTopics } from '../../kafka/topics';
 import type { Logger } from '../../platform/logger';
@@ -20,6 +20,19 @@ import { storesOf } from './stores';
 const STATEMENT_TIMEOUT_MS = 1_800_000;
 const POOL_SIZE = 10;
 
+export function createRecoveryPool(config: ConfigFor<'DATABASE_URL'>, logger: Logger): Pool {
+  return createPool(
+    {
+      connectionString: config.DATABASE_URL,
+      size: POOL_SIZE,
+      statementTimeoutMs: STATEMENT_TIMEOUT_MS,
+      connectTimeoutMs: config.DATABASE_CONNECT_TIMEOUT_MS,
+      applicationName: 'tekil recover',
+    },
+    logger,
+  );
+}
+
 /**
  * Connects a recovery to the three stores.
  * @param repairs takes the lock of a recovery, and first creates what an empty Temporal or Kafka lacks
@@ -33,16 +46,7 @@ export async function connectRecovery<T>(
   work: (parts: RecoveryParts) => Promise<T>,
 ): Promise<T> {
   await guardCommand(config, config.DATABASE_URL);
-  const pool = createPool(
-    {
-      connectionString: config.DATABASE_URL,
-      size: POOL_SIZE,
-      statementTimeoutMs: STATEMENT_TIMEOUT_MS,
-      connectTimeoutMs: config.DATABASE_CONNECT_TIMEOUT_MS,
-      applicationName: 'tekil recover',
-    },
-    logger,
-  );
+  const pool = createRecoveryPool(config, logger);
   const rpcTimeoutMs = config.TEMPORAL_RPC_TIMEOUT_MS;
   const queue = { taskQueue: config.TEMPORAL_TASK_QUEUE, rpcTimeoutMs };
   const lock = repairs ? await pool.connect() : undefined;
@@ -66,10 +70,11 @@ export async function connectRecovery<T>(
 }
 
 async function prepare(config: Config, logger: Logger, lock: PoolClient): Promise<void> {
+  const topics = topicOptions(config);
   await requireRecoveryRights(lock);
   if (!(await lockRecovery(lock))) throw new Error('another "tekil recover" is running');
   await ensureSearchAttributes(temporalServer(config));
-  await ensureTopics(topicOptions(config), logger);
+  await ensureTopics(topics, logger);
   await requireAllVenues(lock, config.VENUES);
   await ensureVenues(config, logger);
   await ensureSchedules(config, logger);

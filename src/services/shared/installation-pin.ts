@@ -1,6 +1,6 @@
 /** The pin, for programs that have Tekil's settings. */
 import type { ClientBase } from 'pg';
-import type { Config } from '../../config/config';
+import type { Config, StandaloneConfig } from '../../config/config';
 import type { Pool } from '../../db/pool';
 import { MAIN_VENUE } from '../../domain/venue';
 import { venuePrefix } from '../../kafka/topics';
@@ -18,12 +18,15 @@ import { findPin, listPinSchemas, refuseCopy, storePin, withDatabase } from '../
 /** The SQLSTATE of a rejected connection, which counts as an outage. Any other error could fail a workflow of the original. */
 const CONNECTION_REJECTED = '08004';
 
-function serversOf(config: Config): Required<Servers> {
+type Databases = Pick<Config, 'DATABASE_URL' | 'VENUE_DATABASE_URL'>;
+
+/** A server without an address matches no pin. */
+function serversOf(config: StandaloneConfig): Required<Servers> {
   const { KAFKA_TOPIC_PREFIX: prefix, VENUES = [] } = config;
   return {
-    brokers: config.KAFKA_BROKERS,
+    brokers: config.KAFKA_BROKERS ?? [],
     topicPrefixes: [MAIN_VENUE, ...VENUES].map((venue) => venuePrefix(prefix, venue)),
-    temporal: { address: config.TEMPORAL_ADDRESS, namespace: config.TEMPORAL_NAMESPACE },
+    temporal: { address: config.TEMPORAL_ADDRESS ?? '', namespace: config.TEMPORAL_NAMESPACE },
   };
 }
 
@@ -33,12 +36,14 @@ async function findRefusal(database: ClientBase, config: Config): Promise<string
 
 /**
  * Guards a command that uses Kafka or Temporal.
- * @param databaseUrl the database that it works on. A command without one also runs while DATABASE_URL doesn't answer
+ * @param databaseUrl the database that it works on. A command without one also runs while DATABASE_URL is unset or doesn't answer
  * @throws {PinError}
  */
-export async function guardCommand(config: Config, databaseUrl?: string): Promise<void> {
+export async function guardCommand(config: StandaloneConfig, databaseUrl?: string): Promise<void> {
+  const url = databaseUrl ?? config.DATABASE_URL;
+  if (url === undefined) return;
   try {
-    await refuseCopy(databaseUrl ?? config.DATABASE_URL, serversOf(config));
+    await refuseCopy(url, serversOf(config));
   } catch (error) {
     if (databaseUrl !== undefined || error instanceof PinError) throw error;
   }
@@ -92,7 +97,7 @@ export async function pinInstallation(config: Config, named: readonly string[]):
 }
 
 /** Writes or removes the pin in Tekil's schema, and in each journal that the users of the settings may change. */
-export async function replacePin(config: Config, pin: Pin | undefined): Promise<void> {
+export async function replacePin(config: Databases, pin: Pin | undefined): Promise<void> {
   for (const url of urlsOf(config)) {
     await withDatabase(url, async (pool) => {
       const schemas = await listPinSchemas(pool, 'update');
@@ -104,7 +109,7 @@ export async function replacePin(config: Config, pin: Pin | undefined): Promise<
   }
 }
 
-function urlsOf({ DATABASE_URL, VENUE_DATABASE_URL = DATABASE_URL }: Config): string[] {
+function urlsOf({ DATABASE_URL, VENUE_DATABASE_URL = DATABASE_URL }: Databases): string[] {
   return [...new Set([DATABASE_URL, VENUE_DATABASE_URL])];
 }
 

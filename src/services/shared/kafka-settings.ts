@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import type { Kafka, OauthbearerProviderResponse, SASLOptions } from 'kafkajs';
-import { ConfigError, type Config, type KafkaConfig } from '../../config/config';
+import { ConfigError, type KafkaConfig } from '../../config/config';
 import { MAIN_VENUE } from '../../domain/venue';
 import { createKafka, type KafkaServers } from '../../kafka/client';
 import {
@@ -22,11 +22,11 @@ export function createKafkaClient(config: KafkaConfig, logger: Logger, clientId:
 }
 
 /** Creates the topics that are missing. Waits while Kafka is away. */
-export function awaitTopics(config: Config, logger: Logger): Promise<void> {
+export function awaitTopics(config: KafkaConfig, logger: Logger): Promise<void> {
   return awaitServers(() => ensureTopics(topicOptions(config), logger), logger);
 }
 
-export function topicOptions(config: Config): EnsureTopicsOptions {
+export function topicOptions(config: KafkaConfig): EnsureTopicsOptions {
   return {
     ...kafkaServers(config),
     prefix: config.KAFKA_TOPIC_PREFIX,

@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 import type { GroupDependencies } from '../../../activities';
-import type { Config } from '../../config/config';
+import type { TemporalConfig } from '../../config/config';
 import { findResumableOrder } from '../../db/orders/resumable-orders';
 import type { Pool } from '../../db/pool';
 import { overdueLimits } from '../../domain/overdue';
@@ -11,7 +11,7 @@ import type { ExecutionDelivery, OrderWorkflows } from '../../temporal/interface
 import { createOrderWorkflows, type OrderWorkflowsOptions } from '../../temporal/order-workflows';
 
 export function orderWorkflowSettings(
-  config: Config,
+  config: TemporalConfig,
 ): Omit<OrderWorkflowsOptions, 'eagerStart' | 'findOrder'> {
   const uiUrl = linkBase(config.TEMPORAL_UI_URL);
   return {
@@ -39,7 +39,7 @@ function linkBase(address = ''): string | undefined {
 
 /** Connects a process to the workflows of orders. `eagerStart` needs an order worker on the same connection. */
 export function connectOrderWorkflows(
-  config: Config,
+  config: TemporalConfig,
   temporal: Client,
   pool: Pool,
   eagerStart = false,
@@ -51,7 +51,11 @@ export function connectOrderWorkflows(
   });
 }
 
-export function connectExecutionDelivery(config: Config, temporal: Client, pool: Pool): ExecutionDelivery {
+export function connectExecutionDelivery(
+  config: TemporalConfig,
+  temporal: Client,
+  pool: Pool,
+): ExecutionDelivery {
   const workflows = connectOrderWorkflows(config, temporal, pool);
   return createExecutionDelivery(temporal, {
     taskQueue: config.TEMPORAL_TASK_QUEUE,
@@ -60,7 +64,7 @@ export function connectExecutionDelivery(config: Config, temporal: Client, pool:
   });
 }
 
-export function connectRepairs(config: Config, temporal: Client, pool: Pool): RepairParts {
+export function connectRepairs(config: TemporalConfig, temporal: Client, pool: Pool): RepairParts {
   return {
     pool,
     temporal,
@@ -73,7 +77,7 @@ export function connectRepairs(config: Config, temporal: Client, pool: Pool): Re
 }
 
 export function connectGroupActivities(
-  config: Config,
+  config: TemporalConfig,
   temporal: Client,
   pool: Pool,
   given: Pick<GroupDependencies, 'askGate' | 'publishMeanwhile'>,

@@ -1,5 +1,5 @@
 import type { Client } from '@temporalio/client';
-import type { Config } from '../../config/config';
+import type { Config, TemporalConfig } from '../../config/config';
 import type { Logger } from '../../platform/logger';
 import { callTemporal, connectClient } from '../../temporal/connection';
 import { guardCommand } from './installation-pin';
@@ -13,7 +13,7 @@ const CONNECT_TIMEOUT_MS = 60_000;
  * @param settings with `databaseUrl` if `work` uses a database, see `guardCommand`
  */
 export async function withTemporal<T>(
-  settings: Config & { readonly databaseUrl?: string },
+  settings: TemporalConfig & { readonly databaseUrl?: string },
   logger: Logger,
   work: (client: Client) => Promise<T>,
 ): Promise<T> {

@@ -1,9 +1,9 @@
-import type { Config } from '../../config/config';
+import type { TemporalConfig } from '../../config/config';
 import type { TemporalServer } from '../../temporal/connection';
 import { createEncryptionCodec } from '../../temporal/payload-encryption';
 
 /** How to reach the Temporal server of the configuration. */
-export function temporalServer(config: Config): TemporalServer {
+export function temporalServer(config: TemporalConfig): TemporalServer {
   const { TEMPORAL_ENCRYPTION_KEYS_FILE: keyFile } = config;
   const { TEMPORAL_TLS_CA_FILE: ca, TEMPORAL_TLS_CERT_FILE: crt, TEMPORAL_TLS_KEY_FILE: key } = config;
   const tls = {
