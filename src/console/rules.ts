@@ -1,15 +1,10 @@
 import { Big } from 'big.js';
+import { ORDER_LIMITS } from '../domain/trading-rules';
 import { amountOf, isAmount, quantityText } from './figures';
 import type { Schemas } from './schemas';
 import { fieldName, tradingStateText } from './words';
 
 type Rule = Schemas['TradingRule'];
-
-/** The limits of a trading rule. */
-export const LIMITS = [
-  ...(['maxOrderQuantity', 'maxOrderValue', 'maxPriceDistance', 'maxPriceDifference'] as const),
-  ...(['maxOpenQuantity', 'maxPosition', 'maxOpenOrders'] as const),
-];
 
 /** When a rule stops withdrawals. */
 export const WITHDRAWAL_STOPS: Readonly<Record<string, string>> = {
@@ -25,7 +20,7 @@ export function restricts(rule: Rule): boolean {
 /** The limits and venues that are set: `max order quantity 10,000, max open orders 5`. */
 export function limitsText(rule: Partial<Rule>): string {
   const venues = rule.venues === undefined ? [] : [`venue ${rule.venues.join(' then ')}`];
-  const limits = LIMITS.flatMap((limit) => {
+  const limits = ORDER_LIMITS.flatMap((limit) => {
     const amount = rule[limit];
     if (amount == null) return [];
     // The name of a share ends with its unit.

@@ -9,7 +9,10 @@ export interface RuleScope {
 
 export type RuleMember = 'state' | OrderLimit;
 
-export interface ComparedRule extends RuleScope, Readonly<Record<OrderLimit, string | number | null>> {
+/** A limit that isn't set is null or absent. */
+type Limits = Readonly<Partial<Record<OrderLimit, string | number | null | undefined>>>;
+
+export interface ComparedRule extends RuleScope, Limits {
   readonly state: TradingState;
   readonly valueCurrency: string | null;
   /** The members that count instead of those of more general rules. */
@@ -65,7 +68,7 @@ function isMoreSpecific(a: RuleScope, b: RuleScope): boolean {
 function isStricter(a: ComparedRule, b: ComparedRule, member: RuleMember): boolean {
   if (member === 'state') return TRADING_STATES.indexOf(a.state) > TRADING_STATES.indexOf(b.state);
   const [limit, other] = [a[member], b[member]];
-  if (limit === null || other === null) return limit !== null;
+  if (limit == null || other == null) return limit != null;
   if (member === 'maxOrderValue' && a.valueCurrency !== b.valueCurrency) return true;
   return decimal(String(limit)).lt(String(other));
 }

@@ -1,4 +1,5 @@
 import type { ReactElement } from 'react';
+import { ORDER_LIMITS } from '../../domain/trading-rules';
 import { Action, filledIn, textIn } from '../action';
 import { api, usePages } from '../api';
 import {
@@ -18,7 +19,6 @@ import { Age, Badge, Card, Data, Title } from '../parts';
 import {
   appliedTo,
   limitOf,
-  LIMITS,
   limitsText,
   reasonText,
   restricts,
@@ -157,7 +157,7 @@ function changeIn(form: FormData, reason: string): Change {
       ]),
     ),
     ...Object.fromEntries(
-      typed([...LIMITS, 'reservePercent']).map(([name, text]) => [name, limitOf(name, text)]),
+      typed([...ORDER_LIMITS, 'reservePercent']).map(([name, text]) => [name, limitOf(name, text)]),
     ),
     ...Object.fromEntries(typed(['venues']).map(([name, text]) => [name, venuesOf(text)])),
     ...Object.fromEntries(typed(['closeOut']).map(([name, text]) => [name, text === 'on'])),
@@ -235,10 +235,10 @@ function LimitFields(): ReactElement {
   const fieldOf = (limit: string): ReactElement => (
     <Amount key={limit} label={fieldName(limit)} name={limit} hint="unchanged" word="none" />
   );
-  const afterValue = LIMITS.indexOf('maxOrderValue') + 1;
+  const afterValue = ORDER_LIMITS.indexOf('maxOrderValue') + 1;
   return (
     <>
-      {LIMITS.slice(0, afterValue).map(fieldOf)}
+      {ORDER_LIMITS.slice(0, afterValue).map(fieldOf)}
       <Options
         label={fieldName('valueCurrency')}
         name="valueCurrency"
@@ -246,7 +246,7 @@ function LimitFields(): ReactElement {
         options={['none', ...useCurrencies()]}
         nameOf={(currency) => (currency === 'none' ? 'quote currency' : currency)}
       />
-      {LIMITS.slice(afterValue).map(fieldOf)}
+      {ORDER_LIMITS.slice(afterValue).map(fieldOf)}
       <Options
         label="Cash check"
         name="funds"

@@ -1,4 +1,4 @@
-import { OTHER_TERMS, type TradingRule } from '../../contracts/trading';
+import { tradingRuleBody, type TradingRule } from '../../contracts/trading';
 import { followsPlan, membershipOf, ownTermsOf } from '../../domain/plans';
 import { rfc3339 } from '../pool';
 
@@ -76,9 +76,12 @@ export function upsertRules(values: Readonly<Record<string, string>>, from = '')
     set ${changed.map((column) => `${column} = excluded.${column}`).join(', ')}`;
 }
 
-const OPTIONAL_MEMBERS = [...OTHER_TERMS, 'note'] as const;
+/** An answer has these only if they are set. */
+const OPTIONAL_MEMBERS = STORED_MEMBERS.filter((name) => tradingRuleBody.shape[name].def.type === 'optional');
 
-type OptionalMember = (typeof OPTIONAL_MEMBERS)[number];
+type OptionalMember = {
+  [Name in StoredMember]: undefined extends TradingRule[Name] ? Name : never;
+}[StoredMember];
 
 export type RuleRow = Omit<TradingRule, OptionalMember | 'ownTerms'> & {
   readonly [Name in OptionalMember]: TradingRule[Name] | null;

@@ -305,7 +305,7 @@ async function listRivals(
     accountId: rule.accountId,
     symbol: rule.symbol,
     name,
-    value: rule[name] === null ? null : String(rule[name]),
+    value: rule[name]?.toString() ?? null,
     reason: (name === 'state' ? rule.stateReason : null) ?? rule.reason,
   }));
 }
