@@ -24,7 +24,10 @@ afterAll(async () => {
   await database.drop();
 });
 
-export const PERIOD = { from: '2020-01-01T00:00:00Z', to: '2030-01-01T00:00:00Z' };
+export const PERIOD = {
+  from: '2020-01-01T00:00:00Z',
+  to: `${new Date().getUTCFullYear() + 3}-01-01T00:00:00Z`,
+};
 
 export const importContent = (
   { trades, positions = [] }: Partial<StatementContent>,
