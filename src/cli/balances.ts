@@ -43,7 +43,11 @@ export function registerBalances(program: Command): void {
     .command('entries')
     .description('list the entries of a balance, newest first, as CSV')
     .addOption(accountOption('the account').makeOptionMandatory())
-    .addOption(new Option('--currency <currency>').argParser(parseField(currencyField)).makeOptionMandatory())
+    .addOption(
+      new Option('--currency <currency>', 'currency of the balance')
+        .argParser(parseField(currencyField))
+        .makeOptionMandatory(),
+    )
     .addOption(tableOption())
     .addOption(jsonOption())
     .addOption(databaseUrlOption())

@@ -37,7 +37,11 @@ export function registerExplain(group: Command): void {
     .command('explain')
     .description('show how much an account may trade now, and which limit allows no more')
     .addOption(accountOption('the account').makeOptionMandatory())
-    .addOption(new Option('--symbol <symbol>').argParser(parseField(symbolField)).makeOptionMandatory())
+    .addOption(
+      new Option('--symbol <symbol>', 'symbol of the order')
+        .argParser(parseField(symbolField))
+        .makeOptionMandatory(),
+    )
     .addOption(new Option('--side <side>').choices(SIDES).makeOptionMandatory())
     .addOption(
       new Option('--limit-price <price>', 'default: a market order').argParser(parseField(decimalField)),
