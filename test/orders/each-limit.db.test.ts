@@ -3,8 +3,9 @@ import { flagOf } from '../../src/cli/shared';
 import { registerTrading } from '../../src/cli/trading';
 import { limitOf, limitsText } from '../../src/console/rules';
 import { fieldName } from '../../src/console/words';
+import { OTHER_TERMS } from '../../src/contracts/trading';
 import { firstRow } from '../../src/db/pool';
-import { columnOf } from '../../src/db/trading/rule-members';
+import { columnOf, STORED_MEMBERS } from '../../src/db/trading/rule-members';
 import type { OrderRequest, OrderTerms } from '../../src/domain/order';
 import { ORDER_LIMITS, type OrderLimit } from '../../src/domain/trading-rules';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
@@ -97,6 +98,11 @@ async function setLimit(limit: OrderLimit, typed: string, change: object = {}) {
   expect([status, json['detail']]).toEqual([200, undefined]);
   return json;
 }
+
+test('a rule stores no limit that ORDER_LIMITS lacks', () => {
+  const others = ['state', 'stateReason', 'valueCurrency', 'exceptions', 'reason', 'note', 'changedBy'];
+  expect(new Set(STORED_MEMBERS)).toEqual(new Set([...ORDER_LIMITS, ...OTHER_TERMS, ...others]));
+});
 
 describe.each(ORDER_LIMITS)('%s, as the only limit,', (limit) => {
   test('accepts an order that reaches it', async () => {
