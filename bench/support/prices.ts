@@ -32,7 +32,7 @@ const HOUR_SAMPLES = 3_600;
 /** They fill the readings of each symbol. */
 const FIRST_SAMPLES = 16;
 const MAX_MEASURED_MS = 20_000;
-/** Four times the default. Without a limit, a build that reads old versions spends minutes on one statement. */
+/** Four times the default. A build that reads old versions can exceed it. */
 const STATEMENT_TIMEOUT_MS = 20_000;
 const ORDER_PAUSE_MS = 700;
 const SETTINGS = [
@@ -188,7 +188,8 @@ async function measureBuild(defer: Defer, build: Build): Promise<Round> {
     // With a clock that stands still, each turn lists the symbols.
     { tradingDayEnd: DEADLINE_RULES.tradingDayEnd, everyMs: 0, monotonicMs: () => 0 },
   );
-  const second = () => sample().then(() => build.judgeLevels(limited));
+  // One turn has room for all accounts. A slow build would always find more to judge.
+  const second = () => sample().then(() => build.judgeLevels(limited, 1));
   const sendOrder = async (number: number): Promise<string> => {
     const order = anOrderCommand({ accountId: `account-${number}`, symbol: 'S0' });
     const { result } = await build.storeOrder(limited, order, { evidence: quote('S0') });
