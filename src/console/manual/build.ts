@@ -14,7 +14,7 @@ const NOTICES = {
   missing: '# This page does not exist\n\nUse the search, or begin at the [overview](/docs/).',
   starting: `# The console is starting
 
-Load this page again in a moment. If it stays, the console waits for a server, which its log and \`tekil status\` name.
+Load this page again in a moment. If nothing changes, the console is waiting for a server. Its log and \`tekil status\` say which one.
 
 The manual works meanwhile. Read [what to do in an outage](${OUTAGE_HELP}).`,
 };
