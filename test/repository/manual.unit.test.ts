@@ -66,9 +66,11 @@ describe('the manual in the browser', () => {
     expect(sources.filter((file) => !allowed.some((pattern) => pattern.test(file)))).toEqual([]);
   });
 
-  test('shows only the names of the files in a linked folder', () => {
-    expect(files.get('files/deploy/kubernetes.html')).toContain('kustomization.yaml');
-    expect(sources).not.toContain('deploy/kubernetes/kustomization.yaml');
+  test('shows nothing of a configuration, into which a firm puts its keys', () => {
+    const page = String(files.get('files/deploy/alertmanager/alertmanager.yml.html'));
+    expect(page).toContain('node_modules/tekil');
+    expect(page).not.toContain('webhook_configs');
+    expect(files.get('settings.html')).not.toContain('postgres:postgres@');
   });
 
   test('shows markup in code as text', () => {

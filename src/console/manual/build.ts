@@ -5,7 +5,7 @@ import { addressOf, API_REFERENCE, MENU, SETTINGS } from './contents';
 import { documentOf, redirectTo } from './layout';
 import { renderPage, type Highlight, type Page } from './render';
 import type { Entry } from './search';
-import { readAlerts, readAsMarkdown, type Alert } from './sources';
+import { isShown, readAlerts, readAsMarkdown, type Alert } from './sources';
 
 const PICTURE = /\.(png|svg|jpe?g|gif|webp)$/;
 
@@ -35,7 +35,7 @@ export function buildManual(root: string, highlight?: Highlight): Manual {
   const entries: Entry[] = [];
   for (const file of sources) {
     // A broken link fails a test, and not the build.
-    if (file === API_REFERENCE || !existsSync(join(root, file))) continue;
+    if (file === API_REFERENCE || (isShown(file) && !existsSync(join(root, file)))) continue;
     if (PICTURE.test(file)) {
       files.set(nameOf(file), readFileSync(join(root, file)));
       continue;
@@ -49,7 +49,7 @@ export function buildManual(root: string, highlight?: Highlight): Manual {
   for (const [name, text] of Object.entries(NOTICES))
     files.set(`${name}.html`, documentOf(renderPage(name, text), version));
   files.set('search.json', JSON.stringify(entries));
-  return { files, sources: [...sources] };
+  return { files, sources: [...sources].filter(isShown) };
 }
 
 function nameOf(file: string): string {

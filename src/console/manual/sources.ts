@@ -25,8 +25,14 @@ export function readAlerts(root: string): Alert[] {
     );
 }
 
+/** The manual needs no login, and a firm may have put its keys into any other file, such as those in deploy/. */
+export function isShown(file: string): boolean {
+  return file.startsWith('docs/') || file.endsWith('.md') || file === SETTINGS || file === 'LICENSE';
+}
+
 /** Returns a page, or any other file or folder that a page links to, as Markdown. */
 export function readAsMarkdown(root: string, file: string): string {
+  if (!isShown(file)) return pointerPage(file);
   const path = join(root, file);
   if (statSync(path).isDirectory()) return folderPage(file, readdirSync(path));
   const text = readFileSync(path, 'utf8');
@@ -35,13 +41,19 @@ export function readAsMarkdown(root: string, file: string): string {
   return `# ${file}\n\n${FENCE}${extname(file).slice(1) || file}\n${text.trimEnd()}\n${FENCE}\n`;
 }
 
-/** Shows only names: a firm may keep its secrets in the folder, and the manual needs no login. */
+function pointerPage(file: string): string {
+  const places = file.startsWith('deploy/')
+    ? 'your clone of Tekil, or in `node_modules/tekil`'
+    : 'a clone of Tekil';
+  return `# ${file}\n\nOpen \`${file}\` in ${places}. It is not shown here, because your version may contain passwords.\n`;
+}
+
 function folderPage(folder: string, names: readonly string[]): string {
   const list = names.map((name) => `- \`${name}\``).join('\n');
   return `# ${folder}\n\nThis folder is in your clone of Tekil, or in \`node_modules/tekil\`. It has:\n\n${list}\n`;
 }
 
-/** Gives each group and each setting of .env.example a heading. */
+/** Gives each group and each setting of .env.example a heading. A value that isn't commented out may be a firm's own, and is left out. */
 function settingsPage(text: string): string {
   const blocks = [
     '# Settings',
@@ -53,7 +65,7 @@ function settingsPage(text: string): string {
     const [, commented, name, value] = /^(# )?([A-Z][A-Z\d_]+)(?:=(.*))?$/.exec(line) ?? [];
     if (group !== undefined) blocks.push(`## ${group}`);
     if (name !== undefined)
-      blocks.push(`### ${name}`, withLinks(comment), valueText(value, commented !== undefined));
+      blocks.push(`### ${name}`, withLinks(comment), commented && value ? `Default: \`${value}\`` : '');
     comment = (group ?? name) === undefined ? `${comment} ${line.slice(2)}`.trim() : '';
   }
   return blocks.join('\n\n');
@@ -61,9 +73,4 @@ function settingsPage(text: string): string {
 
 function withLinks(comment: string): string {
   return comment.replaceAll(/(?<= )docs\/[\w-]+\.md(#[\w-]+)?/g, '[$&]($&)');
-}
-
-function valueText(value: string | undefined, isDefault: boolean): string {
-  if (value === undefined || value === '') return '';
-  return `${isDefault ? 'Default' : 'Example'}: \`${value}\``;
 }
