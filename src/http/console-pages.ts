@@ -12,6 +12,11 @@ export const PAGE_HEADERS = {
 
 const RETRY_SECONDS = '2';
 
+/** In any other `env`, Express shows the stack trace of a refused file to whoever has asked for it. */
+export function createPageApp(): Express {
+  return express().disable('x-powered-by').set('env', 'production');
+}
+
 export function setHeaders(response: Response): void {
   response.set(PAGE_HEADERS);
 }
@@ -41,8 +46,7 @@ export function documentationRoutes(pages: string): Router {
 
 /** Stands in for the console while its start waits for a server. Clients repeat a request that gets this 503, as they do a proxy's. */
 export function createStartingConsole(pages: string): Express {
-  const app = express();
-  app.disable('x-powered-by');
+  const app = createPageApp();
   app.use(documentationRoutes(pages));
   app.get(ERROR_PAGE_PATH, (_request, response) => {
     response.redirect(`${ERROR_PAGE_PATH}.md`);

@@ -6,7 +6,7 @@ import { PERMISSIONS_OF } from '../domain/api-key-scopes';
 import { API } from './api';
 import { createApi } from './app';
 import { holderOf } from './authentication';
-import { documentationRoutes, PAGE_HEADERS, setHeaders } from './console-pages';
+import { createPageApp, documentationRoutes, PAGE_HEADERS, setHeaders } from './console-pages';
 import { ConsoleSessions, sessionEndOf } from './console-sessions';
 import type { ApiDeps, OperatorDeps } from './dependencies';
 import { operation, type Operations } from './operation';
@@ -28,8 +28,7 @@ export interface ConsoleDeps extends ApiDeps, OperatorDeps {
  * session cookie. Everything else about the key stays as it is, e.g. it can be revoked at any time.
  */
 export function createConsole(deps: ConsoleDeps): Express {
-  const app = express();
-  app.disable('x-powered-by');
+  const app = createPageApp();
   const sessions = new ConsoleSessions(deps.keyPool);
   app.use(
     '/assets',
