@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { ROOT } from './checkout.mjs';
 import { run } from './run.mjs';
 
-const SOURCES = ['src', 'workflows', 'activities', 'docs', 'deploy'];
+const SOURCES = ['src', 'workflows', 'activities', 'docs', 'deploy/prometheus'];
 const SETTINGS = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json'];
 /** The files at the root that are part of the manual. */
-const MANUAL = /\.(md|example|yml)$|^Dockerfile$/;
+const MANUAL = /\.(md|example)$/;
 /** The last file that `npm run build` writes. */
 const LAST_OUTPUT = join(ROOT, 'dist', 'client', 'tekil.js');
 const BUILD_TIMEOUT_MS = 1_200_000;
