@@ -41,6 +41,8 @@ function migrationsIn(
 }
 
 async function apply(...range: Parameters<typeof migrationsIn>): Promise<void> {
+  // A migration may read the migrator's own table.
+  await client.query('create table if not exists pgmigrations (name text, run_on timestamp)');
   await client.query(
     migrationsIn(...range)
       .map(([, text]) => text)
