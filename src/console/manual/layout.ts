@@ -1,5 +1,6 @@
+import { escapeHtml } from '../../platform/html';
 import { addressOf, API_REFERENCE, MENU } from './contents';
-import { escapeHtml, type Page } from './render';
+import type { Page } from './render';
 
 /** A page with more headings lists only those of the second level. */
 const MAX_OUTLINE_LENGTH = 90;

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { Marked, Renderer, type MarkedToken, type RendererObject, type Token, type Tokens } from 'marked';
+import { escapeHtml } from '../../platform/html';
 import { createAnchors, textOf } from '../../platform/markdown';
 import { addressOf } from './contents';
 
@@ -25,10 +26,6 @@ export interface Page {
 
 /** Returns code as HTML, or undefined for an unknown language. */
 export type Highlight = (code: string, language: string) => string | undefined;
-
-export function escapeHtml(text: string): string {
-  return text.replaceAll(/[&<>"]/g, (character) => `&#${character.codePointAt(0) ?? 0};`);
-}
 
 export function renderPage(file: string, markdown: string, highlight?: Highlight): Page {
   const anchors = new Map<Token, string>();

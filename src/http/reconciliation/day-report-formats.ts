@@ -7,6 +7,7 @@ import type { Queryable } from '../../db/pool';
 import { listInstruments } from '../../db/trading/instruments';
 import { personOf } from '../../domain/person-of';
 import { csvOf } from '../../platform/csv';
+import { escapeHtml } from '../../platform/html';
 
 export type ReportFormat = 'json' | 'csv' | 'page';
 
@@ -189,9 +190,9 @@ export function dayReportPage(
   const { title, lines, tables } = printedReport(report, { nameOf, tickSizeOf });
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<meta name="viewport" content="width=device-width"><title>${text(title)}</title><style>${STYLE}</style></head><body>
-${firmName === undefined ? '' : `<header>${text(firmName)}</header>`}<h1>${text(title)}</h1>
-${[...(displayName === null ? lines : [displayName, ...lines]).map((line) => `<p>${text(line)}</p>`), ...tables.map(tableHtml)].join('\n')}
+<meta name="viewport" content="width=device-width"><title>${escapeHtml(title)}</title><style>${STYLE}</style></head><body>
+${firmName === undefined ? '' : `<header>${escapeHtml(firmName)}</header>`}<h1>${escapeHtml(title)}</h1>
+${[...(displayName === null ? lines : [displayName, ...lines]).map((line) => `<p>${escapeHtml(line)}</p>`), ...tables.map(tableHtml)].join('\n')}
 </body></html>
 `;
 }
@@ -200,16 +201,11 @@ function tableHtml({ title, columns, rows }: PrintedTable): string {
   const classes = columns.map(({ isNumber, mayWrap }) =>
     isNumber ? ' class="n"' : mayWrap ? ' class="t"' : '',
   );
-  const head = columns.map(({ name }, index) => `<th${classes[index]}>${text(name)}</th>`);
+  const head = columns.map(({ name }, index) => `<th${classes[index]}>${escapeHtml(name)}</th>`);
   const body = rows.map(
-    (row) => `<tr>${row.map((value, index) => `<td${classes[index]}>${text(value)}</td>`).join('')}</tr>`,
+    (row) =>
+      `<tr>${row.map((value, index) => `<td${classes[index]}>${escapeHtml(value)}</td>`).join('')}</tr>`,
   );
-  return `<h2>${text(title)}</h2>
+  return `<h2>${escapeHtml(title)}</h2>
 <div><table><thead><tr>${head.join('')}</tr></thead><tbody>${body.join('\n')}</tbody></table></div>`;
-}
-
-const ESCAPES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };
-
-function text(value: string): string {
-  return value.replaceAll(/[&<>"]/g, (character) => ESCAPES[character] ?? '');
 }
