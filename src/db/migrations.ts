@@ -13,7 +13,8 @@ import { findDedupLayout, type DedupLayout } from './retention/dedup-layout';
 export const MIGRATIONS_DIRECTORY = join(packageRoot(), 'migrations');
 /** node-pg-migrate records the applied migrations here, by file name without extension. */
 const MIGRATIONS_TABLE = 'pgmigrations';
-const STOPS_PROCESSES = '.stops-processes';
+/** Ends the name of a migration that processes without it must not survive, e.g. `0020_split_orders.stops-processes`. */
+export const STOPS_PROCESSES = '.stops-processes';
 
 interface MigrateOptions {
   readonly connectionString: string;
@@ -72,11 +73,6 @@ async function selectDedupLayout(client: Client, requested: DedupLayout | undefi
   if (existing !== undefined && existing !== requested)
     throw new DedupLayoutMismatchError(existing, requested);
   await client.query(`select set_config('tekil.dedup_layout', $1::text, false)`, [requested]);
-}
-
-/** True for a migration that processes without it must not survive, e.g. `0020_split_orders.stops-processes`. */
-export function stopsProcesses(migration: string): boolean {
-  return migration.endsWith(STOPS_PROCESSES);
 }
 
 /**

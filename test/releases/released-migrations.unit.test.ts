@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { MIGRATIONS_DIRECTORY, stopsProcesses } from '../../src/db/migrations';
+import { MIGRATIONS_DIRECTORY, STOPS_PROCESSES } from '../../src/db/migrations';
 import { packageRoot } from '../../src/platform/package-root';
 import { migrationsOf, STORED_RELEASES } from './stored';
 
@@ -18,7 +18,7 @@ test('a migration begins by saying what it is about, or what it stops', () => {
   const files = readdirSync(MIGRATIONS_DIRECTORY).filter((file) => file.endsWith('.sql'));
   const unexplained = files.filter((file) => {
     const text = readFileSync(join(MIGRATIONS_DIRECTORY, file), 'utf8');
-    return !(stopsProcesses(file.replace('.sql', '')) ? /^-- Stops \S/ : /^-- \S/).test(text);
+    return !(file.endsWith(`${STOPS_PROCESSES}.sql`) ? /^-- Stops \S/ : /^-- \S/).test(text);
   });
   expect(unexplained).toEqual([]);
 });

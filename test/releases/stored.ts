@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { Client, type ClientBase } from 'pg';
-import { MIGRATIONS_DIRECTORY, stopsProcesses } from '../../src/db/migrations';
+import { MIGRATIONS_DIRECTORY, STOPS_PROCESSES } from '../../src/db/migrations';
 import type { DedupLayout } from '../../src/db/retention/dedup-layout';
 import { startPostgres } from '../../src/dev/postgres';
 import { startTemporal, type TemporalServer } from '../../src/dev/temporal';
@@ -104,7 +104,7 @@ export function canStillRun(release: string): boolean {
   const released = new Set(migrationsOf(release).map(({ path }) => basename(path, '.sql')));
   return readdirSync(MIGRATIONS_DIRECTORY)
     .map((file) => basename(file, '.sql'))
-    .every((name) => released.has(name) || !stopsProcesses(name));
+    .every((name) => released.has(name) || !name.endsWith(STOPS_PROCESSES));
 }
 
 /** The SQL statements of the release's processes. */
