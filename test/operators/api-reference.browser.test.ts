@@ -5,7 +5,7 @@ import { serve } from '../../src/platform/http-server';
 import { packageRoot } from '../../src/platform/package-root';
 import { VERSION } from '../../src/platform/version';
 import { testWithBrowser } from '../support/browser';
-import { launchBrowser } from '../support/chromium';
+import { launchBrowser, watchPage } from '../support/chromium';
 import { startHttpApi } from '../support/http-api';
 
 testWithBrowser(
@@ -19,12 +19,7 @@ testWithBrowser(
       const address = `http://127.0.0.1:${server.port}/docs/api`;
       const page = await browser.newPage();
       page.setDefaultTimeout(120_000);
-      const requests: string[] = [];
-      // The browser also reports here what the content security policy has blocked.
-      const errors: string[] = [];
-      page.on('request', (request) => requests.push(request.url()));
-      page.on('console', (message) => message.type() === 'error' && errors.push(message.text()));
-      page.on('pageerror', (error) => errors.push(error.message));
+      const { requests, errors } = watchPage(page);
 
       // A bookmark of 0.7.0 has the operation's tag in place of its subject.
       const response = await page.goto(`${address}#/Operator/revokeApiKey`);

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { testWithBrowser } from '../support/browser';
-import { launchBrowser } from '../support/chromium';
+import { launchBrowser, watchPage } from '../support/chromium';
 import { freeTestPort } from '../support/ports';
 import { startProgram } from '../torture/program';
 
@@ -38,12 +38,7 @@ testWithBrowser(
     try {
       const page = await browser.newPage({ baseURL, viewport: { width: 390, height: 844 } });
       page.setDefaultTimeout(120_000);
-      const requests: string[] = [];
-      // The browser also reports here what the content security policy has blocked.
-      const errors: string[] = [];
-      page.on('request', (request) => requests.push(request.url()));
-      page.on('console', (message) => message.type() === 'error' && errors.push(message.text()));
-      page.on('pageerror', (error) => errors.push(error.message));
+      const { requests, errors } = watchPage(page);
 
       await page.goto('/docs/alerts/KafkaUnreachable', { waitUntil: 'commit' });
       await page.waitForURL('/docs/operations.md#kafka-is-down');

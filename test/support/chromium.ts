@@ -1,4 +1,4 @@
-import { chromium, type Browser } from 'playwright-core';
+import { chromium, type Browser, type Page } from 'playwright-core';
 import { findChromium } from './outside';
 
 /** Starts a headless browser that makes no background requests. */
@@ -14,4 +14,14 @@ export function launchBrowser(): Promise<Browser> {
       '--disable-software-rasterizer',
     ],
   });
+}
+
+/** Collects a page's requests and errors. The errors include what the content security policy has blocked. */
+export function watchPage(page: Page): { requests: string[]; errors: string[] } {
+  const requests: string[] = [];
+  const errors: string[] = [];
+  page.on('request', (request) => requests.push(request.url()));
+  page.on('console', (message) => message.type() === 'error' && errors.push(message.text()));
+  page.on('pageerror', (error) => errors.push(error.message));
+  return { requests, errors };
 }
