@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../src/platform/package-root';
-import { codeBlocks } from '../support/documentation';
+import { codeBlocks, documentationPages } from '../support/documentation';
 import { describeWith } from '../support/outside';
 import { waitFor } from '../support/wait-for';
 import { COMP_IDS } from '../torture/venue/fix-session';
@@ -28,6 +28,12 @@ const tekil = async (...words: string[]): Promise<string> =>
 async function call(url: string, key: string, body?: object): Promise<unknown> {
   const data = body === undefined ? [] : ['--json', JSON.stringify(body)];
   return JSON.parse(await sandbox.run(quoted('curl', '--silent', '--oauth2-bearer', key, ...data, url)));
+}
+
+async function followManualLinks(): Promise<Record<string, unknown>> {
+  const program = `require('./test/support/manual-links').followLinks('${CONSOLE}/docs/').then(JSON.stringify).then(console.log)`;
+  const node = quoted(process.execPath, '--require', 'tsx/cjs', '--eval', program);
+  return JSON.parse(await sandbox.run(`cd ${quoted(packageRoot())}; ${node}`)) as Record<string, unknown>;
 }
 
 const awaitAnswer = (url: string, key: string, expected: object) =>
@@ -77,6 +83,9 @@ describeWith(
     });
     expect(await sandbox.run(`curl --silent --fail ${CONSOLE}`)).toContain('<script');
     expect(await sandbox.run(`curl --silent --fail ${CONSOLE}/docs/settings`)).toContain('DATABASE_URL');
+    const { files, broken } = await followManualLinks();
+    expect(broken).toEqual([]);
+    expect(files).toBeGreaterThan(documentationPages().length);
     expect(await compose.exec('order-api', ['id', '-u'])).toBe('1000\n');
 
     const readBooks = () => Promise.all([tekil('api-key', 'list'), tekil('balances', 'list')]);

@@ -12,7 +12,8 @@ import { packageRoot } from '../../src/platform/package-root';
 import { VERSION } from '../../src/platform/version';
 import { anInput } from '../orders/submission-system';
 import { keysOf, requestsOf, storeLocally } from '../releases/stored';
-import { codeBlocks } from '../support/documentation';
+import { codeBlocks, documentationPages } from '../support/documentation';
+import { followLinks } from '../support/manual-links';
 import { openShell, pasteInto, type Shell } from '../support/shell';
 import { temporalClient } from '../support/temporal-client';
 import { waitFor } from '../support/wait-for';
@@ -228,9 +229,9 @@ export function testInstallation(installation: Installation): void {
     expect((await fetch(/Venue +(\S+)/.exec(system.output)![1]!)).status).toBe(200);
     const reference = await fetch(/Reference +(\S+)/.exec(system.output)![1]!);
     expect(await reference.text()).toContain('API reference');
-    const manual = /Manual +(.+)/.exec(system.output)![1]!;
-    for (const page of ['', 'settings', 'files/Dockerfile', 'images/quote-gate.png', 'search.json'])
-      expect([page, (await fetch(manual + page, { method: 'HEAD' })).status]).toEqual([page, 200]);
+    const { files, broken } = await followLinks(/Manual +(.+)/.exec(system.output)![1]!);
+    expect(broken).toEqual([]);
+    expect(files).toBeGreaterThan(documentationPages().length);
     expect(await user.paste('mkdir sub && cd sub && npx tekil positions list')).toContain(
       'demo  EURUSD  10 at',
     );
