@@ -152,9 +152,13 @@ export async function isCancelPublished(queryable: Queryable, key: GroupKey): Pr
 
 /** Counts the groups that haven't ended, of one account or of all. */
 export async function countLiveGroups(queryable: Queryable, accountId?: string): Promise<number> {
-  const row = await firstRow<{ count: number }>(queryable, {
-    text: `select count(*)::integer as "count" from ${remainingGroups(accountId === undefined ? 'true' : 'account_id = $1::text')} g`,
-    values: accountId === undefined ? [] : [accountId],
-  });
+  const counting = (condition: string): string =>
+    `select count(*)::integer as "count" from ${remainingGroups(condition)} g`;
+  const row = await firstRow<{ count: number }>(
+    queryable,
+    accountId === undefined
+      ? { text: counting('true') }
+      : { name: 'count-live-groups', text: counting('account_id = $1::text'), values: [accountId] },
+  );
   return row?.count ?? 0;
 }
