@@ -4,6 +4,7 @@ import { Client } from 'pg';
 import { findPublicationState } from '../../src/db/books';
 import { acceptClose } from '../../src/db/closes/accept-close';
 import { advanceClose } from '../../src/db/closes/advance-close';
+import { takeDueCloses } from '../../src/db/closes/closes';
 import { findDueWork } from '../../src/db/due-work';
 import { applyAcknowledgements } from '../../src/db/executions/acknowledgements';
 import { recordHeartbeat } from '../../src/db/executions/booking-heartbeats';
@@ -99,6 +100,7 @@ const READ_WHOLE = / on (venues|venue_sources|venue_checks|booking_heartbeats)(_
 const SWEPT: Readonly<Record<string, RegExp>> = {
   'count-unfinished-repairs': / on order_repairs(_unfinished_idx)?$/,
   'find-publication-state': /^Index Scan on order_events$| on recoveries$/,
+  'find-unsettled-close': /^Index Only Scan on position_closes$| on position_closes_unsettled$/,
   'list-aftermath-changes': /^Index Scan on close_out_watches$/,
   'list-early-cancels': / on early_cancels(_pkey)?$/,
   'list-trailing-symbols': / on order_groups_live$/,
@@ -159,6 +161,7 @@ describe('no statement of a hot path scans a table:', () => {
     await repeatEarlyCancels(pool);
     await countUnfinished(pool);
     await recordHeartbeat(pool, 'main');
+    await takeDueCloses(pool, 1);
   };
 
   const runChecks = async (): Promise<void> => {
@@ -281,6 +284,17 @@ describe('no statement of a hot path scans a table:', () => {
     await findCloseOutPrice(own.pool, account.accountId, 'EURUSD');
     await own.drop();
   };
+
+  // A busy machine answers the poll for work late, and then these tasks ask ten times a second.
+  test.each([
+    ['closes', takeDueCloses],
+    ['groups', takeDueGroups],
+  ])('a look for %s that finds none is prepared', async (_, take) => {
+    const query = jest.spyOn(database.pool, 'query');
+    await take(database.pool, 1);
+    expect(query.mock.calls).toEqual([[expect.objectContaining({ name: expect.any(String) as string })]]);
+    query.mockRestore();
+  });
 
   test.each(NAMES)('%s', async (name) => {
     const text = texts.get(name);

@@ -131,7 +131,8 @@ interface DueClose extends CloseKey {
 }
 
 /** Takes the closes that need a round, the longest waiting first. A time that is too far ahead is from before a change of the clock. */
-export function takeDueCloses(queryable: Queryable, limit: number): Promise<DueClose[]> {
+export async function takeDueCloses(queryable: Queryable, limit: number): Promise<DueClose[]> {
+  if (!(await hasUnsettledClose(queryable))) return [];
   return allRows<DueClose>(queryable, {
     // Not prepared: it has no key to look up, and a plan that was made for a small table could read all ended closes.
     text: `
@@ -147,6 +148,15 @@ export function takeDueCloses(queryable: Queryable, limit: number): Promise<DueC
                 array(select c.symbol where c.sales = '{}') as "symbols"`,
     values: [limit],
   });
+}
+
+/** Spares a busy machine the planning of `takeDueCloses`, ten times a second. */
+async function hasUnsettledClose(queryable: Queryable): Promise<boolean> {
+  const row = await firstRow(queryable, {
+    name: 'find-unsettled-close',
+    text: `select from position_closes where ${IS_UNSETTLED} limit 1`,
+  });
+  return row !== undefined;
 }
 
 interface RoundResult extends CloseRow {
