@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { AT_VENUE, IN_BOOKS, measureCancelAll } from './busy-moments';
-import { printRounds, RATE, runRounds, steadyRound, type Round } from './cases';
+import { printRounds, RATE, runRounds, steadyRound, type Case, type Round } from './cases';
 import { CLOSE_OUT, measureCloseOut } from './close-outs';
 import { CLOSES, measureCloses, measureSingleCloses } from './closes';
 import {
@@ -171,22 +171,25 @@ function printPhases(title: string, rounds: readonly Phases[]): void {
   printRounds(title, results, false);
 }
 
+function eachBuild({ rig, other }: Day, measure: (each: CalibratedRig) => Promise<Round>): Case[] {
+  return [rig].concat(other ?? []).map((each) => ({ name: each.id, run: () => measure(each) }));
+}
+
 /** Returns the rounds of this build. Another build takes turns with it, and their times are compared. */
 async function inPhases(
-  { rig, other, rounds }: Day,
+  day: Day,
   title: string,
   measure: (each: CalibratedRig) => Promise<Phases>,
 ): Promise<Phases[]> {
   const measured: Phases[] = [];
   const run = async (each: CalibratedRig): Promise<Round> => {
     const phases = await measure(each);
-    if (each === rig) measured.push(phases);
+    if (each === day.rig) measured.push(phases);
     return Object.fromEntries(
       Object.entries(phases).map(([name, { seconds = NaN }]) => [`${name}, s`, seconds]),
     );
   };
-  const cases = [rig].concat(other ?? []).map((each) => ({ name: each.id, run: () => run(each) }));
-  await runRounds(title, cases, rounds);
+  await runRounds(title, eachBuild(day, run), day.rounds);
   printPhases(title, measured);
   return measured;
 }
@@ -262,7 +265,8 @@ function withoutBacklog(title: string, rounds: readonly Round[]): Aim[] {
 
 async function twaps(day: Day): Promise<Aim[]> {
   const title = `${day.groups} TWAPs that are due together`;
-  const rounds = await inRounds(day, title, () => measureTwaps(day.rig, day.groups));
+  const cases = eachBuild(day, (rig) => measureTwaps(rig, day.groups));
+  const [rounds = []] = await runRounds(title, cases, day.rounds);
   const key = 'filled in their slots';
   return [always(day.groups, `${title}: ${key}`, column(rounds, key)), ...withoutBacklog(title, rounds)];
 }
@@ -302,9 +306,8 @@ async function closeOut(day: Day): Promise<Aim[]> {
 }
 
 async function closes(day: Day): Promise<Aim[]> {
-  const { rig, other, orders, rounds } = day;
-  const builds = [rig].concat(other ?? []);
-  const singles = builds.map((each) => ({ name: each.id, run: () => measureSingleCloses(each) }));
+  const { rig, orders, rounds } = day;
+  const singles = eachBuild(day, measureSingleCloses);
   await runRounds('one close on an idle system, until the position is flat', singles, rounds);
   const title = `${orders} clients with a stop close at once`;
   // The aftermath of a build without admission would slow the next round.
