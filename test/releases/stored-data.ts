@@ -82,7 +82,8 @@ export function testMigration(release: string, layout: DedupLayout, leastReads: 
     for (const request of reads) {
       const { status, json } = await repeat(request);
       const answer = { path: request.path, status, ...json };
-      const expected = JSON.parse(request.answer) as object;
+      // An order's last check is only shown while an order-worker runs.
+      const { check: _check, ...expected } = JSON.parse(request.answer) as { check?: object };
       expect(answer).toMatchObject({ path: request.path, status: request.status, ...expected });
     }
   });
