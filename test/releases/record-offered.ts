@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../../src/platform/package-root';
 import { offeredToday } from './offered';
 import { writeRecord } from './records';
+import { recordAlertCases } from './released-alerts';
 
 /** `npm run record:offered`: records what the version in package.json offers. */
 
@@ -10,3 +11,4 @@ const { version } = JSON.parse(readFileSync(join(packageRoot(), 'package.json'),
   version: string;
 };
 writeRecord(version, offeredToday());
+recordAlertCases();

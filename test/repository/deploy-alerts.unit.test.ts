@@ -4,6 +4,7 @@ import { parse } from 'yaml';
 import { loadConfig } from '../../src/config/config';
 import { SERVICE_NAMES } from '../../src/dev/running-system';
 import { packageRoot } from '../../src/platform/package-root';
+import { releasedAlertCases } from '../releases/released-alerts';
 import { anchorsOf } from '../support/documentation';
 import { alertRules, readYaml, RULE_TESTS, ruleTestsIn } from '../support/deployed-rules';
 
@@ -41,13 +42,9 @@ describe('the alert rules', () => {
     }
   });
 
-  // The record has the cases with which alerts were released: series of the released scrape configuration, and the alert's labels.
   test('still have the cases in which released alerts fire', () => {
-    const record = readFileSync(join(packageRoot(), 'test', 'releases', 'released-alerts.jsonl'), 'utf8');
-    for (const line of record.trim().split('\n')) {
-      const released = JSON.parse(line) as { name: string };
+    for (const released of releasedAlertCases())
       expect(ruleTests.find(({ name }) => name === released.name)).toEqual(released);
-    }
   });
 
   test('exist for each alert in the rule tests', () => {
