@@ -59,7 +59,7 @@ services:
   postgres:
     image: postgres:18.6
     restart: unless-stopped
-    # Tekil's processes may open 105 connections, and Temporal 120.
+    # Tekil's processes may open 115 connections, and Temporal 120.
     command: [postgres, -c, max_connections=300]
     environment:
       POSTGRES_USER: postgres

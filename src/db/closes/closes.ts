@@ -150,7 +150,7 @@ export async function takeDueCloses(queryable: Queryable, limit: number): Promis
   });
 }
 
-/** Spares a busy machine the planning of `takeDueCloses`, ten times a second. */
+/** Spares a busy machine the planning of `takeDueCloses`, ten times a second. The task's pool reads by key, so this uses the index. */
 async function hasUnsettledClose(queryable: Queryable): Promise<boolean> {
   const row = await firstRow(queryable, {
     name: 'find-unsettled-close',
