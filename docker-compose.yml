@@ -255,7 +255,7 @@ services:
 
   fill-bridge:
     <<: *tekil
-    # The larger young generation speeds up reading a topic again, see docs/performance.md.
+    # The larger young generation speeds up reading a topic again.
     command: [node, --max-semi-space-size=64, dist/src/services/fill-bridge.js]
     environment: *environment
 
