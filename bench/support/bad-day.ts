@@ -127,17 +127,14 @@ function divide(dividends: readonly number[], divisors: readonly number[]): numb
   return dividends.map((value, round) => value / (divisors[round] ?? NaN));
 }
 
-async function plainSpeed({ rig, other, rounds, seconds, orders }: Day): Promise<Aim[]> {
+async function plainSpeed(day: Day): Promise<Aim[]> {
+  const { other, rounds, seconds, orders } = day;
   if (other === undefined) {
     console.log('"plain-speed" is left out, because it needs --against.\n');
     return [];
   }
   const compare = (title: string, measure: (each: Rig) => Promise<Round>): Promise<Round[][]> =>
-    runRounds(
-      title,
-      [rig, other].map((each) => ({ name: each.id, run: () => measure(each) })),
-      rounds,
-    );
+    runRounds(title, eachBuild(day, measure), rounds);
   const [filled = [], otherFilled = []] = await compare('filled orders', async (each) =>
     steadyRound(await filledOrders(each), seconds * 1_000),
   );
