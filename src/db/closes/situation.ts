@@ -1,6 +1,7 @@
 import { assert } from '../../domain/assert';
 import type { CloseFacts } from '../../domain/closes/acceptance';
 import type { CloseKey, CloseRequest } from '../../domain/closes/close';
+import { findLargeExits, type VenueExits } from '../../domain/closes/large-exits';
 import type { CloseSituation } from '../../domain/closes/round';
 import { MAIN_VENUE } from '../../domain/venue';
 import { THIS_DATABASE } from '../books';
@@ -10,7 +11,7 @@ import { IS_TRADING, millisecondsOf, REDEFINITIONS } from '../order-groups/situa
 import { IS_OPEN } from '../orders/open-orders';
 import { firstRow, rfc3339, type Queryable } from '../pool';
 import { BY_KEY, IS_PLAIN_STOP, SALES } from './closes';
-import { EXIT_ROOM } from '../order-groups/exit-room';
+import { AWAITED, HISTORY_OF_CLOSE, UNCLAIMED } from '../order-groups/exit-room';
 
 /** Reads a position with its orders in one snapshot. In the SQL, `c` is the close, or a draft of it. */
 
@@ -111,14 +112,17 @@ const ENDED = `
     and o.side = c.side and counted_symbol(o.account_id, o.client_order_id, o.symbol) = c.symbol and o.client_order_id <> all (c.sales)
     and o.client_order_id not in (select u.client_order_id from ${WITHHELD})`;
 
-const LARGE_EXITS = `
-  select o.client_order_id as "clientOrderId", o.group_role as "role", g.venue as "venue", o.cancel_rejections as "cancelRejections",
-         o.unanswered_cancels as "unansweredCancels",
-         room = 0 and o.cancel_requested_at is null and o.missing_quantity is null as "needsCancel"
-  from committed k, lateral (select * from orders where (account_id, client_order_id) = (c.account_id, k.client_order_id) offset 0) o,
-  lateral (select * from order_groups where (account_id, group_id) = (o.account_id, o.group_id) offset 0) g,
-  lateral (select ${EXIT_ROOM} as room offset 0) r
-  where k.is_open and k.is_exit and live_quantity(o) > room`;
+const OPEN_EXIT = `json_build_object(
+  'clientOrderId', o.client_order_id, 'role', o.group_role, 'groupId', g.group_id, 'unclaimed', ${UNCLAIMED},
+  'liveQuantity', trim_scale(live_quantity(o))::text, 'cancelRejections', o.cancel_rejections, 'unansweredCancels', o.unanswered_cancels,
+  'isLeaving', o.cancel_requested_at is not null or o.missing_quantity is not null)`;
+
+const VENUE_EXITS = `
+  select g.venue as "venue", g.exits as "exits", ${AWAITED} as "awaited", ${HISTORY_OF_CLOSE} as "history" from (
+    select g.account_id, g.symbol, g.side, g.venue, json_agg(${OPEN_EXIT}) as exits
+    from committed k, lateral (select * from orders where (account_id, client_order_id) = (c.account_id, k.client_order_id) offset 0) o,
+    lateral (select * from order_groups where (account_id, group_id) = (o.account_id, o.group_id) offset 0) g
+    where k.is_open and k.is_exit group by g.account_id, g.symbol, g.side, g.venue) g`;
 
 const HOLDINGS = `
   select h.*, trim_scale(unsold_quantity(c.whole_row, h.venue))::text as "unsold"
@@ -133,13 +137,13 @@ export interface StoredSituation extends CloseSituation {
 
 /** Reads what a round depends on. Lock the close first. */
 export async function readCloseSituation(queryable: Queryable, key: CloseKey): Promise<StoredSituation> {
-  const row = await firstRow<StoredSituation>(queryable, {
+  const row = await firstRow<Omit<StoredSituation, 'largeExits'> & { venueExits: VenueExits[] }>(queryable, {
     name: 'read-close-situation',
     text: `
       with c as materialized (select c.*, c as whole_row from position_closes c where ${BY_KEY}), ${COMMITTED}
       select ${listOf(HOLDINGS)} as "holdings", ${listOf(`select ${SEEN_ORDER} from ${SALES} order by o.id`)} as "sales",
              ${listOf(ENDED)} as "ended", c.reason as "reason", ${millisecondsOf('clock_timestamp()')} as "nowMs",
-             waiting_venues(c.whole_row) as "waitsAt", ${listOf(LARGE_EXITS)} as "largeExits",
+             waiting_venues(c.whole_row) as "waitsAt", ${listOf(VENUE_EXITS)} as "venueExits",
              clock_timestamp() >= c.sell_by - (c.sell_by - c.accepted_at) / 3 as "isLateForStops",
              clock_timestamp() >= c.sell_by as "isLate", now() >= c.lapses_at as "hasLapsed",
              (r.count <> c.redefinitions) is true as "isOutdated", c.stored_in is distinct from ${THIS_DATABASE} as "isRestarted",
@@ -147,5 +151,6 @@ export async function readCloseSituation(queryable: Queryable, key: CloseKey): P
     values: [key.accountId, key.closeId],
   });
   assert(row !== undefined, 'closes are never deleted');
-  return row;
+  const { venueExits, ...facts } = row;
+  return { ...facts, largeExits: venueExits.flatMap(findLargeExits) };
 }

@@ -1,19 +1,27 @@
 import { IS_LIVE } from './groups';
+import { HISTORY } from './unreserved';
 
-/** The room that a close leaves the exits of a bracket `g`, as SQL. The youngest bracket gives way first. */
+/** The facts from which `exitRooms` works out what a close leaves a bracket `g`, as SQL. */
 
-/** The quantity that a close will reserve once the stops may go. Null if none waits. */
-const AWAITED = `(
-  select sum(unsold_quantity(w, g.venue)) from position_closes w
+export const CLOSING_SINCE = 'closing_since(g.account_id, g.symbol, g.side, g.venue)';
+
+/** `PositionInClose.history`. */
+export const HISTORY_OF_CLOSE = `(
+  select ${HISTORY} from ${CLOSING_SINCE} since where case when since is not null then exists (
+    select from fills f where (f.account_id, f.symbol, f.side) = (g.account_id, g.symbol, g.side) and f.position_sequence > coalesce((
+      select position_sequence from fills where (account_id, symbol) = (g.account_id, g.symbol) and booked_at < since
+      order by position_sequence desc limit 1), -1)) end)`;
+
+/** `PositionInClose.awaited`. */
+export const AWAITED = `(
+  select json_build_object('quantity', trim_scale(sum(unsold))::text, 'closeAcceptedAtMs', extract(epoch from max(w.accepted_at)) * 1000)
+  from position_closes w, unsold_quantity(w, g.venue) unsold
   where (w.account_id, w.symbol) = (g.account_id, g.symbol) and w.status = 'OPEN' and w.side <> g.side and w.reason is null
-    and g.venue = any (waiting_venues(w)) and now() < w.sell_by)`;
+    and g.venue = any (waiting_venues(w)) and now() < w.sell_by
+  having sum(unsold) > 0)`;
 
-const UNCLAIMED = `held_for_exits(g.account_id, g.symbol, g.side, g.venue) - (
+/** `BracketInClose.unclaimed`. */
+export const UNCLAIMED = `trim_scale(held_for_exits(g.account_id, g.symbol, g.side, g.venue) - (
   select coalesce(sum(older.claimed_quantity), 0) from order_groups older
   where (older.account_id, older.symbol, older.side, older.venue) = (g.account_id, g.symbol, g.side, g.venue) and older.${IS_LIVE}
-    and (older.accepted_at, older.group_id) < (g.accepted_at, g.group_id) and older.cancel_requested_at is null)`;
-
-export const EXIT_ROOM = `greatest(${UNCLAIMED} - coalesce(${AWAITED}, 0), 0)`;
-
-/** `Situation.profitRoom`. */
-export const PROFIT_ROOM = `case when g.request ? 'takeProfit' and ${AWAITED} > 0 then trim_scale(${EXIT_ROOM})::text end`;
+    and (older.accepted_at, older.group_id) < (g.accepted_at, g.group_id) and older.cancel_requested_at is null))::text`;

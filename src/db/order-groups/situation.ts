@@ -4,18 +4,19 @@ import type { DeadlineRules } from '../../domain/deadlines';
 import { ZERO } from '../../domain/decimal';
 import { needsRoom } from '../../domain/order-groups/bracket';
 import { inSequence, OWN_REPLACEMENT, type Child } from '../../domain/order-groups/children';
+import { exitRooms, type PositionInClose } from '../../domain/order-groups/exit-room';
 import { heldDuringClose, needsKept, quantitiesOf } from '../../domain/order-groups/open-quantity';
-import { sharePosition, type PositionHistory } from '../../domain/order-groups/shares';
+import { sharePosition } from '../../domain/order-groups/shares';
 import { incrementsOf, type KnownIncrements, type Situation } from '../../domain/order-groups/situation';
 import type { Route } from '../../domain/venue';
-import { PROFIT_ROOM } from './exit-room';
+import { AWAITED, CLOSING_SINCE, HISTORY_OF_CLOSE, UNCLAIMED } from './exit-room';
 import { cancellingSince, IS_OPEN } from '../orders/open-orders';
 import { ROUTE } from '../orders/orders';
 import { firstRow, type Queryable } from '../pool';
 import { reportsWait } from '../orders/backlogs';
 import { IS_LIVE, type GroupRow } from './groups';
 import { isStopUnfunded } from './unfunded';
-import { findKept, HISTORY, IS_CHECKED, lockRoom } from './unreserved';
+import { findKept, IS_CHECKED, lockRoom } from './unreserved';
 
 /** What the account of a group `g` holds on its side at its venue, as SQL. Null while that is in doubt. */
 export const HELD = 'held_for_exits(g.account_id, g.symbol, g.side, g.venue)';
@@ -92,15 +93,6 @@ const CLAIMED_BY_OLDER = `(
 /** True if fees in the base currency have made `held` smaller than the position. Exits for the whole entry may then be too large. */
 const LACKS_FEES = `held < (select q.quantity from venue_quantities(g.account_id, g.symbol) q where q.venue = g.venue)`;
 
-const CLOSING_SINCE = 'closing_since(g.account_id, g.symbol, g.side, g.venue)';
-
-/** The history of a position that has grown since its close was accepted. Otherwise null. */
-const HISTORY_OF_CLOSE = `(
-  select ${HISTORY} from ${CLOSING_SINCE} since where case when since is not null then exists (
-    select from fills f where (f.account_id, f.symbol, f.side) = (g.account_id, g.symbol, g.side) and f.position_sequence > coalesce((
-      select position_sequence from fills where (account_id, symbol) = (g.account_id, g.symbol) and booked_at < since
-      order by position_sequence desc limit 1), -1)) end)`;
-
 export type StoredChild = Child & {
   readonly id: string;
   readonly route: Route | null;
@@ -116,14 +108,23 @@ export interface StoredSituation extends Situation {
   readonly hasMargin: boolean;
 }
 
-interface Row extends Pick<
-  StoredSituation,
-  'children' | 'held' | 'areReportsWaiting' | 'isChecked' | 'isOutdated' | 'isTrading' | 'hasMargin' | 'nowMs'
-> {
+interface Row
+  extends
+    PositionInClose,
+    Pick<
+      StoredSituation,
+      | 'children'
+      | 'held'
+      | 'areReportsWaiting'
+      | 'isChecked'
+      | 'isOutdated'
+      | 'isTrading'
+      | 'hasMargin'
+      | 'nowMs'
+    > {
   readonly instrument: KnownIncrements | null;
-  readonly history: PositionHistory | null;
   readonly isClosing: boolean;
-  readonly profitRoom: string | null;
+  readonly unclaimed: string | null;
 }
 
 /**
@@ -143,14 +144,16 @@ export async function readSituation(
               where o.account_id = g.account_id and o.group_id = g.group_id) as "children",
              trim_scale(held - ${ANNOUNCED} - case when held > 0 and ($4::boolean or ${LACKS_FEES})
                                  then ${CLAIMED_BY_OLDER} else 0 end)::text as "held",
-             ${IS_CHECKED} as "isChecked", ${HISTORY_OF_CLOSE} as "history", ${CLOSING_SINCE} is not null as "isClosing", ${PROFIT_ROOM} as "profitRoom",
+             ${IS_CHECKED} as "isChecked", ${HISTORY_OF_CLOSE} as "history", ${CLOSING_SINCE} is not null as "isClosing",
+             awaited as "awaited", case when awaited is not null then ${UNCLAIMED} end as "unclaimed",
              (select margin_currency from trading_rules where account_id = g.account_id and symbol = '') is not null as "hasMargin",
              ${reportsWait('g.venue', 'now()')} as "areReportsWaiting",
              exists (select from ${REDEFINITIONS} r
                      where (r.account_id, r.symbol) = (g.account_id, g.symbol) and r.effective_at > g.accepted_at) as "isOutdated",
              $3::boolean and ${IS_TRADING} as "isTrading", ${millisecondsOf('clock_timestamp()')} as "nowMs",
              (select ${INCREMENTS} from instruments i where i.symbol = g.symbol) as "instrument"
-      from order_groups g, ${HELD} held where g.account_id = $1::text and g.group_id = $2::text`,
+      from order_groups g, ${HELD} held, lateral (select case when g.request ? 'takeProfit' then ${AWAITED} end as awaited offset 0) a
+      where g.account_id = $1::text and g.group_id = $2::text`,
     values: [
       request.accountId,
       request.groupId,
@@ -159,12 +162,13 @@ export async function readSituation(
     ],
   });
   assert(row !== undefined, 'groups are never deleted');
-  const { instrument, history, isClosing, ...facts } = row;
+  const { instrument, history, awaited, unclaimed, isClosing, ...facts } = row;
   const share = history === null ? undefined : sharePosition(history).get(request.groupId);
   const children = inSequence(row.children);
   return completed(queryable, isOutOfStep, {
     ...facts,
-    held: heldDuringClose(row.held, share),
+    held: row.held === null ? null : heldDuringClose(row.held, share),
+    profitRoom: awaited === null ? null : exitRooms(row)({ groupId: request.groupId, unclaimed }),
     wasToReturn: group.hasMadeRoom && !isClosing,
     request,
     children,

@@ -4,6 +4,7 @@ import { isTerminal } from '../order';
 import { isFinal, type Child } from '../order-groups/children';
 import { hasFailedCancels } from '../order-progress';
 import type { ClosedHolding, CloseStatus } from './close';
+import type { LargeExit } from './large-exits';
 import {
   findSellsInTheWay,
   namesOf,
@@ -32,13 +33,6 @@ export interface SeenOrder extends Pick<
 interface Holding extends ClosedHolding {
   /** What no order has closed yet of `quantity`. */
   readonly unsold: string;
-}
-
-/** An open exit of a bracket that has yet to make room. */
-interface LargeExit extends Pick<Child, 'clientOrderId' | 'role' | 'cancelRejections' | 'unansweredCancels'> {
-  readonly venue: string;
-  /** True if nothing of it may stay, and no cancel is on its way. */
-  readonly needsCancel: boolean;
 }
 
 export interface CloseSituation extends ClosingPosition {

@@ -44,8 +44,8 @@ export function needsKept(situation: Situation): boolean {
 }
 
 /** Corrects `Situation.held` after a purchase during a close, when the size of the position doesn't tell whose part is being sold. */
-export function heldDuringClose(held: string | null, share: Share | undefined): string | null {
-  if (held === null || share === undefined) return held;
+export function heldDuringClose(held: string, share: Share | undefined): string {
+  if (share === undefined) return held;
   return share.isTakenByClose ? share.kept : decimalText(largest(decimal(held), decimal(share.kept)));
 }
 
