@@ -7,7 +7,7 @@ import { waitFor } from './wait-for';
 export interface OperatorClient {
   readonly client: Client;
   /** Equals `temporal workflow reset --type FirstWorkflowTask`. */
-  readonly resetToFirstTask: (workflowId: string) => Promise<void>;
+  readonly resetToFirstTask: (workflowId: string, timeoutMs?: number) => Promise<void>;
   readonly close: () => Promise<void>;
 }
 
@@ -16,13 +16,14 @@ export async function temporalClient(address = serverAddress('TEMPORAL_ADDRESS')
   const client = new Client({ connection });
   return {
     client,
-    resetToFirstTask: async (workflowId) => {
+    resetToFirstTask: async (workflowId, timeoutMs) => {
       // A signal can start another run at any time.
       const { runId } = await client.workflow.getHandle(workflowId).describe();
-      const completed = await waitFor('the first workflow task', async () => {
+      const findFirstTask = async () => {
         const { events } = await client.workflow.getHandle(workflowId, runId).fetchHistory();
         return events?.find((event) => event.workflowTaskCompletedEventAttributes != null);
-      });
+      };
+      const completed = await waitFor('the first workflow task', findFirstTask, timeoutMs);
       await client.workflowService.resetWorkflowExecution({
         namespace: 'default',
         workflowExecution: { workflowId, runId },

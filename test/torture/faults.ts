@@ -29,6 +29,8 @@ const SECOND_KILL_AFTER_MS = 4_000;
 const WORKFLOWS_PER_FAULT = 3;
 const STOPS_PER_FAULT = 10;
 const RPC_TIMEOUT_MS = 20_000;
+/** A stopped workflow may never complete a task, and no call succeeds after the deadline. The next try takes newer ones. */
+const FIRST_TASK_TIMEOUT_MS = 5_000;
 /** A server may still be recovering from the fault before. */
 const RECOVERY_TIMEOUT_MS = 120_000;
 const GRPC_NOT_FOUND = 5;
@@ -81,7 +83,7 @@ export function faultsOf(arena: Arena): Faults {
       await sleep(ms);
       system.feed.setMode('ticks');
     },
-    'reset workflows': () => forEachWorkflow(arena, (id) => operator.resetToFirstTask(id)),
+    'reset workflows': () => forEachWorkflow(arena, (id) => operator.resetToFirstTask(id, FIRST_TASK_TIMEOUT_MS)),
     'repeat signals': () => forEachWorkflow(arena, (id) => repeatSignals(operator, id)),
     'stop workflows': () =>
       forEachWorkflow(
