@@ -146,6 +146,26 @@ describe('the stop goes last', () => {
     });
   });
 
+  test('a take profit shrinks again if a purchase leaves it less room', async () => {
+    const closing = await setup({ quantity: '120' });
+    await desk.trade('plain', 100);
+    await closing.send();
+    await desk.rest();
+    expect(await desk.submit({ ...BRACKET, groupId: 'h', entry: undefined, quantity: '50' })).toBe(201);
+    await desk.trade('more', 1);
+    expect([(await closing.finish()).status, desk.held]).toEqual(['DONE', 81]);
+  });
+
+  test('a take profit makes room only once for an announced fill', async () => {
+    const closing = await setup({ quantity: '70' });
+    await closing.send();
+    await desk.trade('more', 20);
+    await desk.fill('g:sl:1', 10, true);
+    await desk.end('g:sl:1');
+    await desk.rest();
+    expect(desk.resting('takeProfit')).toEqual({ 'g:tp:1': 30 });
+  });
+
   test('it waits for the cancel of another order, and an overdue one refuses the close', async () => {
     const closing = await setup({}, ONLY_STOP);
     await desk.order('offer', -10);

@@ -58,7 +58,7 @@ async function runRound(planning: Planning, key: CloseKey): Promise<void> {
   const isOverdue = await watchSales(connection, close, situation, plan);
   const hasAsked = await askVenue(connection, situation, plan);
   const reason = (await storeSales(planning, close, situation, plan)) ?? plan.reason;
-  if (hasEnded || reason !== close.reason || takesStops(situation, plan))
+  if (hasEnded || reason !== close.reason || needsPlans(situation, plan))
     await wakeBrackets(connection, close);
   await storeRound(
     connection,
@@ -77,6 +77,10 @@ function planRound({ verdictOf }: Planning, close: CloseRow, situation: StoredSi
 
 function takesStops(situation: StoredSituation, plan: ClosePlan): boolean {
   return plan.waitsAt.length < situation.waitsAt.length;
+}
+
+function needsPlans(situation: StoredSituation, plan: ClosePlan): boolean {
+  return takesStops(situation, plan) || situation.largeExits.some(({ needsPlan }) => needsPlan);
 }
 
 /** Returns true if it has stored a status request. */

@@ -115,14 +115,14 @@ const ENDED = `
 const OPEN_EXIT = `json_build_object(
   'clientOrderId', o.client_order_id, 'role', o.group_role, 'groupId', g.group_id, 'unclaimed', ${UNCLAIMED},
   'liveQuantity', trim_scale(live_quantity(o))::text, 'cancelRejections', o.cancel_rejections, 'unansweredCancels', o.unanswered_cancels,
-  'isLeaving', o.cancel_requested_at is not null or o.missing_quantity is not null)`;
+  'isLeaving', o.cancel_requested_at is not null or o.missing_quantity is not null, 'isResizing', o.requested_quantity is not null)`;
 
 const VENUE_EXITS = `
   select g.venue as "venue", g.exits as "exits", ${AWAITED} as "awaited", ${HISTORY_OF_CLOSE} as "history" from (
     select g.account_id, g.symbol, g.side, g.venue, json_agg(${OPEN_EXIT}) as exits
     from committed k, lateral (select * from orders where (account_id, client_order_id) = (c.account_id, k.client_order_id) offset 0) o,
     lateral (select * from order_groups where (account_id, group_id) = (o.account_id, o.group_id) offset 0) g
-    where k.is_open and k.is_exit group by g.account_id, g.symbol, g.side, g.venue) g`;
+    where k.is_open and k.is_exit and c.status = 'OPEN' and c.reason is null group by g.account_id, g.symbol, g.side, g.venue) g`;
 
 const HOLDINGS = `
   select h.*, trim_scale(unsold_quantity(c.whole_row, h.venue))::text as "unsold"

@@ -1,6 +1,7 @@
 import type { Queryable } from '../pool';
 import { HAS_EXITS, IS_LIVE } from './groups';
-import { ANNOUNCED, HELD, POSITION } from './situation';
+import { ANNOUNCED, HELD } from './held';
+import { POSITION } from './situation';
 import { takenByExits } from './unreserved';
 
 /**

@@ -14,7 +14,8 @@ import { isUnpaused } from '../task-failures';
 import { inTransaction } from '../transaction';
 import { HAS_ENDED, listCorrectedBrackets, RETURNS_FOR, SETTLE_MS, SETTLED } from './ended-brackets';
 import { IS_LIVE, listChildren } from './groups';
-import { HELD, LOT, POSITION, REDEFINITIONS } from './situation';
+import { HELD } from './held';
+import { LOT, POSITION, REDEFINITIONS } from './situation';
 
 /**
  * Checks that positions have their stops. It reads requests, orders, fills and positions, and nothing that a plan has worked out.

@@ -13,16 +13,11 @@ import { AWAITED, CLOSING_SINCE, HISTORY_OF_CLOSE, UNCLAIMED } from './exit-room
 import { cancellingSince, IS_OPEN } from '../orders/open-orders';
 import { ROUTE } from '../orders/orders';
 import { firstRow, type Queryable } from '../pool';
+import { ANNOUNCED, HELD } from './held';
 import { reportsWait } from '../orders/backlogs';
 import { IS_LIVE, type GroupRow } from './groups';
 import { isStopUnfunded } from './unfunded';
 import { findKept, IS_CHECKED, lockRoom } from './unreserved';
-
-/** What the account of a group `g` holds on its side at its venue, as SQL. Null while that is in doubt. */
-export const HELD = 'held_for_exits(g.account_id, g.symbol, g.side, g.venue)';
-
-/** The part of `HELD` that exits have sold, and whose fills are missing, as SQL. */
-export const ANNOUNCED = `(select coalesce(sum(quantity), 0) from announced_of_exits(g.account_id, g.symbol, g.side, g.venue))`;
 
 /** The columns of `order_groups` that name a position, as SQL. */
 export const POSITION = 'account_id, symbol, side, venue';

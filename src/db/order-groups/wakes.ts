@@ -18,7 +18,8 @@ import type { FailureKey } from '../task-failures';
 import { BLOCKED_VENUES } from '../orders/planned-commands';
 import { LISTED_BRACKETS, takeCorrections } from './ended-brackets';
 import { HAS_EXITS, IS_LIVE, IS_PLANNED } from './groups';
-import { ANNOUNCED, HELD, IS_TRADING, LOT, POSITION, REDEFINITIONS } from './situation';
+import { ANNOUNCED, HELD } from './held';
+import { IS_TRADING, LOT, POSITION, REDEFINITIONS } from './situation';
 import { unfundedStops } from './unfunded';
 import { HISTORY, IS_CHECKED, RELEASED, takenByExits } from './unreserved';
 
