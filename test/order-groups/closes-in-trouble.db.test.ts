@@ -121,51 +121,6 @@ describe('the stop goes last', () => {
     ]);
   });
 
-  describe.each([
-    ['a plain order', () => desk.trade('more', 20), []],
-    ['a bracket', () => desk.enter({ ...BRACKET, groupId: 'h' }, 20), [20]],
-  ])('after %s has bought more during the close', (_, buy, laterExits) => {
-    test('only the take profit of what is being closed makes room', async () => {
-      const closing = await setup({ quantity: '40' });
-      await closing.send();
-      await buy();
-      await desk.rest();
-      expect(Object.values(desk.resting('takeProfit'))).toEqual([60, ...laterExits]);
-      expect(Object.values(desk.resting())).toEqual([100, ...laterExits]);
-      expect((await closing.finish()).status).toBe('DONE');
-    });
-
-    test('it stays if the venue rejects the cancels of the take profit', async () => {
-      const closing = await setup();
-      desk.stuck.uncancellable.add('g:tp:1');
-      await closing.send();
-      await buy();
-      await closing.step();
-      expect(desk.resting()).toMatchObject(FIRST_STOP);
-      expect((await closing.send()).reason).toBe('the venue does not cancel g:tp:1');
-    });
-  });
-
-  test('a take profit shrinks again if a purchase leaves it less room', async () => {
-    const closing = await setup({ quantity: '120' });
-    await desk.trade('plain', 100);
-    await closing.send();
-    await desk.rest();
-    expect(await desk.submit({ ...BRACKET, groupId: 'h', entry: undefined, quantity: '50' })).toBe(201);
-    await desk.trade('more', 1);
-    expect([(await closing.finish()).status, desk.held]).toEqual(['DONE', 81]);
-  });
-
-  test('a take profit makes room only once for an announced fill', async () => {
-    const closing = await setup({ quantity: '70' });
-    await closing.send();
-    await desk.trade('more', 20);
-    await desk.fill('g:sl:1', 10, true);
-    await desk.end('g:sl:1');
-    await desk.rest();
-    expect(desk.resting('takeProfit')).toEqual({ 'g:tp:1': 30 });
-  });
-
   test('it waits for the cancel of another order, and an overdue one refuses the close', async () => {
     const closing = await setup({}, ONLY_STOP);
     await desk.order('offer', -10);

@@ -83,7 +83,8 @@ export function faultsOf(arena: Arena): Faults {
       await sleep(ms);
       system.feed.setMode('ticks');
     },
-    'reset workflows': () => forEachWorkflow(arena, (id) => operator.resetToFirstTask(id, FIRST_TASK_TIMEOUT_MS)),
+    'reset workflows': () =>
+      forEachWorkflow(arena, (id) => operator.resetToFirstTask(id, FIRST_TASK_TIMEOUT_MS)),
     'repeat signals': () => forEachWorkflow(arena, (id) => repeatSignals(operator, id)),
     'stop workflows': () =>
       forEachWorkflow(

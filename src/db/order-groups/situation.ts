@@ -103,20 +103,12 @@ export interface StoredSituation extends Situation {
   readonly hasMargin: boolean;
 }
 
-interface Row
-  extends
-    PositionInClose,
-    Pick<
-      StoredSituation,
-      | 'children'
-      | 'held'
-      | 'areReportsWaiting'
-      | 'isChecked'
-      | 'isOutdated'
-      | 'isTrading'
-      | 'hasMargin'
-      | 'nowMs'
-    > {
+interface Row extends Pick<
+  StoredSituation,
+  'children' | 'held' | 'areReportsWaiting' | 'isChecked' | 'isOutdated' | 'isTrading' | 'hasMargin' | 'nowMs'
+> {
+  readonly history: PositionInClose['history'];
+  readonly awaited: PositionInClose['awaited'];
   readonly instrument: KnownIncrements | null;
   readonly isClosing: boolean;
   readonly unclaimed: string | null;
@@ -158,11 +150,10 @@ export async function readSituation(
   });
   assert(row !== undefined, 'groups are never deleted');
   const { instrument, history, awaited, unclaimed, isClosing, ...facts } = row;
-  const share = history === null ? undefined : sharePosition(history).get(request.groupId);
   const children = inSequence(row.children);
   return completed(queryable, isOutOfStep, {
     ...facts,
-    held: row.held === null ? null : heldDuringClose(row.held, share),
+    held: heldBy(request.groupId, row.held, history),
     profitRoom: awaited === null ? null : exitRooms(row)({ groupId: request.groupId, unclaimed }),
     wasToReturn: group.hasMadeRoom && !isClosing,
     request,
@@ -176,6 +167,11 @@ export async function readSituation(
     isUnfunded: row.isChecked && (await readUnfunded(queryable, group)),
     answerTimeoutMs,
   });
+}
+
+function heldBy(groupId: string, held: Row['held'], history: Row['history']): Row['held'] {
+  if (held === null || history === null) return held;
+  return heldDuringClose(held, sharePosition(history).get(groupId));
 }
 
 /** The funds depend on all orders of the account. They are read for a new group, and when `wakeByFunds` has seen a change. */
