@@ -4,6 +4,7 @@ import { sharePosition, type PositionHistory } from '../../domain/order-groups/s
 import { exclusive, LOCKS } from '../locks';
 import { IS_SALE } from '../orders/close-link';
 import { firstRow, type Queryable } from '../pool';
+import { HELD } from './held';
 
 /** What a bracket has to know before its exits take a quantity that they had given up. */
 
@@ -52,7 +53,7 @@ export async function lockRoom(queryable: Queryable, key: GroupKey): Promise<str
   });
   const row = await firstRow<{ room: string | null }>(queryable, {
     text: `
-      select trim_scale(held_for_exits(g.account_id, g.symbol, g.side, g.venue) - ${takenByExits('o.group_id is distinct from g.group_id')}
+      select trim_scale(${HELD} - ${takenByExits('o.group_id is distinct from g.group_id')}
         + (select coalesce(sum(p.quantity), 0) from pending_exits(g.account_id) p where p.group_id = g.group_id))::text as "room"
       from order_groups g where ${GROUP}`,
     values,

@@ -17,8 +17,8 @@ export interface BracketInClose {
 }
 
 /**
- * Returns the room that a close leaves the exits of each bracket. It is the same before and after the reservation, so a take profit that
- * has made room needn't shrink again once the stop is gone.
+ * Returns a function that gives the largest quantity a bracket's exits may keep during a close.
+ * It counts `awaited` as reserved already, so the take profit reaches its final size before the stop changes.
  */
 export function exitRooms(position: PositionInClose): (bracket: BracketInClose) => string {
   const shares = sharesAfterClose(position);
