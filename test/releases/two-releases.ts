@@ -39,9 +39,8 @@ interface Placing {
   readonly choose?: (orders: readonly Order[]) => Promise<Order[]>;
 }
 
-const PLACING = { ORDER_API_WORKER: 'off', VENUE_ANSWER_TIMEOUT_MS: '8000' };
-/** The SDK begins another task after 80 % of this time. A slow booking has to end in the second task, and late in it. */
-const SHORT_TASKS = { WORKFLOW_TASK_TIMEOUT_MS: '1400' };
+/** A run keeps the time limit of its tasks, so that stays at the default, by which the later workers judge their load. */
+const PLACING = { ORDER_API_WORKER: 'off', VENUE_ANSWER_TIMEOUT_MS: '11000' };
 /** The tests' patient limits would keep a client from repeating its cancel as early as it does in production. */
 const DEFAULTS = { API_ANSWER_DEADLINE_MS: '5000', TEMPORAL_RPC_TIMEOUT_MS: '3000' };
 const ORDERS_AT_ONCE = 24;
@@ -116,7 +115,7 @@ export class TwoReleases {
   #startPlacing(checkout: string, isSlow: boolean): Promise<ServiceProcess[]> {
     const slowWorker = { TEKIL_TEST_CHECKOUT: checkout, DATABASE_POOL_SIZE: String(2 * ORDERS_AT_ONCE) };
     return Promise.all([
-      this.#start(checkout, 'order-api', isSlow ? { ...PLACING, ...SHORT_TASKS } : PLACING),
+      this.#start(checkout, 'order-api', PLACING),
       isSlow
         ? this.system.start('order-worker', slowWorker, 'test/support/slow-order-worker.ts')
         : this.#start(checkout, 'order-worker', {}),

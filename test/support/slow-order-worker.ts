@@ -9,11 +9,12 @@ import { waitFor } from './wait-for';
 
 /**
  * Runs the order-worker of the checkout TEKIL_TEST_CHECKOUT on slow servers. Kafka acknowledges a replacement only during the order's
- * next booking, and that booking outlives a short workflow task.
+ * next booking, and that booking outlives a workflow task.
  */
 
-/** Below the time limit of a local activity. */
-const BOOKING_MS = 1_750;
+/** The SDK begins another task after 80 % of the default time limit, 4 s. The booking has to end well after that. */
+const BOOKING_MS = 4_700;
+const LOCAL_TIMEOUT_MS = 6_000;
 /** Below the time limit of `sendToVenue`. */
 const ACKNOWLEDGEMENT_MS = 2_500;
 
@@ -21,9 +22,11 @@ const build = join(process.env['TEKIL_TEST_CHECKOUT']!, 'dist');
 
 // After 0.4.0, only a series of local activities can outlive a task. That takes 1,001 fills, so here a single one may.
 const folder = mkdtempSync(join(tmpdir(), 'tekil-slow-'));
-const code = readFileSync(join(build, 'workflow-bundle.js'), 'utf8');
+const code = readFileSync(join(build, 'workflow-bundle.js'), 'utf8')
+  .replace(/(?<=LOCAL_SHARE_OF_TASK = )[\d.]+/, '2')
+  .replace(/(?<=LOCAL_TIMEOUT_MS = )[\d_]+/, String(LOCAL_TIMEOUT_MS));
 process.env['WORKFLOW_BUNDLE_PATH'] = join(folder, 'bundle.js');
-writeFileSync(join(folder, 'bundle.js'), code.replace(/(?<=LOCAL_SHARE_OF_TASK = )[\d.]+/, '2'));
+writeFileSync(join(folder, 'bundle.js'), code);
 process.on('exit', () => {
   rmSync(folder, { recursive: true });
 });
