@@ -23,7 +23,7 @@ describe('a connection that the venue closes while its reports wait for the jour
     await waitFor('the next connection', () => connections() > 1);
     const { line: session } = tekil.adapter;
     expect(session.state).toMatchObject({ isUp: false, logons: 1 });
-    expect(tekil.log.join()).toContain('the FIX line is down');
+    expect(tekil.log.join()).toContain('"msg":"the FIX line is down"');
     await expect(session.checkReady()).rejects.toThrow('the FIX line is down');
 
     // Each try would read the order's history, and so delay the reports.

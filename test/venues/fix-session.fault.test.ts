@@ -190,7 +190,7 @@ describe('a session without a schedule', () => {
     const before = log.length;
     line.venue.cut();
     const warning = await waitFor('the warning', () =>
-      log.slice(before).find((text) => text.includes('line is down')),
+      log.slice(before).find((text) => text.includes('"msg":"the FIX line is down"')),
     );
     expect(warning).toMatch(/"level":40.*Disconnecting/);
   });
