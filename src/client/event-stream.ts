@@ -6,7 +6,7 @@ import { readAnswer } from './read-answer';
 export interface EventOptions {
   /** The `number` of the last event that was processed, or 0 for all events. If it is left out, only new events come. */
   readonly after?: number;
-  /** True: the events of all accounts. This needs the key of an operator or observer. */
+  /** True: the events of all accounts. This needs the key of an operator or observer, or a backend's key with `events`. */
   readonly allAccounts?: boolean;
   /** Ends the loop. */
   readonly signal?: AbortSignal;

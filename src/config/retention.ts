@@ -2,7 +2,7 @@ import { positiveInt } from './fields';
 
 /** Cleanup of dedup rows and idempotency keys, in order-worker. */
 export const retentionSettings = {
-  /** How long dedup rows are kept; at least retention.ms of the executions topic plus that of the dead-letter topic. */
+  /** How long dedup rows are kept; at least retention.ms plus segment.ms of the executions and dead-letter topics together. */
   DEDUP_WINDOW_DAYS: positiveInt.max(3_650).default(30),
   /** How long an idempotency key is kept after the last change of an order that has ended. */
   DEDUP_KEY_WINDOW_DAYS: positiveInt.max(3_650).default(30),
