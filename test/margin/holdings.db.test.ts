@@ -354,6 +354,19 @@ describe('rounds', () => {
     expect(await isTaken('round_at = now()')).toBe(true);
   });
 
+  test('end the claim of a closed holding, also if the venue never answers the next closing order', async () => {
+    const { account, desk } = await setup(TWO);
+    await market.hold({ EURUSD: '1.04' });
+    await desk.round();
+    expect(await desk.laterRound()).toEqual([WHOLE, `${GBP} sell 10000`]);
+    await account.report(EUR, 'FILL', { quantity: '200000', price: '1.04' });
+    expect([await isTaken('round_at = now()'), await isTaken(LONG_AGO)]).toEqual([false, true]);
+    await desk.round();
+    expect(await desk.claims()).toEqual(['GBPUSD sell']);
+    expect(await desk.obstacle()).toBe(`the venue has not finished ${GBP}`);
+    expect(await isTaken(LONG_AGO)).toBe(false);
+  });
+
   test('are not put off by a time in the future, and are left to a process of 0.6.0 while that judges', async () => {
     await setup();
     await market.hold({ EURUSD: '1.04' });
