@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Query } from 'pg';
 import { bookSet } from '../../src/db/executions/apply-executions';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
@@ -12,6 +13,8 @@ import { waitFor } from '../support/wait-for';
 
 /** Half of the test's pool. */
 const CONNECTIONS = 8;
+/** A set on an overloaded machine. On a quick one, a position would count as blocked by then. */
+const SLOW_SET_MS = 1_800;
 
 let database: TestDatabase;
 beforeAll(async () => {
@@ -149,6 +152,18 @@ describe('bookings that wait for the same position', () => {
     });
     expect(await first).toEqual(['applied']);
     for (const fill of fills.slice(2)) expect(await apply(fill)).toEqual(['applied']);
+    await expectBooked(fills);
+  });
+
+  test('do not fail behind the set of another process if their own sets are as slow', async () => {
+    const { fills, expectBooked } = await setup(5);
+    const beforeCommit = jest.fn(() => sleep(SLOW_SET_MS));
+    const [own, other] = [1, 2].map(() => new BookingQueue(database.pool, { beforeCommit }));
+    await own!.apply(commandOf(fills[0]!));
+    const ahead = other!.apply(commandOf(fills[1]!));
+    await waitFor('the other to hold the position', () => beforeCommit.mock.calls.length === 2);
+    beforeCommit.mockResolvedValue();
+    await Promise.all([ahead, ...fills.slice(2).map((fill) => own!.apply(commandOf(fill)))]);
     await expectBooked(fills);
   });
 

@@ -1,6 +1,6 @@
 import type { ApplyExecutionsCommand } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
-import { nextSetLength } from '../../domain/booking-sets';
+import { blockedAfterMs, nextSetLength } from '../../domain/booking-sets';
 import { isExecution } from '../../domain/execution';
 import { createLimiter, type Limiter } from '../../platform/limiter';
 import { isLockTimeout } from '../errors';
@@ -11,8 +11,8 @@ import type { ApplyExecutionsOutcome } from './order-effect';
 
 /** The share of a pool's connections that bookings may use. The others are left for orders and halts. */
 const SHARE_OF_POOL = 0.5;
-/** A position is blocked if a set waits this long for a lock. The set of another process holds one for far less. */
-const BLOCKED_AFTER_MS = 1_000;
+/** The number of committed sets that `blockedAfterMs` looks at. */
+const RECENT_SETS = 10;
 
 interface Booking {
   readonly command: ApplyExecutionsCommand;
@@ -46,6 +46,7 @@ export class BookingQueue {
   readonly #connections: number;
   readonly #inTurn: Limiter;
   readonly #accounts = new Map<string, BusyAccount>();
+  #recentSetsMs: readonly number[] = [];
 
   constructor(pool: Pool, hooks?: TransactionHooks) {
     this.#pool = pool;
@@ -88,8 +89,8 @@ export class BookingQueue {
     const [first, ...others] = set;
     if (first === undefined) return;
     try {
-      const options = { ...this.#hooks, lockTimeoutMs: BLOCKED_AFTER_MS };
-      const outcomes = await bookSet(this.#pool, commandsOf(set), options);
+      const options = { ...this.#hooks, lockTimeoutMs: blockedAfterMs(this.#recentSetsMs) };
+      const outcomes = await this.#timed(() => bookSet(this.#pool, commandsOf(set), options));
       for (const [index, outcome] of outcomes.entries()) set[index]?.resolve(outcome);
     } catch (error) {
       if (isLockTimeout(error)) {
@@ -113,8 +114,15 @@ export class BookingQueue {
   ): Promise<void> {
     position.blockedBy = error;
     for (const other of position.waiting.splice(0)) other.reject(error);
-    await bookExecutions(this.#pool, command, this.#hooks).then(resolve, reject);
+    await this.#timed(() => bookExecutions(this.#pool, command, this.#hooks)).then(resolve, reject);
     position.blockedBy = undefined;
+  }
+
+  async #timed<T>(book: () => Promise<T>): Promise<T> {
+    const begunAtMs = performance.now();
+    const result = await book();
+    this.#recentSetsMs = [...this.#recentSetsMs, performance.now() - begunAtMs].slice(-RECENT_SETS);
+    return result;
   }
 }
 
