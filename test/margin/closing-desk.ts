@@ -13,6 +13,7 @@ import { INSTRUMENTS, Market, type MarginAccount } from './market';
 export const EUR = 'close-out:EURUSD:1';
 export const GBP = 'close-out:GBPUSD:1';
 export const WHOLE = `${EUR} sell 200000`;
+export const TWO = { EURUSD: '200000', GBPUSD: '10000' };
 export const limit = (limitPrice: string) => ({ type: 'limit', limitPrice }) as const;
 
 /** A market in which GBPUSD is like EURUSD: it is at 1.1, and takes stops. */
@@ -21,6 +22,17 @@ export async function openTwinMarket(pool: Pool): Promise<Market> {
   await importInstruments(pool, [{ ...INSTRUMENTS[1]!, stopOrders: 'stop' }], TESTER);
   await market.hold({ GBPUSD: '1.1' });
   return market;
+}
+
+/** An account that holds these quantities at 1.1. */
+export async function openDesk(
+  market: Market,
+  held: Record<string, string> = { EURUSD: '200000' },
+  deposit = '10000',
+) {
+  const account = await market.account(deposit);
+  for (const [symbol, quantity] of Object.entries(held)) await account.trade(symbol, quantity, '1.1');
+  return { account, desk: new ClosingDesk(market, account) };
 }
 
 /** Drives the close-out of one account. Its steps stay recent until the test lets their time pass. */

@@ -5,7 +5,7 @@ import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { TESTER } from '../support/author';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
-import { ClosingDesk, EUR, GBP, limit, openTwinMarket, WHOLE } from './closing-desk';
+import { EUR, GBP, limit, openDesk, openTwinMarket, TWO, WHOLE } from './closing-desk';
 import { INSTRUMENTS, SAMPLING, type Market } from './market';
 
 let database: TestDatabase;
@@ -18,14 +18,8 @@ beforeEach(async () => {
 });
 afterAll(() => database.drop());
 
-/** An account that holds these quantities at 1.1. */
-async function setup(held: Record<string, string> = { EURUSD: '200000' }, deposit = '10000') {
-  const account = await market.account(deposit);
-  for (const [symbol, quantity] of Object.entries(held)) await account.trade(symbol, quantity, '1.1');
-  return { account, desk: new ClosingDesk(market, account) };
-}
+const setup = (held?: Record<string, string>, deposit?: string) => openDesk(market, held, deposit);
 
-const TWO = { EURUSD: '200000', GBPUSD: '10000' };
 const ENTRY = { ...limit('1.1'), timeInForce: 'gtc' } as const;
 
 describe('a close-out is not due', () => {

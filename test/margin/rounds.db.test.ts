@@ -1,6 +1,6 @@
 import { takeDueCloseOuts } from '../../src/db/margin/rounds';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
-import { ClosingDesk, EUR, GBP, openTwinMarket, WHOLE } from './closing-desk';
+import { EUR, GBP, openDesk, openTwinMarket, TWO, WHOLE } from './closing-desk';
 
 let database: TestDatabase;
 beforeAll(async () => {
@@ -8,14 +8,9 @@ beforeAll(async () => {
 });
 afterAll(() => database.drop());
 
-const TWO = { EURUSD: '200000', GBPUSD: '10000' };
-
-/** A new market, with an account that holds these quantities at 1.1. */
-async function setup(held: Record<string, string> = { EURUSD: '200000' }) {
+async function setup(held?: Record<string, string>) {
   const market = await openTwinMarket(database.pool);
-  const account = await market.account('10000');
-  for (const [symbol, quantity] of Object.entries(held)) await account.trade(symbol, quantity, '1.1');
-  return { market, account, desk: new ClosingDesk(market, account) };
+  return { market, ...(await openDesk(market, held)) };
 }
 
 describe('rounds', () => {
