@@ -1,6 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { node } from '../../src/dev/programs/node';
+import { provide } from '../../src/dev/programs/program';
 import type { Lifecycle } from '../../src/platform/lifecycle';
 import { SimulatedFeed } from '../../src/venues/simulated/simulated-feed';
 import { freeTestPort } from '../support/ports';
@@ -39,7 +41,7 @@ interface InstallationOptions {
   readonly log: RunLog;
 }
 
-/** One of the two processes of a kind. */
+/** One of the two processes of a kind. It runs on the Node.js of `npm start` and the image. */
 export class Instance {
   /** The folder of the version that the next start runs. */
   root: string;
@@ -59,6 +61,7 @@ export class Instance {
       this.#logFile = join(folder, `${name}.${(starts += 1)}.log`);
       const started = await startProgram({
         ...rest,
+        command: await provide(node),
         args: args.map((file) => join(this.root, file)),
         logFile: this.#logFile,
       });
