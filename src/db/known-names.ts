@@ -139,6 +139,7 @@ export async function findUnknownAccounts(
   accountIds: readonly string[],
 ): Promise<Set<string>> {
   const rows = await allRows<{ id: string }>(queryable, {
+    name: 'find-unknown-accounts',
     text: `
       select id as "id" from unnest($1::text[]) as given (id)
       where case when ${isAccount('given.id')} then false

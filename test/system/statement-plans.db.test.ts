@@ -10,11 +10,14 @@ import { applyAcknowledgements } from '../../src/db/executions/acknowledgements'
 import { recordHeartbeat } from '../../src/db/executions/booking-heartbeats';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';
+import { findCopiedMovements } from '../../src/db/executions/copies';
+import { bookMovements } from '../../src/db/executions/movements';
 import { findAccountSnapshot } from '../../src/db/margin/account-snapshot';
 import { findMargin, findOrderCost } from '../../src/db/margin/accounts';
 import { checkAftermath } from '../../src/db/margin/aftermath';
 import { findCloseOutPrice } from '../../src/db/margin/close-out-price';
 import { postEntries } from '../../src/db/money/entries';
+import { numberMoneyEntries } from '../../src/db/money/money-events';
 import { createApiKey, findClient, findKeyHolder } from '../../src/db/operators/api-keys';
 import { findSession } from '../../src/db/operators/console-sessions';
 import { storeCheckAnswers } from '../../src/db/order-checks/answers';
@@ -29,12 +32,15 @@ import {
   forgetSettledCommands,
   takeHandOvers,
 } from '../../src/db/order-groups/hand-overs';
+import { checkProtection } from '../../src/db/order-groups/protection';
 import { isStopUnfunded } from '../../src/db/order-groups/unfunded';
 import {
   forgetShownChanges,
   listTrailingSymbols,
   takeDueGroups,
   takeUnshownGroups,
+  wakeByCorrections,
+  wakeByFunds,
   wakeByPositions,
 } from '../../src/db/order-groups/wakes';
 import {
@@ -65,6 +71,7 @@ import { fixedPoint } from '../../src/domain/decimal';
 import { silentLogger } from '../../src/platform/logger';
 import { packageRoot } from '../../src/platform/package-root';
 import { Market } from '../margin/market';
+import { aFee } from '../money/movements';
 import {
   anAcceptedOrder,
   anExecutionOf,
@@ -99,15 +106,21 @@ const READ_WHOLE = / on (venues|venue_sources|venue_checks|booking_heartbeats)(_
 /** What the statements of background tasks read whole on purpose: open work, small tables, or the last entry of an index. */
 const SWEPT: Readonly<Record<string, RegExp>> = {
   'count-unfinished-repairs': / on order_repairs(_unfinished_idx)?$/,
+  'find-copied-movements': /^Index Only Scan on movements$/,
   'find-publication-state': /^Index Scan on order_events$| on recoveries$/,
+  'find-unknown-accounts': / on lost_actions$/,
   'find-unsettled-close': /^Index Only Scan on position_closes$| on position_closes_unsettled$/,
   'list-aftermath-changes': /^Index Scan on close_out_watches$/,
   'list-early-cancels': / on early_cancels(_pkey)?$/,
+  'list-spare-positions': / on (order_groups_live|open_brackets)$/,
   'list-trailing-symbols': / on order_groups_live$/,
   'list-valued-symbols':
     / on (instrument\w+|commission_schedules|plan_commissions)$|^Index.* on (balances|trading_rules)$/,
+  'number-money-entries': /^Index Only Scan on money_entries$| on money_entries_unnumbered$/,
+  'read-protected-positions': / on (open_brackets|position_adjustments_splits|adjustments)$/,
   'record-heartbeat': / on waiting_executions$/,
   'take-due-close-outs': / on (margin_levels_\w+|close_out_claims(_pkey)?)$/,
+  'wake-by-funds': / on (order_groups_live|group_wakes)$/,
   'wake-by-positions':
     /^Index Only Scan on orders$| on (order_groups_live|position_closes_unsettled|position_adjustments_splits|adjustments|instrument_terms)$/,
 };
@@ -156,6 +169,9 @@ describe('no statement of a hot path scans a table:', () => {
     await claimTurn(pool, 'protection', 1);
     await findPublicationState(pool);
     await wakeByPositions(pool);
+    await checkProtection(pool, 1);
+    await wakeByCorrections(pool);
+    await wakeByFunds(pool);
     await checkAftermath(pool, 1);
     await listTrailingSymbols(pool);
     await repeatEarlyCancels(pool);
@@ -223,6 +239,10 @@ describe('no statement of a hot path scans a table:', () => {
         { accountId: 'a', currency: 'USD', amount: '1', kind: 'FILL', reference: 'E1' },
       ]),
     );
+    const movement = aFee(order.request.accountId);
+    await inTransaction(pool, (connection) => bookMovements(connection, [movement]));
+    await findCopiedMovements(pool, [movement]);
+    await numberMoneyEntries(pool);
     await findMargin(pool, order.request.accountId);
     await findOrderCost(pool, { accountId: 'a', symbol: 'EURUSD', side: 'buy', quantity: '1' });
     for (const assumed of [{ prices: {} }, { prices: {}, changes: new Map() }])

@@ -35,6 +35,7 @@ export async function findCopiedMovements(
 ): Promise<CopiedMovement[]> {
   if (movements.length === 0) return [];
   return allRows<CopiedMovement>(queryable, {
+    name: 'find-copied-movements',
     text: `
       with recursive sources (source) as (
         select min(source) from movements

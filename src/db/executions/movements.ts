@@ -127,6 +127,7 @@ async function findVersions(
 ): Promise<MovementVersion[]> {
   const columns = ['accountId', 'source', 'kind', 'movementId', 'executionId'] as const;
   const rows = await allRows<{ version: MovementVersion }>(queryable, {
+    name: 'find-movement-versions',
     text: `
       with given as (
         select distinct * from unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[])

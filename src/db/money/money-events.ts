@@ -37,7 +37,7 @@ async function numberBatch(connection: Queryable): Promise<number> {
   // A statement of its own, so that the next one sees the numbers of the previous turn.
   const turn = await firstRow(connection, { text: `select where ${takesTurn(TURNS.moneyNumbers)}` });
   if (turn === undefined) return 0;
-  const { rowCount } = await connection.query({ text: NUMBER_BATCH });
+  const { rowCount } = await connection.query({ name: 'number-money-entries', text: NUMBER_BATCH });
   return rowCount ?? 0;
 }
 

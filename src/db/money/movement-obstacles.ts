@@ -36,6 +36,7 @@ function findFacts(
 ): Promise<{ isAhead: boolean; chargedBy: string | null }[]> {
   const columns = ['accountId', 'source', 'currency', 'symbol', 'executionId', 'occurredAt'] as const;
   return allRows(queryable, {
+    name: 'find-movement-facts',
     text: `
       select m.occurred_at > now() + interval '${MAX_DAYS_AHEAD} days' as "isAhead", (
                select a.id from instrument_terms t

@@ -201,6 +201,7 @@ interface Reading {
 /** Reads everything in one snapshot. */
 async function readPositions(connection: PoolClient, settleMs: number): Promise<Reading> {
   const row = await firstRow<Reading>(connection, {
+    name: 'read-protected-positions',
     text: `
       with brackets as materialized (${BRACKETS}), positions as materialized (${POSITIONS})
       select (select coalesce(json_agg(p), '[]') from (${UNCOVERED}) p) as "positions",

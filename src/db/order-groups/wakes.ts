@@ -250,6 +250,7 @@ interface SparePosition extends FailureKey {
 /** Lists the positions that are larger than their brackets claim, with the brackets that have released something. */
 function listSparePositions(queryable: Queryable): Promise<SparePosition[]> {
   return allRows<SparePosition>(queryable, {
+    name: 'list-spare-positions',
     text: `
       with positions as materialized (
         select ${POSITION}, sum(claimed_quantity) as claimed, array_agg(group_id) filter (where ${RELEASED} <> '0') as shrunk
@@ -283,6 +284,7 @@ async function findFreeRoom(queryable: Queryable, key: GroupKey): Promise<string
 /** Wakes the brackets whose account can no longer pay for their stop, or can do so again. */
 export async function wakeByFunds(queryable: Queryable): Promise<void> {
   await queryable.query({
+    name: 'wake-by-funds',
     text: wakingOnce(
       'position',
       `
