@@ -58,8 +58,8 @@ export const REFRESH_PLANS = `
     end if;
   end $$`;
 
-/** `REFRESH_PLANS` reads the size of each table, so it waits until the whole database has got this many rows. */
-const ROWS_BETWEEN_REFRESHES = FEW_ROWS / 5;
+/** `REFRESH_PLANS` reads the size of each table, so it waits until the whole database has got the rows that would double an empty one. */
+const ROWS_BETWEEN_REFRESHES = FEW_ROWS;
 
 const CHECK_CONNECTION = {
   name: 'check-connection',
