@@ -5,12 +5,6 @@ const MAX_BOOKINGS = 50;
 /** Maximum number of executions in a set of several bookings. */
 const MAX_EXECUTIONS = 500;
 
-/** The sets of this many other processes may be ahead in the queue for a lock. */
-const SETS_AHEAD = 4;
-const MIN_LOCK_WAIT_MS = 1_000;
-/** Below the default time limit of a statement, so that the error names the lock. */
-const MAX_LOCK_WAIT_MS = 4_000;
-
 /** Executions of one order. */
 interface Booking {
   readonly clientOrderId: string;
@@ -50,16 +44,6 @@ export function nextSetLength(waiting: readonly Booking[]): number {
     for (const identity of own) identities.add(identity);
   }
   return candidates.length;
-}
-
-/**
- * Returns how long a set may wait for a lock before its position counts as blocked. If this process's sets are slow, so are those of
- * the others. Failing the bookings behind them would add retries to a machine that is already overloaded.
- * @param recentSetsMs the durations of the last sets that were committed
- */
-export function blockedAfterMs(recentSetsMs: readonly number[]): number {
-  const expectedMs = Math.ceil(SETS_AHEAD * Math.max(0, ...recentSetsMs));
-  return Math.min(MAX_LOCK_WAIT_MS, Math.max(MIN_LOCK_WAIT_MS, expectedMs));
 }
 
 /**

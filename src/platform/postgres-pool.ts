@@ -26,6 +26,8 @@ export interface PoolOptions {
 const KEPT_CONNECTIONS = 4;
 const IDLE_MS = 10_000;
 export const CONNECTION_CHECK_INTERVAL_MS = 4_000;
+/** The client waits longer than the server's own timeout, which has the better error message. Needed if the server stops answering. */
+const ANSWER_MARGIN_MS = 1_000;
 
 /**
  * SQL that lets PostgreSQL plan each named statement once, with indexes. By default, it plans one with an array parameter at every
@@ -76,8 +78,7 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
     min: options.checkIntervalMs === undefined ? 0 : (options.kept ?? KEPT_CONNECTIONS),
     idleTimeoutMillis: options.idleMs ?? IDLE_MS,
     connectionTimeoutMillis: options.connectTimeoutMs,
-    // Longer than the server's own timeout, which has the better error message. Needed if the server stops answering.
-    query_timeout: options.statementTimeoutMs + 1_000,
+    query_timeout: options.statementTimeoutMs + ANSWER_MARGIN_MS,
     application_name: options.applicationName,
     keepAlive: true,
     // A statement is sent without waiting for the answers to earlier ones, so several can share a round trip.
@@ -107,6 +108,10 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
     checkConnections(pool, options.checkIntervalMs, logger);
   }
   return pool;
+}
+
+export function statementTimeoutOf(pool: Pool): number {
+  return (pool.options.query_timeout ?? Infinity) - ANSWER_MARGIN_MS;
 }
 
 /** Changes a pool's `idleMs`, for each connection from its next use on. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Query } from 'pg';
+import { Client, Query } from 'pg';
 import { bookSet } from '../../src/db/executions/apply-executions';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import { setSchedule } from '../../src/db/money/commission-schedules';
@@ -13,8 +13,8 @@ import { waitFor } from '../support/wait-for';
 
 /** Half of the test's pool. */
 const CONNECTIONS = 8;
-/** A set on an overloaded machine. On a quick one, a position would count as blocked by then. */
-const SLOW_SET_MS = 1_800;
+/** A set on an overloaded machine. */
+const SLOW_SET_MS = 600;
 
 let database: TestDatabase;
 beforeAll(async () => {
@@ -155,16 +155,25 @@ describe('bookings that wait for the same position', () => {
     await expectBooked(fills);
   });
 
-  test('do not fail behind the set of another process if their own sets are as slow', async () => {
-    const { fills, expectBooked } = await setup(5);
-    const beforeCommit = jest.fn(() => sleep(SLOW_SET_MS));
-    const [own, other] = [1, 2].map(() => new BookingQueue(database.pool, { beforeCommit }));
-    await own!.apply(commandOf(fills[0]!));
-    const ahead = other!.apply(commandOf(fills[1]!));
-    await waitFor('the other to hold the position', () => beforeCommit.mock.calls.length === 2);
-    beforeCommit.mockResolvedValue();
-    await Promise.all([ahead, ...fills.slice(2).map((fill) => own!.apply(commandOf(fill)))]);
-    await expectBooked(fills);
+  test('get more time for a lock after slow sets, and a long one still counts as blocked', async () => {
+    const { pool } = database;
+    const { account, fills, expectBooked } = await setup(5);
+    const queue = new BookingQueue(pool, { beforeCommit: () => sleep(SLOW_SET_MS) });
+    const query = jest.spyOn(Client.prototype, 'query');
+    for (const fill of fills.slice(0, 3)) await queue.apply(commandOf(fill));
+    const { first } = await inTransaction(pool, async (connection) => {
+      await connection.query('select from positions where account_id = $1 for update', [account.accountId]);
+      const begun = queue.apply(commandOf(fills[3]!));
+      await expect(queue.apply(commandOf(fills[4]!))).rejects.toThrow('lock timeout');
+      return { first: begun };
+    });
+    const limits = query.mock.calls.flatMap(
+      ([text]) => /local lock_timeout = (\d+)/.exec(JSON.stringify(text))?.[1] ?? [],
+    );
+    query.mockRestore();
+    expect(limits).toEqual(['1000', '1000', '1000', '2300']);
+    await first;
+    await expectBooked(fills.slice(0, 4));
   });
 
   test('do not begin once their time is over, and every retry runs', async () => {

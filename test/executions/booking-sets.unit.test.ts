@@ -1,4 +1,4 @@
-import { blockedAfterMs, nextSetLength } from '../../src/domain/booking-sets';
+import { nextSetLength } from '../../src/domain/booking-sets';
 import type { Execution } from '../../src/domain/execution';
 import { anExecutionOf, anOrderCommand } from '../support/orders';
 
@@ -22,13 +22,4 @@ test.each([
   ['has at most 50 orders', Array.from({ length: 51 }, (_, index) => aBooking(String(index))), 50],
 ])('a set of bookings %s', (_, waiting, length) => {
   expect(nextSetLength(waiting)).toBe(length);
-});
-
-test.each([
-  [[], 1_000],
-  [[5, 250, 20], 1_000],
-  [[5, 600.1, 20], 2_401],
-  [[30_000], 4_000],
-])('after sets of %j ms, a position is blocked after %i ms', (recentSetsMs, expected) => {
-  expect(blockedAfterMs(recentSetsMs)).toBe(expected);
 });

@@ -1,8 +1,10 @@
 import type { ApplyExecutionsCommand } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
-import { blockedAfterMs, nextSetLength } from '../../domain/booking-sets';
+import { blockedAfterMs, RECENT_SETS, type CommittedSet } from '../../domain/blocked-position';
+import { nextSetLength } from '../../domain/booking-sets';
 import { isExecution } from '../../domain/execution';
 import { createLimiter, type Limiter } from '../../platform/limiter';
+import { statementTimeoutOf } from '../../platform/postgres-pool';
 import { isLockTimeout } from '../errors';
 import type { Pool } from '../pool';
 import type { TransactionHooks } from '../transaction';
@@ -11,8 +13,6 @@ import type { ApplyExecutionsOutcome } from './order-effect';
 
 /** The share of a pool's connections that bookings may use. The others are left for orders and halts. */
 const SHARE_OF_POOL = 0.5;
-/** The number of committed sets that `blockedAfterMs` looks at. */
-const RECENT_SETS = 10;
 
 interface Booking {
   readonly command: ApplyExecutionsCommand;
@@ -46,7 +46,7 @@ export class BookingQueue {
   readonly #connections: number;
   readonly #inTurn: Limiter;
   readonly #accounts = new Map<string, BusyAccount>();
-  #recentSetsMs: readonly number[] = [];
+  #recentSets: readonly CommittedSet[] = [];
 
   constructor(pool: Pool, hooks?: TransactionHooks) {
     this.#pool = pool;
@@ -89,7 +89,12 @@ export class BookingQueue {
     const [first, ...others] = set;
     if (first === undefined) return;
     try {
-      const options = { ...this.#hooks, lockTimeoutMs: blockedAfterMs(this.#recentSetsMs) };
+      const lockTimeoutMs = blockedAfterMs(
+        this.#recentSets,
+        performance.now(),
+        statementTimeoutOf(this.#pool),
+      );
+      const options = { ...this.#hooks, lockTimeoutMs };
       const outcomes = await this.#timed(() => bookSet(this.#pool, commandsOf(set), options));
       for (const [index, outcome] of outcomes.entries()) set[index]?.resolve(outcome);
     } catch (error) {
@@ -121,7 +126,10 @@ export class BookingQueue {
   async #timed<T>(book: () => Promise<T>): Promise<T> {
     const begunAtMs = performance.now();
     const result = await book();
-    this.#recentSetsMs = [...this.#recentSetsMs, performance.now() - begunAtMs].slice(-RECENT_SETS);
+    const endedAtMs = performance.now();
+    this.#recentSets = [...this.#recentSets, { endedAtMs, tookMs: endedAtMs - begunAtMs }].slice(
+      -RECENT_SETS,
+    );
     return result;
   }
 }
