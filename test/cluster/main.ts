@@ -145,15 +145,21 @@ function countStatuses(rows: Verdict['evidence']['orders']): string {
   return counts.join(', ');
 }
 
+/** Returns the bounds that a step has missed. */
+function faultsOf({ name, failoverMs, pauseMs, delays }: Measurement): string[] {
+  return [
+    ...(pauseMs - failoverMs > MAX_PAUSE_MS
+      ? [`orders fill within ${seconds(MAX_PAUSE_MS)} after the failover: ${name}`]
+      : []),
+    ...(delays === undefined ? [] : judgeDelays(delays).map((fault) => `${fault} (${name})`)),
+  ];
+}
+
 /** Prints the result. Returns true if all promises were kept. */
 function report(measurements: readonly Measurement[], { evidence, ledger, violations }: Verdict): boolean {
   printTable(measurements);
-  const slow = measurements.filter(({ pauseMs, failoverMs }) => pauseMs - failoverMs > MAX_PAUSE_MS);
   const faults = [
-    ...slow.map(({ name }) => `orders fill within ${seconds(MAX_PAUSE_MS)} after the failover: ${name}`),
-    ...measurements.flatMap(({ name, delays }) =>
-      delays === undefined ? [] : judgeDelays(delays).map((fault) => `${fault} (${name})`),
-    ),
+    ...measurements.flatMap(faultsOf),
     ...violations.map(({ rule, order = '', detail }) => `${rule}: ${order} ${detail}`),
   ];
   for (const fault of faults.slice(0, SHOWN_VIOLATIONS)) console.log(`✗ ${fault}`);
@@ -197,6 +203,7 @@ async function drill(lifecycle: Lifecycle): Promise<boolean> {
     const measured = await measure(name, installation, traffic, log);
     measurements.push(measured);
     console.log(`${name}: orders fill promptly after ${seconds(measured.pauseMs)}`);
+    for (const fault of faultsOf(measured)) console.log(`✗ ${fault}`);
     verdict = await judge(installation, traffic.requests);
   }
   const { evidence, ledger, violations } = verdict;
