@@ -14,6 +14,8 @@ const EXPECTED_SDK = '1.28.0';
 /** On a large machine, V8 would give new objects of the workflow thread up to 192 MiB. */
 const THREAD_LIMITS = { maxYoungGenerationSizeMb: 24 };
 
+const { Worker: Thread } = threads;
+
 /** Creates a worker. If the lean sandbox doesn't fit the installed SDK or Node.js, it warns and uses the standard one. */
 export function createWorker(options: WorkerOptions, sandbox?: WorkflowSandbox): Promise<Worker> {
   return inSandbox(sandbox, () => Worker.create(options));
@@ -52,15 +54,12 @@ export function unexpectedInternals(): string | undefined {
 
 /** Makes each workflow thread that `create` starts load lean-sandbox.ts first. The SDK has no option for that. */
 async function withLeanThreads<T>(create: () => Promise<T>): Promise<T> {
-  const { Worker: Thread } = threads;
   const sandbox = join(packageRoot(), 'dist', 'src', 'temporal', 'lean-sandbox.js');
   threads.Worker = class extends Thread {
     constructor(file: string | URL, threadOptions: threads.WorkerOptions = {}) {
-      super(file, {
-        ...threadOptions,
-        execArgv: [...process.execArgv, '--require', sandbox],
-        resourceLimits: THREAD_LIMITS,
-      });
+      // `--require` would mean passing on the process's own flags, and a thread refuses those of V8.
+      const code = `require(${JSON.stringify(sandbox)}); require(${JSON.stringify(file)});`;
+      super(code, { ...threadOptions, eval: true, resourceLimits: THREAD_LIMITS });
     }
   };
   try {

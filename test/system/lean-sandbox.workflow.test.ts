@@ -1,5 +1,7 @@
+import { execFile } from 'node:child_process';
 import { Worker as Thread } from 'node:worker_threads';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { Runtime } from '@temporalio/worker';
 import { globalHandlers } from '@temporalio/worker/lib/workflow/vm-shared';
 import { packageRoot } from '../../src/platform/package-root';
@@ -40,6 +42,17 @@ describe('the thread that runs workflow code', () => {
     Object.assign(globalHandlers, { setPromiseHook: undefined });
     const run = await runOrder().finally(() => Reflect.deleteProperty(globalHandlers, 'setPromiseHook'));
     expect(run).toEqual({ isLean: false, reasons: ['the SDK has no setPromiseHook'] });
+  });
+
+  test('starts in a process that has flags of V8', async () => {
+    const code = `
+      const { Worker } = require('@temporalio/worker');
+      const workflowBundle = { codePath: 'dist/workflow-bundle.js' };
+      const replay = () => Worker.runReplayHistories({ workflowBundle, debugMode: false }, []).next();
+      require('./dist/src/temporal/workflow-thread.js').inSandbox('lean', replay).then(console.log);`;
+    const args = ['--max-old-space-size=512', '--eval', code];
+    const options = { cwd: packageRoot(), timeout: 120_000 };
+    expect((await promisify(execFile)(process.execPath, args, options)).stdout).toContain('done: true');
   });
 
   test('expects no other version of the SDK', () => {
