@@ -1,6 +1,12 @@
 import { EventEmitter } from 'node:events';
 import { coresdk } from '@temporalio/proto';
-import { ReplayError, Runtime, Worker, type ReplayWorkerOptions } from '@temporalio/worker';
+import {
+  ReplayError,
+  Runtime,
+  Worker,
+  type ReplayResult,
+  type ReplayWorkerOptions,
+} from '@temporalio/worker';
 import type { HistoryEvent, RunId } from './run-history';
 import { inSandbox, type WorkflowSandbox } from './workflow-thread';
 
@@ -46,20 +52,32 @@ export interface RecordedRun extends RunId {
   readonly events: readonly HistoryEvent[];
 }
 
-/** Replays histories in a thread of its own, without a server and without activities. Returns the runs that fail. */
+/** Replays histories in a thread of its own, without a server and without activities. Returns one result for each. */
+export function replayHistories(
+  options: ReplayWorkerOptions,
+  histories: Parameters<typeof Worker.runReplayHistories>[1],
+  sandbox?: WorkflowSandbox,
+): Promise<ReplayResult[]> {
+  // The SDK's type lacks this option. Without it, the SDK replays in this thread, and hooks all of its promises from then on.
+  const inThread = { ...options, debugMode: false };
+  return inSandbox(sandbox, async () => {
+    const results = [];
+    for await (const result of Worker.runReplayHistories(inThread, histories)) results.push(result);
+    return results;
+  });
+}
+
+/** Returns the runs whose replay fails. */
 export async function replayRuns(
   options: ReplayWorkerOptions,
   runs: readonly RecordedRun[],
   sandbox?: WorkflowSandbox,
 ): Promise<TaskFailure[]> {
   const histories = runs.map(({ workflowId, events }) => ({ workflowId, history: { events: [...events] } }));
-  const errors: (Error | undefined)[] = [];
-  await inSandbox(sandbox, async () => {
-    for await (const { error } of Worker.runReplayHistories(options, histories)) errors.push(error);
-  });
+  const results = await replayHistories(options, histories, sandbox);
   // The SDK reports a run that was reset under the id of the original one.
   return runs.flatMap(({ runId }, index) => {
-    const error = errors[index];
+    const error = results[index]?.error;
     return error === undefined || isInconclusive(error) ? [] : [{ runId, cause: error.message }];
   });
 }

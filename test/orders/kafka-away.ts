@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startKafka, type KafkaServer } from '../../src/dev/kafka';
-import { replayHistories } from '../support/replay-histories';
+import { replayTaskQueue } from '../support/replay-histories';
 import { startServedVenue, type ServedVenue } from '../support/served-venue';
 import { aBody, startSystem, type ApiAnswer, type ApiClient, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
@@ -191,7 +191,7 @@ export function testKafkaAway(orders: number, outagesSeconds: readonly number[])
     );
 
     test('workflows keep histories that another worker can replay', async () => {
-      const { count, errors } = await replayHistories(system.taskQueue, 25);
+      const { count, errors } = await replayTaskQueue(system.taskQueue, 25);
       expect(errors).toEqual([]);
       expect(count).toBe(25);
     });

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { WorkflowHandle } from '@temporalio/client';
 import { historyToJSON, type History } from '@temporalio/common/lib/proto-utils';
-import { Worker } from '@temporalio/worker';
 import type { Activities } from '../../activities';
 import { loadConfig } from '../../src/config/config';
 import { TOO_LATE, type Execution, type ExecutionType } from '../../src/domain/execution';
@@ -13,6 +12,7 @@ import { forEachLimited } from '../../src/platform/limiter';
 import { repairOnRequest } from '../../src/recovery/repair-on-request';
 import { connectRepairs } from '../../src/services/shared/order-workflows';
 import { workflowBundlePath } from '../../src/temporal/worker';
+import { replayHistories } from '../../src/temporal/worker-failures';
 import { executionsSignal, orderRunQuery, replaceUpdate } from '../../workflows/messages';
 import { TESTER } from '../support/author';
 import { serverAddress } from '../support/environment';
@@ -244,7 +244,7 @@ async function replayErrors(harness: TemporalHarness, lives: readonly Life[]): P
   const options = { workflowBundle: { codePath: workflowBundlePath() } };
   const errors: string[] = [];
   let index = 0;
-  for await (const { workflowId, error } of Worker.runReplayHistories(options, runs)) {
+  for (const { workflowId, error } of await replayHistories(options, runs)) {
     const { history } = runs[index++]!;
     if (error === undefined) continue;
     const file = join(tmpdir(), `tekil-history-${randomUUID()}.json`);

@@ -2,7 +2,7 @@ import type { WorkflowHandle } from '@temporalio/client';
 import { startOrder, startOrderGroup } from '../../src/client/temporal';
 import { submitGroupResult, submitOrderResult } from '../../src/contracts/submissions';
 import { orderWorkflowId } from '../../src/domain/order';
-import { replayHistories } from '../support/replay-histories';
+import { replayTaskQueue } from '../support/replay-histories';
 import { waitFor } from '../support/wait-for';
 import { continueAsNew, testCancelledCallers } from './cancelled-callers';
 import { ExampleProject, testExamples } from './submission-examples';
@@ -239,7 +239,7 @@ describe('with a workflow of the user', () => {
 });
 
 test('the histories of the submissions replay', async () => {
-  const { count, errors } = await replayHistories(TASK_QUEUE, 200);
+  const { count, errors } = await replayTaskQueue(TASK_QUEUE, 200);
   expect(errors).toEqual([]);
   expect(count).toBeGreaterThan(20);
 });

@@ -4,7 +4,7 @@ import { findOrder } from '../../src/db/orders/orders';
 import { orderWorkflowId } from '../../src/domain/order';
 import { SAMPLES, TASKS } from '../../src/services/tasks/task-list';
 import { anAcknowledgement, anEvent } from '../support/execution-events';
-import { replayHistories } from '../support/replay-histories';
+import { replayTaskQueue } from '../support/replay-histories';
 import { aBody, startSystem, type ApiClient, type TestSystem } from '../support/system';
 import { temporalClient } from '../support/temporal-client';
 import { waitFor } from '../support/wait-for';
@@ -343,7 +343,7 @@ describe('an order', () => {
   });
 
   test('has a history that another worker can replay', async () => {
-    const { count, errors } = await replayHistories(system.taskQueue, 15);
+    const { count, errors } = await replayTaskQueue(system.taskQueue, 15);
     expect(errors).toEqual([]);
     expect(count).toBeGreaterThan(10);
   });

@@ -1,5 +1,5 @@
-import { Worker } from '@temporalio/worker';
 import { workflowBundlePath } from '../../src/temporal/worker';
+import { replayHistories } from '../../src/temporal/worker-failures';
 import { historiesOf, UNSENT_EXITS_RECORD } from './stored';
 
 export function testStoredHistories(releases: readonly string[]): void {
@@ -10,7 +10,7 @@ export function testStoredHistories(releases: readonly string[]): void {
       const histories = historiesOf(release).map(({ name, history }) => ({ workflowId: name, history }));
       expect(histories.length).toBeGreaterThan(release === UNSENT_EXITS_RECORD ? 4 : 20);
       const faults: string[] = [];
-      for await (const { workflowId, error } of Worker.runReplayHistories(options, histories)) {
+      for (const { workflowId, error } of await replayHistories(options, histories)) {
         if (error !== undefined) faults.push(`${workflowId}: ${error.message}`);
       }
       expect(faults).toEqual([]);

@@ -1,5 +1,6 @@
-import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
+import { DefaultLogger, Runtime } from '@temporalio/worker';
 import { workflowBundlePath } from '../../src/temporal/worker';
+import { replayHistories } from '../../src/temporal/worker-failures';
 import { temporalClient } from './temporal-client';
 import { waitFor } from './wait-for';
 
@@ -7,7 +8,7 @@ import { waitFor } from './wait-for';
  * Replays the histories of a task queue under the current code, as another worker does when it takes over. Returns how
  * many there were, and the errors of those that can't be replayed.
  */
-export async function replayHistories(
+export async function replayTaskQueue(
   taskQueue: string,
   most: number,
 ): Promise<{ readonly count: number; readonly errors: string[] }> {
@@ -27,7 +28,7 @@ export async function replayHistories(
   const options = { workflowBundle: { codePath: workflowBundlePath() } };
   const errors: string[] = [];
   let count = 0;
-  for await (const { workflowId, error } of Worker.runReplayHistories(options, histories())) {
+  for (const { workflowId, error } of await replayHistories(options, histories())) {
     count += 1;
     if (error !== undefined) errors.push(`${workflowId}: ${error.message}`);
   }

@@ -5,6 +5,8 @@ import { promisify } from 'node:util';
 import { Runtime } from '@temporalio/worker';
 import { globalHandlers } from '@temporalio/worker/lib/workflow/vm-shared';
 import { packageRoot } from '../../src/platform/package-root';
+import { workflowBundlePath } from '../../src/temporal/worker';
+import { replayRuns } from '../../src/temporal/worker-failures';
 import { unexpectedInternals, type WorkflowSandbox } from '../../src/temporal/workflow-thread';
 import { connectHarness } from '../support/temporal-harness';
 
@@ -46,13 +48,17 @@ describe('the thread that runs workflow code', () => {
 
   test('starts in a process that has flags of V8', async () => {
     const code = `
-      const { Worker } = require('@temporalio/worker');
-      const workflowBundle = { codePath: 'dist/workflow-bundle.js' };
-      const replay = () => Worker.runReplayHistories({ workflowBundle, debugMode: false }, []).next();
-      require('./dist/src/temporal/workflow-thread.js').inSandbox('lean', replay).then(console.log);`;
+      const { replayHistories } = require('./dist/src/temporal/worker-failures.js');
+      replayHistories({ workflowBundle: { codePath: 'dist/workflow-bundle.js' } }, []).then(console.log);`;
     const args = ['--max-old-space-size=512', '--eval', code];
     const options = { cwd: packageRoot(), timeout: 120_000 };
-    expect((await promisify(execFile)(process.execPath, args, options)).stdout).toContain('done: true');
+    expect((await promisify(execFile)(process.execPath, args, options)).stdout).toBe('[]\n');
+  });
+
+  test('also runs replays, which would otherwise hook every promise of the process', async () => {
+    const hook = jest.spyOn(globalHandlers, 'install');
+    expect(await replayRuns({ workflowBundle: { codePath: workflowBundlePath() } }, [])).toEqual([]);
+    expect(hook).not.toHaveBeenCalled();
   });
 
   test('expects no other version of the SDK', () => {

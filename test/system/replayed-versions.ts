@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Worker } from '@temporalio/worker';
 import { workflowBundlePath } from '../../src/temporal/worker';
+import { replayHistories } from '../../src/temporal/worker-failures';
 import { hasPlans } from '../releases/installations';
 import { WITHOUT_WORKFLOWS } from '../releases/records';
 
@@ -52,7 +52,7 @@ export function testHistories(versions: readonly string[]): void {
     beforeAll(async () => {
       const options = { workflowBundle: { codePath: workflowBundlePath() } };
       const histories = shapes.map((shape) => ({ workflowId: shape, history: historyOf(version, shape) }));
-      for await (const { workflowId, error } of Worker.runReplayHistories(options, histories))
+      for (const { workflowId, error } of await replayHistories(options, histories))
         outcomes.set(workflowId, error ?? 'replayed');
     });
 
