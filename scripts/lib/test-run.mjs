@@ -24,6 +24,8 @@ const JEST_CONFIG = {
   testEnvironment: '<rootDir>/scripts/lib/timed-environment.cjs',
   verbose: false,
 };
+/** A job begins with the heap that it will need, in MiB. V8 would collect garbage many times while it grows. */
+const HEAP_FLAGS = ['--min-semi-space-size=32', '--initial-old-space-size=512'];
 /** The tests start many processes, which share what Node.js has compiled. */
 const NODE_COMPILE_CACHE = join(ROOT, '.tekil', 'compile-cache');
 
@@ -128,7 +130,7 @@ async function runJest(names, { node, addresses, slot, counter = () => '', testT
   mkdirSync(dirname(report), { recursive: true });
   const config = JSON.stringify({ ...JEST_CONFIG, testTimeout: testTimeoutMs ?? jestConfig.testTimeout });
   const options = ['--ci', '--runInBand', '--forceExit', '--json', `--outputFile=${report}`];
-  const outcome = await execute(node, [JEST, `--config=${config}`, ...options], {
+  const outcome = await execute(node, [...HEAP_FLAGS, JEST, `--config=${config}`, ...options], {
     timeoutMs: SILENCE_TIMEOUT_MS + (testTimeoutMs ?? 0),
     onProgress: (line) => {
       const result = JSON.parse(line);

@@ -1,7 +1,7 @@
 'use strict';
 
 const { readFileSync, writeFileSync } = require('node:fs');
-const { TestEnvironment } = require('jest-environment-node');
+const FastEnvironment = require('./fast-environment.cjs');
 
 /** The file descriptor that run.mjs reads. The tests' processes don't have it, so nothing that they print gets between the results. */
 const PROGRESS = 3;
@@ -15,7 +15,7 @@ function processorSeconds() {
 }
 
 /** Reports each test file when it ends. test/support/load-files.ts has put each in a `describe` block with its name. */
-module.exports = class TimedEnvironment extends TestEnvironment {
+module.exports = class TimedEnvironment extends FastEnvironment {
   #start;
 
   handleTestEvent({ name, describeBlock, test }) {
