@@ -47,6 +47,7 @@ const TIMERS = [
   'retention/dedup-cleanup.workflow',
   'retention/schedules.workflow',
   'system/kafka-producers.kafka',
+  'system/replay-thread.unit',
   'system/request-limits.db',
   'venues/simulated-venue.kafka',
   'venues/venue-adapter.kafka',

@@ -7,6 +7,7 @@ import {
   type ReplayResult,
   type ReplayWorkerOptions,
 } from '@temporalio/worker';
+import { settleWithin } from '../platform/deadline';
 import type { HistoryEvent, RunId } from './run-history';
 import { inSandbox, type WorkflowSandbox } from './workflow-thread';
 
@@ -52,18 +53,35 @@ export interface RecordedRun extends RunId {
   readonly events: readonly HistoryEvent[];
 }
 
-/** Replays histories in a thread of its own, without a server and without activities. Returns one result for each. */
+/** Ends an endless loop in workflow code. */
+const REPLAY_TIMEOUT_MS = 240_000;
+
+/**
+ * Replays histories in a thread of its own, without a server and without activities. Returns one result for each.
+ * @throws if that takes longer than `timeoutMs`
+ */
 export function replayHistories(
   options: ReplayWorkerOptions,
   histories: Parameters<typeof Worker.runReplayHistories>[1],
   sandbox?: WorkflowSandbox,
+  timeoutMs = REPLAY_TIMEOUT_MS,
 ): Promise<ReplayResult[]> {
   // The SDK's type lacks this option. Without it, the SDK replays in this thread, and hooks all of its promises from then on.
   const inThread = { ...options, debugMode: false };
-  return inSandbox(sandbox, async () => {
+  const replay = async (): Promise<ReplayResult[]> => {
     const results = [];
     for await (const result of Worker.runReplayHistories(inThread, histories)) results.push(result);
     return results;
+  };
+  return inSandbox(sandbox, async (threads) => {
+    try {
+      return await settleWithin(replay(), timeoutMs, () => {
+        throw new Error(`the replay took longer than ${timeoutMs} ms`);
+      });
+    } finally {
+      // The SDK also leaves its thread running if the workflow code can't be loaded.
+      await Promise.all(threads.map((thread) => thread.terminate()));
+    }
   });
 }
 

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { constants } from 'node:vm';
 import threads from 'node:worker_threads';
 import { Runtime, Worker, type WorkerOptions } from '@temporalio/worker';
+import { createLimiter } from '../platform/limiter';
 import { packageRoot } from '../platform/package-root';
 
 /** `lean` changes the SDK as lean-sandbox.ts describes; `standard` runs it unmodified. */
@@ -14,23 +15,49 @@ const EXPECTED_SDK = '1.28.0';
 /** On a large machine, V8 would give new objects of the workflow thread up to 192 MiB. */
 const THREAD_LIMITS = { maxYoungGenerationSizeMb: 24 };
 
-const { Worker: Thread } = threads;
+/** `inSandbox` replaces a class of the whole process meanwhile. */
+const inTurn = createLimiter(1);
 
 /** Creates a worker. If the lean sandbox doesn't fit the installed SDK or Node.js, it warns and uses the standard one. */
 export function createWorker(options: WorkerOptions, sandbox?: WorkflowSandbox): Promise<Worker> {
   return inSandbox(sandbox, () => Worker.create(options));
 }
 
-/** The workers that `create` makes get this sandbox. Never call it twice at once. */
-export function inSandbox<T>(sandbox: WorkflowSandbox | undefined, create: () => Promise<T>): Promise<T> {
-  if (sandbox === 'standard') return create();
+/**
+ * Gives this sandbox to the workers that `create` makes. The SDK has no option for that.
+ * @param create receives a list, to which their workflow threads are added
+ */
+export function inSandbox<T>(
+  sandbox: WorkflowSandbox | undefined,
+  create: (started: readonly threads.Worker[]) => Promise<T>,
+): Promise<T> {
+  return inTurn(async () => {
+    const isLean = sandbox !== 'standard' && canBeLean();
+    const leanFile = join(packageRoot(), 'dist', 'src', 'temporal', 'lean-sandbox-thread.js');
+    const started: threads.Worker[] = [];
+    const { Worker: Thread } = threads;
+    threads.Worker = class extends Thread {
+      constructor(file: string | URL, options: threads.WorkerOptions = {}) {
+        super(isLean ? leanFile : file, isLean ? { ...options, resourceLimits: THREAD_LIMITS } : options);
+        started.push(this);
+      }
+    };
+    try {
+      return await create(started);
+    } finally {
+      threads.Worker = Thread;
+    }
+  });
+}
+
+function canBeLean(): boolean {
   const reason = unexpectedInternals();
-  if (reason === undefined) return withLeanThreads(create);
+  if (reason === undefined) return true;
   Runtime.instance().logger.warn(
     "workflows run on Temporal's unmodified SDK, which is slower; WORKFLOW_SANDBOX=standard turns this warning off",
     { reason },
   );
-  return create();
+  return false;
 }
 
 /** Says what differs from the internals that lean-sandbox.ts replaces; undefined if nothing does. */
@@ -49,22 +76,5 @@ export function unexpectedInternals(): string | undefined {
       : 'the SDK has no setPromiseHook';
   } catch (error) {
     return String(error);
-  }
-}
-
-/** Makes each workflow thread that `create` starts load lean-sandbox.ts first. The SDK has no option for that. */
-async function withLeanThreads<T>(create: () => Promise<T>): Promise<T> {
-  const sandbox = join(packageRoot(), 'dist', 'src', 'temporal', 'lean-sandbox.js');
-  threads.Worker = class extends Thread {
-    constructor(file: string | URL, threadOptions: threads.WorkerOptions = {}) {
-      // `--require` would mean passing on the process's own flags, and a thread refuses those of V8.
-      const code = `require(${JSON.stringify(sandbox)}); require(${JSON.stringify(file)});`;
-      super(code, { ...threadOptions, eval: true, resourceLimits: THREAD_LIMITS });
-    }
-  };
-  try {
-    return await create();
-  } finally {
-    threads.Worker = Thread;
   }
 }

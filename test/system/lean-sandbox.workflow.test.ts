@@ -1,12 +1,8 @@
-import { execFile } from 'node:child_process';
 import { Worker as Thread } from 'node:worker_threads';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { Runtime } from '@temporalio/worker';
 import { globalHandlers } from '@temporalio/worker/lib/workflow/vm-shared';
 import { packageRoot } from '../../src/platform/package-root';
-import { workflowBundlePath } from '../../src/temporal/worker';
-import { replayRuns } from '../../src/temporal/worker-failures';
 import { unexpectedInternals, type WorkflowSandbox } from '../../src/temporal/workflow-thread';
 import { connectHarness } from '../support/temporal-harness';
 
@@ -44,21 +40,6 @@ describe('the thread that runs workflow code', () => {
     Object.assign(globalHandlers, { setPromiseHook: undefined });
     const run = await runOrder().finally(() => Reflect.deleteProperty(globalHandlers, 'setPromiseHook'));
     expect(run).toEqual({ isLean: false, reasons: ['the SDK has no setPromiseHook'] });
-  });
-
-  test('starts in a process that has flags of V8', async () => {
-    const code = `
-      const { replayHistories } = require('./dist/src/temporal/worker-failures.js');
-      replayHistories({ workflowBundle: { codePath: 'dist/workflow-bundle.js' } }, []).then(console.log);`;
-    const args = ['--max-old-space-size=512', '--eval', code];
-    const options = { cwd: packageRoot(), timeout: 120_000 };
-    expect((await promisify(execFile)(process.execPath, args, options)).stdout).toBe('[]\n');
-  });
-
-  test('also runs replays, which would otherwise hook every promise of the process', async () => {
-    const hook = jest.spyOn(globalHandlers, 'install');
-    expect(await replayRuns({ workflowBundle: { codePath: workflowBundlePath() } }, [])).toEqual([]);
-    expect(hook).not.toHaveBeenCalled();
   });
 
   test('expects no other version of the SDK', () => {

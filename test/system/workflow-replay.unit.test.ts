@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { DeterminismViolationError } from '@temporalio/workflow';
 import { workflowBundlePath } from '../../src/temporal/worker';
+import { replayHistories } from '../../src/temporal/worker-failures';
 import { withYieldRounds } from '../support/workflow-bundles';
 import { historyOf, testHistories, VERSIONS } from './replayed-versions';
 
@@ -21,8 +22,8 @@ test('the replay fails if the current code would have written another history', 
     .map((event, index) => ({ ...event, eventId: String(index + 1) }));
   expect(withoutMarkers.length).toBeLessThan(events.length);
   const options = { workflowBundle: { codePath: workflowBundlePath() } };
-  const replayed = Worker.runReplayHistory(options, { events: withoutMarkers });
-  await expect(replayed).rejects.toThrow(DeterminismViolationError);
+  const [result] = await replayHistories(options, [{ workflowId: 'w', history: { events: withoutMarkers } }]);
+  expect(result?.error).toBeInstanceOf(DeterminismViolationError);
 });
 
 // Recorded on an overloaded machine; `resumesLast` was added to its input.

@@ -1,0 +1,44 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { packageRoot } from '../../src/platform/package-root';
+import { VERSIONS } from './replayed-versions';
+
+/** Runs code in a process of its own, which only ends when all its threads have ended. Returns what it prints. */
+async function run(code: string, ...flags: readonly string[]): Promise<string> {
+  const program = `
+    const { DefaultLogger, Runtime } = require('@temporalio/worker');
+    const { replayHistories } = require('./dist/src/temporal/worker-failures.js');
+    Runtime.install({ logger: new DefaultLogger('ERROR') });
+    const bundle = require('node:fs').readFileSync('dist/workflow-bundle.js', 'utf8');
+    const histories = [{ workflowId: 'w', history: require('./test/system/histories/${VERSIONS.at(-1)}/filled.json') }];
+    const replay = (code, ...rest) => replayHistories({ workflowBundle: { code } }, histories, ...rest).then(
+      ([{ error }]) => console.log(error?.message ?? 'replayed'),
+      (error) => console.log('rejected: ' + error.message));
+    ${code}`;
+  const options = { cwd: packageRoot(), timeout: 120_000 };
+  return (await promisify(execFile)(process.execPath, [...flags, '--eval', program], options)).stdout;
+}
+
+test("a replay has a thread with its sandbox, also with V8 flags, and runs the process's preloads", async () => {
+  const preload = `data:text/javascript,
+    import { writeSync } from 'node:fs';
+    import { basename } from 'node:path';
+    import { isMainThread } from 'node:worker_threads';
+    if (!isMainThread) writeSync(1, basename(process.argv[1]) + ' ');`;
+  const both = `replay(bundle, 'lean'); replay(bundle, 'standard');`;
+  const printed = await run(both, '--max-old-space-size=512', `--import=${preload}`);
+  expect(printed.split(/\s/).toSorted()).toEqual([
+    '',
+    'lean-sandbox-thread.js',
+    'replayed',
+    'replayed',
+    'workflow-worker-thread.js',
+  ]);
+});
+
+test('a replay of an endless loop is ended with its thread, and blames no run', async () => {
+  const endless = `bundle.replace('const summary = description', 'for (;;); $&')`;
+  expect(await run(`replay(${endless}, 'lean', 5000)`)).toContain(
+    'rejected: the replay took longer than 5000 ms',
+  );
+});
