@@ -12,6 +12,9 @@ export type WorkflowSandbox = 'lean' | 'standard';
 /** The version of the SDK that lean-sandbox.ts was written for. Read the SDK's `workflow/reusable-vm.ts` before you raise it. */
 const EXPECTED_SDK = '1.28.0';
 
+/** The file of the SDK's workflow thread. A preload, such as a profiler, may start other threads at any time. */
+const SDK_THREAD = 'workflow-worker-thread.js';
+
 /** On a large machine, V8 would give new objects of the workflow thread up to 192 MiB. */
 const THREAD_LIMITS = { maxYoungGenerationSizeMb: 24 };
 
@@ -38,8 +41,10 @@ export function inSandbox<T>(
     const { Worker: Thread } = threads;
     threads.Worker = class extends Thread {
       constructor(file: string | URL, options: threads.WorkerOptions = {}) {
-        super(isLean ? leanFile : file, isLean ? { ...options, resourceLimits: THREAD_LIMITS } : options);
-        started.push(this);
+        const runsWorkflows = String(file).endsWith(SDK_THREAD);
+        if (runsWorkflows && isLean) super(leanFile, { ...options, resourceLimits: THREAD_LIMITS });
+        else super(file, options);
+        if (runsWorkflows) started.push(this);
       }
     };
     try {

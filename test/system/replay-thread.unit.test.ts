@@ -42,3 +42,15 @@ test('a replay of an endless loop is ended with its thread, and blames no run', 
     'rejected: the replay took longer than 5000 ms',
   );
 });
+
+test('a thread that other code starts during a replay runs its own program, and outlives the replay', async () => {
+  const beside = `
+    const threads = require('node:worker_threads');
+    const echo = 'const { parentPort } = require("node:worker_threads"); parentPort.once("message", console.log);';
+    const replayed = replay(bundle, 'lean');
+    process.once('worker', () => {
+      const other = new threads.Worker(echo, { eval: true });
+      replayed.then(() => other.postMessage('still running'));
+    });`;
+  expect(await run(beside)).toBe('replayed\nstill running\n');
+});
