@@ -15,7 +15,8 @@ async function run(code: string, ...flags: readonly string[]): Promise<string> {
       ([{ error }]) => console.log(error?.message ?? 'replayed'),
       (error) => console.log('rejected: ' + error.message));
     ${code}`;
-  const options = { cwd: packageRoot(), timeout: 120_000 };
+  // The SDK handles SIGTERM, so a process with an endless loop would survive it.
+  const options = { cwd: packageRoot(), timeout: 120_000, killSignal: 'SIGKILL' } as const;
   return (await promisify(execFile)(process.execPath, [...flags, '--eval', program], options)).stdout;
 }
 
