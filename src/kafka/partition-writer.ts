@@ -20,7 +20,8 @@ interface PartitionOptions {
   readonly partition: number;
   /** Time that the leader waits for the other replicas. */
   readonly replicationTimeoutMs: number;
-  readonly findLeader: (isInDoubt: boolean) => Promise<BrokerAddress>;
+  /** @param doubted the broker at which the partition has failed */
+  readonly findLeader: (doubted: BrokerAddress | undefined) => Promise<BrokerAddress>;
 }
 
 const MAX_MESSAGES_PER_REQUEST = 500;
@@ -48,6 +49,7 @@ export class PartitionWriter {
   readonly #options: PartitionOptions;
   readonly #waiting: Delivery[] = [];
   #busySinceMs: number | undefined;
+  #lastLeader: BrokerAddress | undefined;
   #hasFailed = false;
 
   constructor(kafka: Kafka, options: PartitionOptions) {
@@ -75,7 +77,8 @@ export class PartitionWriter {
       this.#busySinceMs = performance.now();
       let share: Delivery[] | undefined;
       try {
-        const address = await this.#options.findLeader(this.#hasFailed);
+        const address = await this.#options.findLeader(this.#hasFailed ? this.#lastLeader : undefined);
+        this.#lastLeader = address;
         const maxAgeMs = this.#hasFailed ? REFUSED_CONNECTION_MAX_AGE_MS : Infinity;
         // It connects even if all senders give up: a login that takes longer than they wait would never be completed.
         await this.#connection.use({ address, maxAgeMs }, (broker) => {

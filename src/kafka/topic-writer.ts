@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { Partitioners, type BrokerMetadata, type Kafka, type Message, type PartitionMetadata } from 'kafkajs';
 import { settleWithin } from '../platform/deadline';
 import { BrokerConnection } from './broker-connection';
@@ -21,6 +22,12 @@ const DRAIN_MS = 1_000;
 interface Metadata extends Pick<BrokerMetadata, 'brokers'> {
   readonly partitions: PartitionMetadata[];
   readonly atMs: number;
+}
+
+function leaderOf({ brokers, partitions }: Metadata, partition: number): BrokerAddress | undefined {
+  const leaderId = partitions.find(({ partitionId }) => partitionId === partition)?.leader;
+  const leader = brokers.find(({ nodeId }) => nodeId === leaderId);
+  return leader && { host: leader.host, port: leader.port };
 }
 
 /**
@@ -102,19 +109,19 @@ export class TopicWriter {
         topic,
         partition,
         replicationTimeoutMs: Math.ceil(this.#timeoutMs * REPLICATION_SHARE),
-        findLeader: (isInDoubt) => this.#findLeader(partition, isInDoubt),
+        findLeader: (doubted) => this.#findLeader(partition, doubted),
       });
     this.#writers.set(partition, writer);
     writer.add(delivery);
   }
 
-  async #findLeader(partition: number, isInDoubt: boolean): Promise<BrokerAddress> {
-    const { brokers, partitions } =
-      this.#knownWithin(isInDoubt ? METADATA_MIN_AGE_MS : Infinity) ?? (await this.#read());
-    const leaderId = partitions.find(({ partitionId }) => partitionId === partition)?.leader;
-    const leader = brokers.find(({ nodeId }) => nodeId === leaderId);
+  /** Only asks if it knows no other leader than the doubted one, because the broker that it asks may be silent. */
+  async #findLeader(partition: number, doubted: BrokerAddress | undefined): Promise<BrokerAddress> {
+    const known = this.#known && leaderOf(this.#known, partition);
+    if (known !== undefined && !isDeepStrictEqual(known, doubted)) return known;
+    const leader = leaderOf(this.#knownWithin(METADATA_MIN_AGE_MS) ?? (await this.#read()), partition);
     if (leader === undefined) throw new Error(`partition ${partition} has no leader`);
-    return { host: leader.host, port: leader.port };
+    return leader;
   }
 
   #usableMetadata(): Metadata | Promise<Metadata> {

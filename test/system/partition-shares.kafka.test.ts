@@ -30,6 +30,7 @@ jest.mock('../../src/kafka/sockets', () => {
 const PARTITIONS = 3;
 const MAX_BYTES = 4_096;
 const NEVER_MS = 600_000;
+const METADATA_REQUEST = 3;
 
 const lifecycle = new Lifecycle(silentLogger());
 let topics: TestTopics;
@@ -39,6 +40,7 @@ beforeAll(async () => {
 });
 afterEach(() => {
   mockSocket = (socket) => socket;
+  jest.restoreAllMocks();
 });
 afterAll(() => lifecycle.stop());
 
@@ -63,6 +65,12 @@ function holdRequests(): Set<Socket> {
     return socket;
   };
   return held;
+}
+
+const realNow = performance.now.bind(performance);
+function skipTime(ms: number): void {
+  const aheadMs = performance.now() - realNow() + ms;
+  jest.spyOn(performance, 'now').mockImplementation(() => realNow() + aheadMs);
 }
 
 const outcomeOf = (sending: Promise<void>) =>
@@ -137,6 +145,36 @@ test('a command whose leader refuses the connection is not written, and a topic 
   expect([await last, producer.isTopicDown('main')]).toEqual(['in doubt', true]);
   mockSocket = (socket) => socket;
   expect([await publish(1, 'd'), producer.isTopicDown('main')]).toEqual(['written', false]);
+});
+
+test('a partition that has failed goes to its known new leader, although no broker answers questions for leaders', async () => {
+  const { publish } = await setup(10_000);
+  const leader = { hasMoved: false, isSecret: false };
+  const held = holdRequests();
+  const hold = mockSocket;
+  mockSocket = (socket) => {
+    const [write, emit] = [hold(socket).write.bind(socket), socket.emit.bind(socket)];
+    socket.write = (data: Buffer, ...rest: never[]) =>
+      (leader.isSecret && data.readInt16BE(4) === METADATA_REQUEST) || write(data, ...rest);
+    socket.emit = (event: string, data: Buffer) => {
+      // Under its other name, the only broker is another leader.
+      if (event === 'data' && leader.hasMoved && data.includes('127.0.0.1'))
+        data.write('localhost', data.indexOf('127.0.0.1'));
+      return emit(event, data);
+    };
+    return socket;
+  };
+  const failing = [publish(0, 'held'), publish(1, 'held')];
+  await waitFor('the requests', () => held.size === 2);
+  for (const socket of held) socket.destroy(new Error('read ECONNRESET'));
+  expect(await Promise.all(failing)).toEqual(['in doubt', 'in doubt']);
+
+  leader.hasMoved = true;
+  skipTime(1_000);
+  expect(await publish(1, 'asks')).toBe('written');
+  leader.isSecret = true;
+  skipTime(1_000);
+  expect(await publish(0, 'knows')).toBe('written');
 });
 
 const NAMES = Array.from({ length: 60 }, (_, n) => `n${n}`);
