@@ -18,6 +18,7 @@ import {
 import { recordCancelRequest } from '../../src/db/orders/venue-commands';
 import { verifyOrders } from '../../src/db/orders/verify-orders';
 import { inTransaction } from '../../src/db/transaction';
+import { timeoutError } from '../../src/kafka/producers';
 import type { VenueCommandProducer } from '../../src/kafka/venue-commands';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
@@ -49,6 +50,24 @@ async function whileLocked<T>({ id }: Order, work: () => Promise<T>): Promise<T>
   } finally {
     await connection.query('rollback');
     connection.release();
+  }
+}
+
+/** Runs the publisher until the condition holds, and then until its outcomes are recorded. */
+async function publishUntil(
+  condition: () => boolean,
+  producer: Pick<VenueCommandProducer, 'publish'> & Partial<VenueCommandProducer>,
+  env = {},
+): Promise<void> {
+  const logger = silentLogger();
+  const config = loadConfig({ ...process.env, DATABASE_URL: database.url, ...env });
+  const lifecycle = new Lifecycle(logger);
+  const parts = { config, logger, metrics: createMetrics() };
+  startCancelPublisher(lifecycle, { ...parts, producer: { isTopicDown: () => false, ...producer } });
+  try {
+    await waitFor('the cancels', condition);
+  } finally {
+    await lifecycle.stop();
   }
 }
 
@@ -313,14 +332,7 @@ test('the publisher sends batches of valid commands, and a venue whose topic fai
     await Promise.resolve(simultaneous.push(command));
     if (simultaneous.length > 0) batches.push(simultaneous.splice(0));
   };
-  const [logger, config] = [silentLogger(), loadConfig({ ...process.env, DATABASE_URL: database.url })];
-  const lifecycle = new Lifecycle(logger);
-  startCancelPublisher(lifecycle, { config, logger, metrics: createMetrics(), producer: { publish: send } });
-  try {
-    await waitFor('all cancels', () => batches.flat().length >= CANCELS_PER_BATCH + 11);
-  } finally {
-    await lifecycle.stop();
-  }
+  await publishUntil(() => batches.flat().length >= CANCELS_PER_BATCH + 11, { publish: send });
   expect(batches.length).toBeLessThanOrEqual(3);
   const commands = batches.flat().map((command) => venueCommand.parse(command));
   expect(new Set(commands.map(({ clientOrderId }) => clientOrderId)).size).toBe(commands.length);
@@ -328,4 +340,22 @@ test('the publisher sends batches of valid commands, and a venue whose topic fai
     ...{ command: 'CANCEL', attempt: 1, sendBy: expect.any(String) as string },
     ...{ ...stop.request, type: 'stop_limit', stopPrice: '1.4', expireAt },
   });
+});
+
+test('a cancel that has certainly not left is due a second earlier, unless its whole topic is down', async () => {
+  const [unsent, inDoubt, elsewhere] = [await anOrder(), await anOrder(), await anOrder()];
+  await database.pool.query(`update orders set venue = 'b', routed_by = 'rule' where id = ${elsewhere.id}`);
+  await cancel(unsent, inDoubt, elsewhere);
+  const send = jest.fn<Promise<void>, Parameters<VenueCommandProducer['publish']>>(({ clientOrderId }) =>
+    Promise.reject(timeoutError('commands', 1, clientOrderId === inDoubt.request.clientOrderId)),
+  );
+  await publishUntil(
+    () => send.mock.calls.length === 3,
+    { publish: send, isTopicDown: (venue) => venue === 'b' },
+    { KAFKA_PUBLISH_TIMEOUT_MS: '10000' },
+  );
+  const { rows } = await database.pool.query<{ ms: number }>(`
+    select (extract(epoch from max(publish_at) over () - publish_at) * 1000)::integer as ms
+    from pending_cancels order by order_id`);
+  expect(rows.map(({ ms }) => ms)).toEqual([1_000, 0, 0]);
 });

@@ -253,6 +253,29 @@ export async function takeUnpublishedCancels(
   });
 }
 
+/** True for the cancels whose order ids and attempts are the parameters 1 and 2, as SQL. It locks their rows, and skips locked ones. */
+const IS_AMONG_GIVEN = `
+  order_id = any (array(
+    select order_id from pending_cancels
+    where order_id = any ($1::bigint[]) and (order_id, attempt) in (select * from unnest($1::bigint[], $2::integer[]))
+    for update skip locked))`;
+
+function keyValues(cancels: readonly RecordedCancel[]): unknown[] {
+  return [cancels.map(({ orderId }) => orderId), cancels.map(({ attempt }) => attempt)];
+}
+
+/** Lets cancels that were taken be taken again this much earlier. */
+export async function hastenCancels(
+  queryable: Queryable,
+  cancels: readonly RecordedCancel[],
+  byMs: number,
+): Promise<void> {
+  await queryable.query({
+    text: `update pending_cancels set publish_at = publish_at - $3::integer * interval '1 ms' where ${IS_AMONG_GIVEN}`,
+    values: [...keyValues(cancels), byMs],
+  });
+}
+
 /** Records that Kafka has these cancels. One whose row is locked stays unpublished, and is published a second time. */
 export async function markCancelsPublished(
   queryable: Queryable,
@@ -263,11 +286,8 @@ export async function markCancelsPublished(
     text: `
       update pending_cancels set publish_at = null, answer_by = due.at, tell_at = due.at
       from (select now() + $3::integer * interval '1 ms') due (at)
-      where order_id = any (array(
-        select order_id from pending_cancels
-        where order_id = any ($1::bigint[]) and (order_id, attempt) in (select * from unnest($1::bigint[], $2::integer[]))
-        for update skip locked))`,
-    values: [cancels.map(({ orderId }) => orderId), cancels.map(({ attempt }) => attempt), answerTimeoutMs],
+      where ${IS_AMONG_GIVEN}`,
+    values: [...keyValues(cancels), answerTimeoutMs],
   });
 }
 

@@ -6,6 +6,7 @@ import {
   cancelExpiredOrders,
   CANCELS_PER_BATCH,
   forgetSettledCancels,
+  hastenCancels,
   markCancelsPublished,
   repeatEarlyCancels,
   takeCancelsForWorkflows,
@@ -16,6 +17,7 @@ import { sweepDueMassCancels } from '../../db/orders/mass-cancels';
 import type { Pool } from '../../db/pool';
 import { createNameFinder } from '../../db/trading/instrument-names';
 import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
+import { venueOf } from '../../domain/venue';
 import type { OutgoingCommand, VenueCommandProducer } from '../../kafka/venue-commands';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
@@ -36,7 +38,7 @@ export interface CancelPublisherParts {
   readonly config: Config;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  readonly producer: Pick<VenueCommandProducer, 'publish'>;
+  readonly producer: Pick<VenueCommandProducer, 'publish' | 'isTopicDown'>;
 }
 
 export interface CancelPublisher {
@@ -97,6 +99,13 @@ function createCancelPublisher(pool: Pool, { config, producer }: CancelPublisher
     take: () => takeUnpublishedCancels(pool, rules),
     commandsOf: (cancels) => Promise.all(cancels.map(commandOf)),
     markPublished: (cancels) => markCancelsPublished(pool, cancels, config.VENUE_ANSWER_TIMEOUT_MS),
+    // A cancel that hasn't left needs no margin, and another process may reach its partition.
+    markFailed: async (failed) => {
+      const unsent = failed.flatMap(({ row, isCertain }) =>
+        isCertain && !producer.isTopicDown(venueOf(row.order)) ? [row] : [],
+      );
+      if (unsent.length > 0) await hastenCancels(pool, unsent, RETRY_MARGIN_MS);
+    },
   });
 }
 
