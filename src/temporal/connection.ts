@@ -20,10 +20,10 @@ const RETRY_INTERVAL_MS = 500;
 const MAX_RECONNECT_PAUSE_MS = 1_000;
 
 /**
- * A connection to a frozen member stays open, so only an unanswered ping ends it: after 20 s, and not the SDK's 45 s. The server
- * closes connections that ping more often than every 10 s.
+ * A connection to a frozen member stays open, so only an unanswered ping ends it: after 16 s, and not the SDK's 45 s. The server
+ * closes connections that ping more often than every 10 s. It gets as long to answer as Kafka and PostgreSQL get by default.
  */
-export const KEEP_ALIVE = { intervalMs: 11_000, timeoutMs: 9_000 };
+export const KEEP_ALIVE = { intervalMs: 11_000, timeoutMs: 5_000 };
 
 /** The address of Temporal, and how to connect to it. */
 export interface TemporalServer {
