@@ -1,4 +1,5 @@
 import { Tekil } from '../../src/client/tekil';
+import { markCancelsPublished, takeUnpublishedCancels } from '../../src/db/orders/cancels';
 import { TemporalUnavailableError } from '../../src/temporal/interfaces';
 import { anOrder, startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 
@@ -101,6 +102,17 @@ describe('the cancel of an acknowledged order', () => {
   test('does not involve its workflow', async () => {
     const before = api.workflows.cancels.length;
     expect((await cancel(await submitted())).json).toHaveProperty('cancelRequestedAt');
+    expect(api.workflows.cancels).toHaveLength(before);
+  });
+
+  test('does not involve its workflow if only other cancels have failed', async () => {
+    const [id, before] = [await submitted(), api.workflows.cancels.length];
+    publishCancels.mockImplementationOnce(async () => {
+      const taken = await takeUnpublishedCancels(api.pool, { sendableMs: 0, retryAfterMs: 60_000 });
+      await markCancelsPublished(api.pool, taken, 60_000);
+      throw new Error('another partition has no leader');
+    });
+    expect(await cancel(id)).toMatchObject({ status: 202 });
     expect(api.workflows.cancels).toHaveLength(before);
   });
 

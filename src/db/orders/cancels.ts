@@ -154,6 +154,15 @@ export async function repeatEarlyCancels(queryable: Queryable): Promise<void> {
   );
 }
 
+/** Returns true if Kafka isn't known to have this cancel. */
+export async function awaitsPublication(queryable: Queryable, cancel: RecordedCancel): Promise<boolean> {
+  const row = await firstRow(queryable, {
+    text: 'select from pending_cancels where order_id = $1::bigint and attempt = $2::integer and publish_at is not null',
+    values: [cancel.orderId, cancel.attempt],
+  });
+  return row !== undefined;
+}
+
 /** Returns true if the order's recorded cancel has to wait for a command that its group is publishing. */
 export async function followsCommand(queryable: Queryable, key: OrderKey): Promise<boolean> {
   const row = await firstRow(queryable, {
