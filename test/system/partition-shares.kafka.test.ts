@@ -67,6 +67,9 @@ function holdRequests(): Set<Socket> {
   return held;
 }
 
+const swapNames = (text: string): string =>
+  text.replaceAll(/127\.0\.0\.1|localhost/g, (name) => (name === 'localhost' ? '127.0.0.1' : 'localhost'));
+
 const realNow = performance.now.bind(performance);
 function skipTime(ms: number): void {
   const aheadMs = performance.now() - realNow() + ms;
@@ -157,9 +160,8 @@ test('a partition that has failed goes to its known new leader, although no brok
     socket.write = (data: Buffer, ...rest: never[]) =>
       (leader.isSecret && data.readInt16BE(4) === METADATA_REQUEST) || write(data, ...rest);
     socket.emit = (event: string, data: Buffer) => {
-      // Under its other name, the only broker is another leader.
-      if (event === 'data' && leader.hasMoved && data.includes('127.0.0.1'))
-        data.write('localhost', data.indexOf('127.0.0.1'));
+      // Under its other name, a broker is another leader.
+      if (event === 'data' && leader.hasMoved) data.write(swapNames(data.toString('latin1')), 'latin1');
       return emit(event, data);
     };
     return socket;
