@@ -14,7 +14,7 @@ type Fault = (installation: Installation, onBrokerLost: (id: number) => void) =>
 type Step = Fault & { readonly prepare?: (installation: Installation) => Promise<void> };
 
 /** The version before an upgrade, and after going back. */
-export const EARLIER_RELEASE = '0.8.0';
+export const EARLIER_RELEASE = '0.9.0';
 
 /** The time that a failover manager is assumed to need to notice the loss of a database server. */
 const DETECTION_MS = 5_000;

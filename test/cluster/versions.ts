@@ -12,6 +12,7 @@ export const COMMITS = {
   '0.6.0': '19b89d3b',
   '0.7.0': 'eabfca5d',
   '0.8.0': '89010479',
+  '0.9.0': 'f384b010',
 };
 /** 0.3.0 has no such file, so today's runs on its kit. */
 const EXAMPLE = 'docs/examples/rest-adapter.mjs';
