@@ -159,9 +159,10 @@ test('a partition that has failed goes to its known new leader, although no brok
     const [write, emit] = [hold(socket).write.bind(socket), socket.emit.bind(socket)];
     socket.write = (data: Buffer, ...rest: never[]) =>
       (leader.isSecret && data.readInt16BE(4) === METADATA_REQUEST) || write(data, ...rest);
-    socket.emit = (event: string, data: Buffer) => {
+    socket.emit = (event: string, data?: unknown) => {
       // Under its other name, a broker is another leader.
-      if (event === 'data' && leader.hasMoved) data.write(swapNames(data.toString('latin1')), 'latin1');
+      if (event === 'data' && data instanceof Buffer && leader.hasMoved)
+        data.write(swapNames(data.toString('latin1')), 'latin1');
       return emit(event, data);
     };
     return socket;
