@@ -20,7 +20,7 @@ const OPTIONAL_COLUMNS = ['displayName', 'openedAt', 'closedAt'];
 
 /** `tekil accounts list|set|open|close|reopen` */
 export function registerAccounts(program: Command): void {
-  const group = program.command('accounts').description('open, close, list and name accounts');
+  const group = program.command('accounts');
   registerAccountState(group);
   group
     .command('list')

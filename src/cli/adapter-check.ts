@@ -28,9 +28,6 @@ interface CheckOptions extends OutputOptions {
 export function registerAdapterCheck(program: Command): void {
   program
     .command('adapter-check')
-    .description(
-      'send test orders to a venue adapter and print which conformance checks it fails (TLS and logins of Kafka: KAFKA_TLS and so on); exits with 1 if any',
-    )
     .option('--brokers <addresses>', 'Kafka brokers, as host:port,host:port (default: KAFKA_BROKERS)')
     .option('--topic-prefix <prefix>', 'KAFKA_TOPIC_PREFIX of the installation', '')
     .option('--execution-topic <topic>', 'topic of the adapter, if EXECUTION_SOURCES gives it one of its own')

@@ -9,9 +9,6 @@ import { jsonOption, printOne, printProgress, type OutputOptions } from './outpu
 export function registerAlpacaCheck(program: Command): void {
   program
     .command('alpaca-check')
-    .description(
-      'test what the adapter assumes of Alpaca, by trading about 20 dollars on the paper account of ALPACA_KEY_ID and ALPACA_SECRET_KEY; exits with 1 if anything fails',
-    )
     .option('--record <file>', 'write the requests and answers to a file, without keys and account numbers')
     .addOption(jsonOption())
     .action(check);

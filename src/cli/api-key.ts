@@ -55,7 +55,7 @@ interface LimitOptions extends ActionOptions {
 
 /** `tekil api-key create|list|rotate|revoke|limit` */
 export function registerApiKey(program: Command): void {
-  const group = program.command('api-key').description('create, list, rotate, revoke and limit API keys');
+  const group = program.command('api-key');
   group
     .command('create')
     .description('create a key and print it; it cannot be printed again')

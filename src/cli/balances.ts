@@ -11,7 +11,7 @@ const PAGE_ROWS = 1_000;
 
 /** `tekil balances list|entries` */
 export function registerBalances(program: Command): void {
-  const group = program.command('balances').description('show the money of accounts');
+  const group = program.command('balances');
   group
     .command('list')
     .description('list balances with gross and net P&L as CSV')

@@ -15,7 +15,6 @@ import { printNotes, withPool } from './shared';
 export function registerBootstrap(program: Command): void {
   program
     .command('bootstrap')
-    .description('migrate the database and create the search attributes, topics and schedules')
     .addOption(dedupLayoutOption())
     .addOption(jsonOption())
     .action(async ({ dedupLayout, json }: OutputOptions & { readonly dedupLayout?: DedupLayout }) => {

@@ -32,7 +32,7 @@ const PAGE_ROWS = 1_000;
 
 /** `tekil commission set|remove|list|report` */
 export function registerCommission(program: Command): void {
-  const group = program.command('commission').description('set and report what the firm charges for trades');
+  const group = program.command('commission');
   const addChange = (name: string, description: string): Command =>
     group
       .command(name)

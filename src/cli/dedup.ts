@@ -9,7 +9,6 @@ import { databaseUrlOption, withPool } from './shared';
 export function registerDedup(program: Command): void {
   program
     .command('dedup')
-    .description('inspect the dedup rows')
     .command('status')
     .description('show the layout, the size and the oldest row of the dedup table')
     .addOption(databaseUrlOption())

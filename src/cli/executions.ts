@@ -48,9 +48,7 @@ interface DecisionOptions extends ReadOptions {
 
 /** `tekil executions list|show|replay|adopt|discard|try-decoder` */
 export function registerExecutions(program: Command): void {
-  const group = program
-    .command('executions')
-    .description('inspect quarantined and parked executions, and decide what happens to them');
+  const group = program.command('executions');
   group
     .command('list')
     .description('list executions that need a decision, newest first')

@@ -8,9 +8,7 @@ import { tableLines } from './table';
 
 /** `tekil firm income|exposure` */
 export function registerFirm(program: Command): void {
-  const firm = program
-    .command('firm')
-    .description('show what the firm has earned, and what it is exposed to');
+  const firm = program.command('firm');
   const add = (name: string, description: string): Command =>
     firm.command(name).description(description).addOption(jsonOption()).addOption(databaseUrlOption());
   add('income', 'add up commissions, swaps, conversion fees and charges by trading day, as CSV')

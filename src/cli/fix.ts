@@ -25,7 +25,7 @@ function rowsOf(session: FixSessionBody): readonly (readonly [text: string, valu
 
 /** `tekil fix` */
 export function registerFix(program: Command): void {
-  const fix = program.command('fix').description('connect venues that speak FIX');
+  const fix = program.command('fix');
   fix
     .command('install')
     .description('download the FIX engine and print its folder, for FIX_ENGINE_FOLDER')

@@ -31,7 +31,7 @@ interface ListOptions extends GroupOptions {
 
 /** `tekil group list|show|cancel` */
 export function registerGroup(program: Command): void {
-  const group = program.command('group').description('list, show and cancel brackets and TWAPs');
+  const group = program.command('group');
   group
     .command('list')
     .description('list order groups, newest first')

@@ -18,7 +18,7 @@ const COLUMNS = HOLIDAY_LIST.fields;
 
 /** `tekil holidays import|list` */
 export function registerHolidays(program: Command): void {
-  const group = program.command('holidays').description('define days with other trading hours');
+  const group = program.command('holidays');
   group
     .command('import')
     .description(

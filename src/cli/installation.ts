@@ -10,9 +10,7 @@ const ADDRESS = /^([\w.%-]+|\[[\da-f:.]+\])(:\d+)?\/[^/,?#]+$/i;
 
 /** `tekil installation pin|show|unpin` */
 export function registerInstallation(program: Command): void {
-  const group = program
-    .command('installation')
-    .description("keep copies of the database away from this installation's topics and namespace");
+  const group = program.command('installation');
   group
     .command('pin')
     .description(

@@ -43,7 +43,7 @@ interface Allowances {
 
 /** `tekil instruments import|remove|list|names` */
 export function registerInstruments(program: Command): void {
-  const group = program.command('instruments').description('define which symbols can be traded, and how');
+  const group = program.command('instruments');
   group
     .command('import')
     .description('add or replace instruments. As soon as there is one, orders for other symbols are refused')

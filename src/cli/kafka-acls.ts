@@ -25,7 +25,6 @@ interface AclOptions extends KafkaUsers, OutputOptions {
 export function registerKafkaAcls(program: Command): void {
   program
     .command('kafka-acls')
-    .description('allow the Kafka users of the processes what they need; requires an administrator')
     .addOption(user('orders', 'user of order-api, order-worker and console', 'tekil-orders'))
     .addOption(user('fill-bridge', 'user of fill-bridge', 'tekil-fill-bridge'))
     .addOption(user('venue-adapter', 'user of the venue adapter', 'tekil-venue-adapter'))

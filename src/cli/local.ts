@@ -3,11 +3,10 @@ import { runDemo } from '../dev/demo/demo';
 import { LOCAL_VENUES, type LocalVenue } from '../dev/home';
 import { runTekil } from '../dev/start';
 
-/** Adds the commands that run the whole system on one machine. */
-export function registerLocal(program: Command): void {
+/** `tekil start` */
+export function registerStart(program: Command): void {
   program
     .command('start')
-    .description('run the whole system on this machine; the first start downloads it')
     .addOption(
       new Option(
         '--venue <name>',
@@ -24,8 +23,9 @@ export function registerLocal(program: Command): void {
       // An interrupted start may still be waiting for something.
       process.exit(await runTekil(venue, process.env));
     });
-  program
-    .command('demo')
-    .description('show how the system that "start" is running survives duplicates, failures and crashes')
-    .action(runDemo);
+}
+
+/** `tekil demo` */
+export function registerDemo(program: Command): void {
+  program.command('demo').action(runDemo);
 }

@@ -1,22 +1,12 @@
 #!/usr/bin/env node
-import type { Command } from 'commander';
 import { findRunningSystem, useLocalSystem } from '../dev/running-system';
-import { emptyProgram } from './empty-program';
-import { registerTrading } from './trading';
+import { programFor } from './program';
 
 async function main(): Promise<void> {
   // A start has servers of its own, and a production process must never join a local system by accident.
   const local = ['start', 'run'].includes(process.argv[2] ?? '') ? undefined : findRunningSystem();
   if (local !== undefined) useLocalSystem(local, process.env, process.argv.slice(2));
-  await (await loadProgram(process.argv[2])).parseAsync();
-}
-
-/** The kill switch doesn't wait for the libraries of the other commands, which take twice as long to load as its own. */
-async function loadProgram(group: string | undefined): Promise<Command> {
-  if (group !== 'trading') return (await import('./program.js')).tekilProgram();
-  const program = emptyProgram();
-  registerTrading(program);
-  return program;
+  await programFor(process.argv.slice(2)).parseAsync();
 }
 
 /** An AggregateError, such as a refused connection to several addresses, has no message of its own. */

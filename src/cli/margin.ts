@@ -41,7 +41,6 @@ interface MarginOptions extends ReadOptions {
 export function registerMargin(program: Command): void {
   const margin = program
     .command('margin')
-    .description('list the equity, margin and level of margin accounts, worst first, as CSV')
     .addOption(accountOption('only this account, even if it has no margin'))
     .option('--negative', 'only accounts with negative equity')
     .addOption(tableOption())

@@ -13,7 +13,6 @@ interface MigrateCommandOptions extends ReadOptions {
 export function registerMigrate(program: Command): void {
   program
     .command('migrate')
-    .description('create or update the database schema; running it again changes nothing')
     .addOption(dedupLayoutOption())
     .addOption(databaseUrlOption())
     .addOption(jsonOption())

@@ -58,7 +58,7 @@ const withFile = (command: Command, columns: readonly string[]): Command =>
 
 /** `tekil swaps import|list` */
 export function registerSwaps(program: Command): void {
-  const group = program.command('swaps').description('set what positions cost or earn overnight');
+  const group = program.command('swaps');
   withFile(add(group, 'import', 'set the rates of the symbols in a file; a cost is negative'), SWAP_COLUMNS)
     .option('--plan <name>', 'only for this plan', parseField(planNameField))
     .addOption(dayOption('--from <date>', 'first trading day (default: the present one)'))
@@ -108,7 +108,7 @@ function importSwapFile(
 
 /** `tekil night show|prices|run` */
 export function registerNight(program: Command): void {
-  const group = program.command('night').description("book swaps and conversions at the trading day's end");
+  const group = program.command('night');
   add(group, 'show', 'show the prices, rates and totals of a night, and what waits')
     .addOption(dayOption('--day <date>', 'trading day (default: the last one with a night)'))
     .action(({ databaseUrl, json, day }: ReadOptions & { readonly day?: string }) =>

@@ -11,7 +11,6 @@ export const OPENAPI_FILE = join('docs', 'openapi.json');
 export function registerOpenapi(program: Command): void {
   program
     .command('openapi')
-    .description('write the OpenAPI document of the API into docs/openapi.json')
     .option('--json', 'print it instead, and write nothing')
     .action(({ json }: OutputOptions) => {
       printOne({ json }, openApiDocument(), (document) => {

@@ -1,19 +1,14 @@
-import type { Command } from 'commander';
 import { loadTemporalConfig } from '../config/config';
+import type { Pool } from '../db/pool';
+import type { OrderKey } from '../domain/order';
 import { STICKY_TIMEOUT_MS } from '../domain/overdue';
 import { HELD_REASONS } from '../domain/repair';
 import { createLogger } from '../platform/logger';
 import { repairOnRequest, type RepairRequest, type RunOutcome } from '../recovery/repair-on-request';
-import { connectRepairs } from '../services/shared/order-workflows';
+import { connectOrderWorkflows, connectRepairs } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
-import { jsonOption, printOne, printProgress } from './output';
-import {
-  databaseUrlOption,
-  operatorOption,
-  optionalReasonOption,
-  withPool,
-  type ActionOptions,
-} from './shared';
+import { printOne, printProgress } from './output';
+import { withPool, type ActionOptions } from './shared';
 
 /** A task goes to another worker after 10 s, and fails for the third time after one task timeout. */
 const PATIENCE_IN_TASK_TIMEOUTS = 4;
@@ -25,21 +20,21 @@ const TEXTS: Readonly<Record<Exclude<RunOutcome, 'working'>, string>> = {
   unanswered: 'unknown: no worker has run its task; start one and try again',
 };
 
-/** `tekil order repair` */
-export function addOrderRepair(group: Command): void {
-  group
-    .command('repair')
-    .description(
-      'find the workflows that the running workers cannot continue, and start new runs for them; exits with 1 if any is left',
-    )
-    .addOption(optionalReasonOption())
-    .addOption(operatorOption())
-    .addOption(databaseUrlOption())
-    .addOption(jsonOption())
-    .action(repair);
+export type Resume = (pool: Pool, key: OrderKey) => Promise<unknown>;
+
+/** Runs `work` with a function that starts the workflow of an open order that has none. */
+export async function withResume(
+  databaseUrl: string,
+  work: (resume: Resume) => Promise<void>,
+): Promise<void> {
+  const config = loadTemporalConfig();
+  await withTemporal({ ...config, databaseUrl }, createLogger('order', 'warn'), (client) =>
+    work((pool, key) => connectOrderWorkflows(config, client, pool).resume(key)),
+  );
 }
 
-async function repair({ databaseUrl, json, by, reason }: ActionOptions): Promise<void> {
+/** `tekil order repair` */
+export async function repair({ databaseUrl, json, by, reason }: ActionOptions): Promise<void> {
   const config = loadTemporalConfig();
   const found = {
     workflows: 0,

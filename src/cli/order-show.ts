@@ -9,7 +9,7 @@ import { isTerminal } from '../domain/order';
 import { quoteText } from '../domain/price';
 import { quoteOf } from '../domain/quote-gate';
 import { createQuoteReader } from '../quotes/client/quote-reader';
-import { readStoredMessages } from '../venues/kit';
+import { readStoredMessages } from '../venues/kit/stored-messages';
 import { requireNamedOrder } from './named-order';
 import { jsonOption, printOne, type ReadOptions } from './output';
 import { accountOption, databaseUrlOption, gateUrlOption, withPool } from './shared';

@@ -1,17 +1,13 @@
 import { Option, type Command } from 'commander';
-import { loadTemporalConfig } from '../config/config';
 import { symbolField } from '../contracts/fields';
 import { orderResource, type OrderBody } from '../contracts/order-api';
 import { refuseMisspeltNames } from '../db/known-names';
 import { listOrders, type OrderPage } from '../db/orders/orders';
 import { verifyOrders } from '../db/orders/verify-orders';
 import type { Pool } from '../db/pool';
-import { LIVE_STATUSES, ORDER_STATUSES, type OrderKey, type OrderStatus } from '../domain/order';
-import { createLogger } from '../platform/logger';
-import { connectOrderWorkflows } from '../services/shared/order-workflows';
-import { withTemporal } from '../services/shared/temporal-client';
+import { LIVE_STATUSES, ORDER_STATUSES, type OrderStatus } from '../domain/order';
 import { addOrderCancel } from './cancels';
-import { addOrderRepair } from './order-repair';
+import type * as Repairs from './order-repair';
 import { addOrderShow, describeFilled, describeTerms } from './order-show';
 import { jsonOption, printNewest, printOne, printProgress, tableOption, type ReadOptions } from './output';
 import {
@@ -30,6 +26,9 @@ import { limitOption, timeOption } from './typed-values';
 /** Applies to one page of orders. */
 const VERIFY_TIMEOUT_MS = 60_000;
 
+/** Only repairs need the clients of Temporal and Kafka, which take longer to load than everything else. */
+const loadRepairs = (): typeof Repairs => require('./order-repair') as typeof Repairs;
+
 interface VerifyOptions extends ActionOptions {
   readonly account?: string;
   readonly mend: boolean;
@@ -42,7 +41,7 @@ interface ListOptions extends ReadOptions, Pick<OrderPage, 'symbol' | 'from' | '
 
 /** `tekil order list|show|cancel|verify|repair` */
 export function registerOrder(program: Command): void {
-  const group = program.command('order').description('list, show, cancel, verify and repair orders');
+  const group = program.command('order');
   group
     .command('list')
     .description('list orders, newest first')
@@ -75,7 +74,16 @@ export function registerOrder(program: Command): void {
     .addOption(databaseUrlOption())
     .addOption(jsonOption())
     .action(verify);
-  addOrderRepair(group);
+  group
+    .command('repair')
+    .description(
+      'find the workflows that the running workers cannot continue, and start new runs for them; exits with 1 if any is left',
+    )
+    .addOption(optionalReasonOption())
+    .addOption(operatorOption())
+    .addOption(databaseUrlOption())
+    .addOption(jsonOption())
+    .action((options: ActionOptions) => loadRepairs().repair(options));
 }
 
 function list({
@@ -119,17 +127,12 @@ function cellsOfOrder(order: OrderBody): Cells {
 /** A repair needs Temporal, because an order can turn out to be open. */
 async function verify(options: VerifyOptions): Promise<void> {
   if (!options.mend) return compareAll(options);
-  const config = loadTemporalConfig();
-  await withTemporal(
-    { ...config, databaseUrl: options.databaseUrl },
-    createLogger('order', 'warn'),
-    (client) => compareAll(options, (pool, key) => connectOrderWorkflows(config, client, pool).resume(key)),
-  );
+  await loadRepairs().withResume(options.databaseUrl, (resume) => compareAll(options, resume));
 }
 
 async function compareAll(
   { databaseUrl, account, mend, json, by, reason }: VerifyOptions,
-  resume?: (pool: Pool, key: OrderKey) => Promise<unknown>,
+  resume?: Repairs.Resume,
 ): Promise<void> {
   const differences: unknown[] = [];
   const printDifferences = async (pool: Pool): Promise<void> => {

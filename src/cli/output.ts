@@ -1,6 +1,5 @@
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 import { csvOf } from '../platform/csv';
-import { logToStandardError } from '../platform/logger';
 import { printable } from './shared';
 import { tableLines, type Cells } from './table';
 
@@ -32,13 +31,6 @@ export function jsonOption(): Option {
 /** `--table`, for every command that prints a list. */
 export function tableOption(): Option {
   return new Option('--table', 'print a table; TEKIL_TABLES=on does so on every terminal');
-}
-
-/** With `--json`, log lines go to standard error, so that standard output is one document. */
-export function keepLogsOutOfJson(program: Command): void {
-  program.hook('preAction', (_, command) => {
-    if (command.optsWithGlobals<OutputOptions>().json === true) logToStandardError();
-  });
 }
 
 /** Prints a result. Its description is one text, or any number of lines. */

@@ -25,9 +25,7 @@ import { withoutPercentSign } from './typed-values';
 
 /** `tekil plan set|default|list` */
 export function registerPlan(program: Command): void {
-  const group = program
-    .command('plan')
-    .description('set the terms that many accounts share, and those of new ones');
+  const group = program.command('plan');
   const addChange = (name: string, description: string): Command =>
     group
       .command(name)

@@ -27,7 +27,7 @@ interface AccountOptions extends ReadOptions {
 
 /** `tekil positions` */
 export function registerPositions(program: Command): void {
-  const group = program.command('positions').description('list, verify and adjust positions');
+  const group = program.command('positions');
   group
     .command('list')
     .description('list positions with their realised P&L, by account and symbol')

@@ -22,7 +22,7 @@ import {
 
 /** `tekil price list|set|pair` */
 export function registerPrice(program: Command): void {
-  const group = program.command('price').description('show and set the prices that value accounts');
+  const group = program.command('price');
   const add = (name: string, description: string): Command =>
     group.command(name).description(description).addOption(jsonOption()).addOption(databaseUrlOption());
   const addChange = (name: string, description: string): Command =>

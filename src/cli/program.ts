@@ -1,92 +1,42 @@
-import type { Command } from 'commander';
-import { registerAccounts } from './accounts';
-import { registerAdapterCheck } from './adapter-check';
-import { registerAlpacaCheck } from './alpaca-check';
-import { registerApiKey } from './api-key';
-import { registerBalances } from './balances';
-import { registerBootstrap } from './bootstrap';
-import { registerCommission } from './commission';
-import { registerDedup } from './dedup';
-import { emptyProgram } from './empty-program';
-import { registerExecutions } from './executions';
-import { registerFirm } from './firm';
-import { registerFix } from './fix';
-import { registerGroup } from './group';
-import { registerHolidays } from './holidays';
-import { registerInstallation } from './installation';
-import { registerInstruments } from './instruments';
-import { registerKafkaAcls } from './kafka-acls';
-import { registerLocal } from './local';
-import { registerMargin } from './margin';
-import { registerMigrate } from './migrate';
-import { registerNight, registerSwaps } from './night';
-import { registerOpenapi } from './openapi';
-import { registerOrder } from './order';
-import { registerPlan } from './plan';
-import { registerPositions } from './positions';
-import { registerPrice } from './price';
-import { registerReconcile } from './reconcile';
-import { registerRecover } from './recover';
-import { registerRun } from './run';
-import { registerSamples } from './samples';
-import { registerSchedules } from './schedules';
-import { registerSchemas } from './schemas';
-import { registerStatement } from './statement';
-import { registerStatus } from './status';
-import { registerTrading } from './trading';
-import { registerCharge, registerTransfer } from './transfer';
-import { registerVenues } from './venues';
+import { Command } from 'commander';
+import { logToStandardError } from '../platform/logger';
+import { VERSION } from '../platform/version';
+import { COMMAND_LIST, type ListedCommand } from './command-list';
+import type { OutputOptions } from './output';
 
-/** The commands, under their headings in the help. */
-const GROUPS: Readonly<Record<string, readonly ((program: Command) => void)[]>> = {
-  'Try it:': [registerLocal, registerSamples],
-  'Trading:': [
-    registerOrder,
-    registerGroup,
-    registerExecutions,
-    registerTrading,
-    registerVenues,
-    registerInstruments,
-    registerHolidays,
-  ],
-  'Accounts and books:': [
-    registerAccounts,
-    registerPlan,
-    registerApiKey,
-    registerPositions,
-    registerBalances,
-    registerMargin,
-    registerPrice,
-    registerTransfer,
-    registerCharge,
-    registerCommission,
-    registerSwaps,
-    registerNight,
-    registerStatement,
-    registerReconcile,
-    registerFirm,
-  ],
-  'Installation:': [
-    registerMigrate,
-    registerBootstrap,
-    registerInstallation,
-    registerRun,
-    registerStatus,
-    registerKafkaAcls,
-    registerSchedules,
-    registerDedup,
-    registerRecover,
-  ],
-  'Integration:': [registerAdapterCheck, registerAlpacaCheck, registerFix, registerOpenapi, registerSchemas],
-};
+const nameOf = ({ term }: ListedCommand): string => term.replace(/ .*/, '');
 
-/** The command line of `tekil`. */
+/** The command line of `tekil`, with all commands. */
 export function tekilProgram(): Command {
-  const program = emptyProgram();
-  for (const [heading, commands] of Object.entries(GROUPS)) {
+  return buildProgram(() => true);
+}
+
+/** The command line for these arguments. It loads only the first command that they name; the others have just their help line. */
+export function programFor(words: readonly string[]): Command {
+  const names = new Set(Object.values(COMMAND_LIST).flat().map(nameOf));
+  const wanted = words.find((word) => names.has(word));
+  return buildProgram((name) => name === wanted);
+}
+
+function buildProgram(isNeeded: (name: string) => boolean): Command {
+  const program = new Command('tekil')
+    .description('Run and operate Tekil, an order system that is safe to retry')
+    .version(VERSION)
+    .showHelpAfterError('(use --help for a list of commands and options)')
+    .hook('preAction', keepLogsOutOfJson);
+  for (const [heading, commands] of Object.entries(COMMAND_LIST)) {
     program.commandsGroup(heading);
-    for (const register of commands) register(program);
+    for (const listed of commands) {
+      if (isNeeded(nameOf(listed))) listed.load()(program);
+      else program.command(listed.term);
+      program.commands.at(-1)?.description(listed.description);
+    }
   }
   program.commandsGroup('Help:').helpCommand(true);
   return program;
+}
+
+/** With `--json`, log lines go to standard error, so that standard output is one document. */
+function keepLogsOutOfJson(_: Command, command: Command): void {
+  if (command.optsWithGlobals<OutputOptions>().json === true) logToStandardError();
 }

@@ -26,7 +26,7 @@ interface DecisionOptions extends Omit<DifferenceCommand, 'id' | 'decision' | 'o
 
 /** `tekil reconcile` */
 export function registerReconcile(program: Command): void {
-  const group = program.command('reconcile').description("compare the fills with a broker's statements");
+  const group = program.command('reconcile');
   addStatementCommands(group);
   addStatementListCommands(group);
   group

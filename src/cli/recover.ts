@@ -36,11 +36,7 @@ interface Options extends OutputOptions {
 
 /** `tekil recover` */
 export function registerRecover(program: Command): void {
-  const command = program
-    .command('recover')
-    .description(
-      'make the stores agree again after one of them was restored or has lost its data; docs/backup.md',
-    );
+  const command = program.command('recover');
   const modes = [
     new Option('--dry-run', 'only say what would be done'),
     new Option('--list', 'list the lost actions of operators'),

@@ -19,7 +19,6 @@ const PROCESSES = {
 export function registerRun(program: Command): void {
   program
     .command('run')
-    .description('run one process in the foreground, configured by the environment; docs/production.md')
     .addArgument(new Argument('<process>', 'the process').choices(Object.keys(PROCESSES)))
     .action((name: keyof typeof PROCESSES) => PROCESSES[name]());
 }

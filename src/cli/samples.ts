@@ -14,7 +14,6 @@ interface SamplesOptions extends OutputOptions {
 export function registerSamples(program: Command): void {
   program
     .command('samples')
-    .description('give an empty installation keys, and instruments and money for the simulated venue')
     .option('--api-url <url>', 'address of the API to print', 'http://127.0.0.1:8080')
     .option('--console-url <url>', 'address of the console to print', 'http://127.0.0.1:8060')
     .addOption(jsonOption())

@@ -8,9 +8,7 @@ import { cellsIn, jsonOption, printList, tableOption, type OutputOptions } from 
 
 /** `tekil schedules apply|show` */
 export function registerSchedules(program: Command): void {
-  const group = program
-    .command('schedules')
-    .description('manage the schedules of the dedup cleanup and the position verification');
+  const group = program.command('schedules');
   group
     .command('apply')
     .description('create or update the schedules; a paused schedule stays paused and keeps its note')

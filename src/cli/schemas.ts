@@ -43,7 +43,6 @@ export function generateSchemas(): Readonly<Record<string, JsonSchema>> {
 export function registerSchemas(program: Command): void {
   program
     .command('schemas')
-    .description('write the JSON Schemas of the Kafka topics and the public workflows to docs/schemas')
     .option('--json', 'print them instead, by file name, and write nothing')
     .action((options: OutputOptions) => {
       printOne(options, generateSchemas(), (schemas) => {

@@ -29,7 +29,7 @@ export const STATEMENT_COLUMNS = {
 
 /** `tekil statement fills|positions|profits|day|month|close-day` */
 export function registerStatement(program: Command): void {
-  const group = program.command('statement').description("print an account's books as CSV");
+  const group = program.command('statement');
   const add = <T extends object>(
     name: keyof typeof STATEMENT_COLUMNS,
     description: string,

@@ -23,9 +23,6 @@ const hours = z
 export function registerStatus(program: Command): void {
   program
     .command('status')
-    .description(
-      'check servers, processes and settings; exits with 1 if a check fails, else with 2 if a setting is unsafe',
-    )
     .addOption(
       new Option('--backup-age-hours <hours>', 'age of the oldest backup that you would restore')
         .argParser(parseField(hours))

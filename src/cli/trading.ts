@@ -59,9 +59,7 @@ const LIMIT_TEXTS: Readonly<Record<OrderLimit, string>> = {
 
 /** `tekil trading show|set|explain|cancel-all|list-cancel-all|withdraw-cancel-all` */
 export function registerTrading(program: Command): void {
-  const group = program
-    .command('trading')
-    .description('halt and resume trading (kill switch), and set pre-trade risk limits');
+  const group = program.command('trading');
   group
     .command('show')
     .description('show all rules; the strictest one that matches an order applies')

@@ -43,9 +43,6 @@ interface TransferOptions extends ActionOptions {
 export function registerTransfer(program: Command): void {
   const command = program
     .command('transfer')
-    .description(
-      'deposit, withdraw, transfer or correct money; safe to repeat; exits with 2 if it is refused',
-    )
     .requiredOption('--transfer-id <id>', 'chosen by you, so that the money moves only once')
     .addOption(new Option('--kind <kind>').choices(TRANSFER_KINDS).makeOptionMandatory())
     .addOption(accountOption('account whose balance changes').makeOptionMandatory())
@@ -59,7 +56,6 @@ export function registerTransfer(program: Command): void {
 export function registerCharge(program: Command): void {
   const command = program
     .command('charge')
-    .description('book a fee or a credit between the firm and an account; safe to repeat')
     .requiredOption('--charge-id <id>', 'chosen by you, so that it is booked only once; the client sees it')
     .addOption(new Option('--kind <kind>').choices(CHARGE_KINDS).makeOptionMandatory())
     .addOption(accountOption('account whose balance changes').makeOptionMandatory())

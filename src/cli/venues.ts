@@ -21,7 +21,7 @@ import type { Cells } from './table';
 
 /** `tekil venues show|set` */
 export function registerVenues(program: Command): void {
-  const group = program.command('venues').description('show, halt and resume venues');
+  const group = program.command('venues');
   group
     .command('show')
     .description('show the state, health and open orders of each venue')
