@@ -1,9 +1,6 @@
 import { checkProtection, countUnprotectedGroups } from '../../src/db/order-groups/protection';
 import { Desk } from './desk';
-import { MIXES } from './mixes';
 import { BRACKET } from './played-venues';
-import { walk } from './random-desk';
-import { walkCloses } from './troubled-closes';
 
 const { takeProfit, ...OTO } = BRACKET;
 
@@ -202,22 +199,4 @@ describe('a bracket whose position the client has sold', () => {
     await desk.rest();
     expect(Object.values(desk.resting())).toEqual([100]);
   });
-});
-
-// The runs below cover plain closes, and the drill has all mixes.
-test.each(Object.keys(MIXES).filter((mix) => mix !== 'closes'))(
-  'in a random run with %s, a position has its stop or needs attention',
-  async (mix) => {
-    desk = await walk(mix, 1);
-    expect(desk.trades.length).toBeGreaterThan(0);
-  },
-);
-
-test.each([
-  ['ends without a total', 2],
-  ['other commands', 1],
-  ['several troubles', 7],
-])('after random closes with %s, what stays has its own stop', async (trouble, seed) => {
-  desk = await walkCloses(trouble, seed);
-  expect(desk.trades.length).toBeGreaterThan(0);
 });

@@ -1,0 +1,8 @@
+import { testRandomCloses, testRandomDays } from './random-runs';
+
+// drills/model-seeds.drill has the other mixes and troubles.
+testRandomDays([
+  ['everything', 1],
+  ['everything in cash', 1],
+]);
+testRandomCloses([['several troubles', 7]]);
