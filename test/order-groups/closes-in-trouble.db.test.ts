@@ -260,29 +260,32 @@ describe('the places of closes', () => {
 
 describe('a closing order that ends without a total', () => {
   /** The close of 40 has ended. The venue has filled 10 and said so, and maybe more. */
-  async function lapsed(unreported = 0): Promise<Closing> {
+  async function lapsed(unreported = 0, end: 'CANCELLED' | 'EXPIRED' = 'CANCELLED'): Promise<Closing> {
     const closing = await setup({ quantity: '40' }, ONLY_STOP);
     await closing.send();
     await closing.step();
     await desk.fill(SALE, 10);
     if (unreported > 0) await desk.fill(SALE, unreported, true);
-    await desk.tekil.report(SALE, 'CANCELLED', { executedAt: new Date(Date.now() + 30_000).toISOString() });
+    await desk.tekil.report(SALE, end, { executedAt: new Date(Date.now() + 30_000).toISOString() });
     await closing.change('sell_by = accepted_at, lapses_at = accepted_at');
     await closing.step();
     expect([(await closing.send()).status, desk.resting()]).toEqual(['INCOMPLETE', { 'g:sl:1': 60 }]);
     return closing;
   }
 
-  test('is withheld from further closes, which take the remainder', async () => {
-    await lapsed(30);
-    expect(await new Closing(desk, { closeId: 'rest' }).finish()).toMatchObject({
-      status: 'DONE',
-      filledQuantity: '60',
-    });
-    const refusal = await new Closing(desk, { closeId: 'again' }).send();
-    expect([refusal.code, desk.held, desk.resting()]).toEqual(['REDUCE_ONLY', 0, {}]);
-    expect(JSON.stringify(refusal)).toContain('apart from 30');
-  });
+  test.each(['CANCELLED', 'EXPIRED'] as const)(
+    'as %s is withheld from further closes, which take the remainder',
+    async (end) => {
+      await lapsed(30, end);
+      expect(await new Closing(desk, { closeId: 'rest' }).finish()).toMatchObject({
+        status: 'DONE',
+        filledQuantity: '60',
+      });
+      const refusal = await new Closing(desk, { closeId: 'again' }).send();
+      expect([refusal.code, desk.held, desk.resting()]).toEqual(['REDUCE_ONLY', 0, {}]);
+      expect(JSON.stringify(refusal)).toContain('apart from 30');
+    },
+  );
 
   test('gets no stop beside it if the venue says that it is live', async () => {
     const closing = await lapsed();

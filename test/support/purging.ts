@@ -6,15 +6,19 @@ import {
   type PurgeSession,
   type PurgeSessionOptions,
 } from '../../src/db/retention/purge-session';
-import { WINDOW_MS } from './dedup-rows';
+import { DAY_MS, WINDOW_MS } from './dedup-rows';
 import { waitFor } from './wait-for';
 
 export const SESSION: PurgeSessionOptions = { lockTimeoutMs: 200, statementTimeoutMs: 5_000 };
 
-/** A purge plan with small batches and without pauses. */
+/** A purge plan with small batches and without pauses. Its windows differ, so that a test notices if they are confused. */
 export function aPlan(change: Partial<PurgePlan> = {}): PurgePlan {
   return {
-    windowMs: { processed_events: WINDOW_MS, idempotency_keys: WINDOW_MS, quote_minutes: WINDOW_MS },
+    windowMs: {
+      processed_events: WINDOW_MS,
+      idempotency_keys: WINDOW_MS - DAY_MS,
+      quote_minutes: WINDOW_MS - 2 * DAY_MS,
+    },
     batchSizing: { maxRows: 100, minRows: 10, slowMs: 5_000 },
     maxBatches: 1_000,
     maxRunMs: 60_000,

@@ -361,3 +361,14 @@ test('workers share the rate, make up for no pause, and give exits three turns i
   }
   expect(orders.map(({ checks }) => checks().length)).toEqual([1, 1, 3, 3]);
 });
+
+test('a status request uses up the room that a due check would have', async () => {
+  const slow = { ...CHECKED, perMinute: 1 };
+  const [order] = [await open(), await setup()];
+  await order.answer('LIVE', '40');
+  sent = [];
+  await pass(2, slow);
+  expect([await order.outcome(), sent.length]).toEqual([[1], 0]);
+  await pass(0.2, slow);
+  expect(sent).toHaveLength(1);
+});
