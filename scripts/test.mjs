@@ -6,7 +6,7 @@ import { externalServers, withTestServers } from './lib/test-servers.mjs';
 
 // `npm test` needs only what `npm start` needs. `npm run check` is the part of it that needs no server.
 
-/** The build checks the types. */
+/** The build checks the types of the source. */
 const CHECKS = ['lint', 'format:check', 'arch', 'dead'];
 /** A PostgreSQL that runs already may have connections only for the jobs of two cores. */
 const { jobs, connections } = 'DATABASE_URL' in externalServers() ? capacityOf(2) : capacityOf();
@@ -17,12 +17,12 @@ const withServers = !process.argv.includes('--without-servers');
 
 await withTotals(() => runSuite(withServers ? ['servers', 'units'] : ['units'], SLOTS, withSetUp, args));
 
-async function withSetUp(runFiles) {
+async function withSetUp(runFiles, hasChecks) {
   if (withServers) await requireDownloadTools();
   await installPackages();
   await buildIfStale();
   // The checks use the cores while the servers are downloaded and started.
-  const work = [runTests(runFiles), runChecks()];
+  const work = [runTests(runFiles), runChecks(hasChecks ? CHECKS : [])];
   await Promise.allSettled(work);
   await Promise.all(work);
 }
@@ -33,6 +33,6 @@ async function runTests(runFiles) {
   await (withServers ? withTestServers(run, connections) : run({}));
 }
 
-async function runChecks() {
-  for (const script of CHECKS) await runCheck(script);
+async function runChecks(scripts) {
+  for (const script of scripts) await runCheck(script);
 }

@@ -62,6 +62,31 @@ const RELEASES = [
   'releases/stored-journal.kafka',
 ];
 
+/** These files of the slow kinds start no whole system and no browser, so every landing runs them. */
+const WITHOUT_SYSTEM = [
+  'cluster/added-partitions.fault',
+  'cluster/lost-leader.fault',
+  'executions/hosted-temporal.fault',
+  'margin/prices-restore.fault',
+  'margin/rules-restore.fault',
+  'nights/restore.fault',
+  'operators/retries.fault',
+  'orders/lost-task.fault',
+  'orders/random-orders.fault',
+  'orders/random-sessions.fault',
+  'plans/restore.fault',
+  'recovery/closed-days.fault',
+  'recovery/fill-sequence.fault',
+  'recovery/late-recovery.fault',
+  'recovery/lost-actions.fault',
+  'recovery/money.fault',
+  'recovery/read-offsets.fault',
+  'recovery/venues.fault',
+  'system/standby-snapshots.fault',
+  'venues/venue-adapter-commands.fault',
+  'venues/venue-adapter-rivals.fault',
+];
+
 const WITHOUT_SERVERS = ['unit', 'property'];
 const WITH_SERVERS = ['workflow', 'kafka', 'db'];
 const SYSTEM = ['fault', 'e2e', 'browser', 'outside'];
@@ -117,6 +142,7 @@ const ALONE = [
 ];
 
 const kindOf = (name) => name.split('.').at(-1);
+const sourceOf = (name) => readFileSync(`${__dirname}/../../test/${name}.test.ts`, 'utf8');
 
 /** Returns the part of the tests that a file belongs to. Each file belongs to exactly one. */
 function suiteOf(name) {
@@ -130,6 +156,11 @@ function suiteOf(name) {
   return SYSTEM.includes(kind) ? 'system' : 'drills';
 }
 
+/** True for the files that only every third landing runs: whole systems, browsers and outside programs. */
+function isRotated(name) {
+  return suiteOf(name) === 'system' && SYSTEM.includes(kindOf(name)) && !WITHOUT_SYSTEM.includes(name);
+}
+
 function loadOf(name) {
   if (ALONE.includes(name)) return 'alone';
   return WAITING.includes(name) ? 'waiting' : 'computing';
@@ -140,7 +171,7 @@ function loadOf(name) {
  * earlier file has loaded could no longer be repaired.
  */
 function needsOwnProcess(name) {
-  const source = readFileSync(`${__dirname}/../../test/${name}.test.ts`, 'utf8');
+  const source = sourceOf(name);
   return /jest\.mock\(|Runtime\.(install|instance)\(|installRuntime\(|from 'kafkajs\/src\//.test(source);
 }
 
@@ -154,4 +185,7 @@ function canShareRuntime(name) {
   return kindOf(name) === 'workflow' && suiteOf(name) === 'servers' && !needsOwnProcess(name);
 }
 
-module.exports = { KINDS, canShareProcess, canShareRuntime, loadOf, suiteOf };
+/** True for a drill that gets a new seed for each run. */
+const takesSeed = (name) => sourceOf(name).includes('drillSeed()');
+
+module.exports = { KINDS, canShareProcess, canShareRuntime, isRotated, loadOf, suiteOf, takesSeed };

@@ -5,6 +5,7 @@ import { performance } from 'node:perf_hooks';
 import { parseArgs } from 'node:util';
 import jestConfig from '../../jest.config.cjs';
 import { ROOT } from './checkout.mjs';
+import { chooseLater, keepOutcome } from './rotation.mjs';
 import { execute, wasInterrupted } from './run.mjs';
 import { suiteOf } from './suites.cjs';
 import { jobsOf, runJobs, shardOf } from './test-jobs.mjs';
@@ -65,6 +66,19 @@ export async function runCheck(script) {
   console.log(`${code === 0 ? '✓' : '✗'} ${script} (${secondsSince(startedAt)} s)`);
 }
 
+/** Runs a long command that counts as one test, and prints its output. Returns its numbers like `runJob`. */
+export async function runCommand(line, env) {
+  if (wasInterrupted()) throw new Error('interrupted');
+  const [command, ...args] = line.split(' ');
+  // Its own limits come first.
+  const options = { timeoutMs: 2 * SILENCE_TIMEOUT_MS, shown: ['stdout', 'stderr'], env };
+  const { code, trouble } = await execute(command, args, options);
+  if (wasInterrupted()) throw new Error('interrupted');
+  total[code === 0 ? 'passed' : 'failed'] += 1;
+  if (code !== 0) summary.push(`failed: ${line}: ${trouble ?? `ended with ${code}`}`);
+  return { failed: Number(code !== 0), skipped: 0 };
+}
+
 /** Returns the names of the test files of some suites. @param {readonly string[]} words if any, a name must contain one */
 export function testFiles(suites, words = []) {
   const names = readdirSync(join(ROOT, 'test'), { recursive: true })
@@ -81,7 +95,8 @@ export function testFiles(suites, words = []) {
 
 /**
  * Does what the command line asks of some suites; CONTRIBUTING.md has the arguments.
- * @param {(runFiles: (options: { node: string, addresses: Record<string, string> }) => Promise<void>) => Promise<void>} withSetUp
+ * @param {(runFiles: (options: { node: string, addresses: Record<string, string> }) => Promise<void>, hasChecks: boolean) => Promise<void>} withSetUp
+ *   `hasChecks` is true if the checks of the whole repository belong to this run
  */
 export async function runSuite(suites, slots, withSetUp, args = process.argv.slice(2)) {
   const options = {
@@ -89,25 +104,35 @@ export async function runSuite(suites, slots, withSetUp, args = process.argv.sli
     'save-times': { type: 'boolean' },
     shard: { type: 'string', default: '1/1' },
     shuffle: { type: 'string' },
+    rotate: { type: 'boolean' },
   };
   const { values, positionals: words } = parseArgs({ args, options, allowPositionals: true });
-  const names = shardOf(testFiles(suites, words), values.shard);
+  const shard = shardOf(testFiles(suites, words), values.shard);
+  const names = values.rotate && words.length === 0 ? withoutLater(shard) : shard;
   if (values.times) return printTimes(names);
   if (values['save-times']) return saveDurations(testFiles(['units', 'servers', 'system']));
   let ended = 0;
   const counter = () => `${(ended += 1)}/${names.length} `;
-  await withSetUp((setUp) =>
+  const runFiles = (setUp) =>
     runJobs(jobsOf(names, values.shuffle), slots, (job, slot) =>
       runJob(job.names, { ...setUp, slot, counter }),
-    ),
-  );
+    );
+  await withSetUp(runFiles, words.length === 0 && values.shard.startsWith('1/'));
   printTimes(names, SLOWEST_FILES);
+}
+
+/** Returns the files of this landing, and names the others. `.ci/run` repeats these lines at its end. */
+function withoutLater(names) {
+  const { later, reason } = chooseLater(ROOT, names);
+  console.log([`rotation: ${reason}`, ...later.map((name) => `later: ${name}`)].join('\n'));
+  return names.filter((name) => !later.includes(name));
 }
 
 /**
  * Runs test files in one process of Jest. Returns the numbers of their tests, which it also adds to the totals.
  * @param {readonly string[]} names
- * @param {{ node: string, addresses: Record<string, string>, slot: number, counter?: () => string, testTimeoutMs?: number }} options
+ * @param {{ node: string, addresses: Record<string, string>, slot: number, counter?: () => string, testTimeoutMs?: number,
+ *   seed?: number }} options
  */
 export async function runJob(names, options) {
   if (wasInterrupted()) throw new Error('interrupted');
@@ -121,11 +146,12 @@ export async function runJob(names, options) {
     counts.failed = 1;
     summary.push(`failed: ${names.join(', ')}: Jest ${trouble ?? `ended with ${code}`}`);
   }
+  for (const name of names) keepOutcome(name, counts.failed > 0);
   for (const outcome of Object.keys(total)) total[outcome] += counts[outcome];
   return counts;
 }
 
-async function runJest(names, { node, addresses, slot, counter = () => '', testTimeoutMs }) {
+async function runJest(names, { node, addresses, slot, counter = () => '', testTimeoutMs, seed }) {
   const report = join(ROOT, '.tekil', 'test-reports', `${process.pid}-${slot}.json`);
   mkdirSync(dirname(report), { recursive: true });
   const config = JSON.stringify({ ...JEST_CONFIG, testTimeout: testTimeoutMs ?? jestConfig.testTimeout });
@@ -142,6 +168,7 @@ async function runJest(names, { node, addresses, slot, counter = () => '', testT
       ...addresses,
       NODE_COMPILE_CACHE,
       TEKIL_TEST_FILES: JSON.stringify(names),
+      TEKIL_TEST_SEED: seed?.toString(),
       TEKIL_TEST_SLOT: String(slot),
     },
   });

@@ -21,10 +21,12 @@ function script(path: string, text = ''): void {
 }
 
 /** Runs a copy of .ci/run that installs nothing, and whose system tests have this outcome. */
-function runCi(skipped: readonly string[], failed = 0) {
+function runCi(skipped: readonly string[], failed = 0, args: readonly string[] = []) {
   const totals = `1 passed, ${failed} failed, ${skipped.length} skipped`;
-  script('bin/npm', `echo '${[...skipped.map((name) => `skipped: ${name}`), totals].join('\n')}'`);
-  script('fresh/npm', 'echo 1 passed, 0 failed, 0 skipped');
+  const rotate = `case "$*" in *--rotate*) printf 'rotation: part 1\\nlater: a.e2e\\nlater: b.fault\\n';; esac`;
+  const results = [...skipped.map((name) => `skipped: ${name}`), totals].join('\n');
+  script('bin/npm', `echo "npm $*"; ${rotate}; echo '${results}'`);
+  script('fresh/npm', 'echo "npm $*"; echo 1 passed, 0 failed, 0 skipped');
   script('clone/.ci/fresh-path', 'cp -R ../fresh "$1"');
   script('bin/apt-get');
   script('bin/python3');
@@ -32,10 +34,28 @@ function runCi(skipped: readonly string[], failed = 0) {
   const copy = join(folder, 'clone', '.ci', 'run');
   cpSync(join(packageRoot(), '.ci', 'run'), copy);
   const env = { PATH: `${join(folder, 'bin')}${delimiter}${process.env['PATH']}` };
-  return spawnSync(copy, { env, encoding: 'utf8' });
+  return spawnSync(copy, args, { env, encoding: 'utf8' });
 }
 
 describe('.ci/run', () => {
+  test('runs npm test whole, and ends with the system tests that it has left for later', () => {
+    const { status, stdout } = runCi([]);
+    expect(stdout.match(/npm .*/g)).toEqual(['npm test --', 'npm run test:system -- --rotate']);
+    expect(stdout).toMatch(
+      /\npart 1\n2 files are left .*:\n {2}a.e2e b.fault\n2 passed, 0 failed, 0 skipped\n$/,
+    );
+    expect(status).toBe(0);
+  });
+
+  test('leaves nothing with --all, and passes on its other arguments', () => {
+    const { stdout } = runCi([], 0, ['--shard', '1/2', '--all']);
+    expect(stdout.match(/npm .*/g)).toEqual([
+      'npm test -- --shard 1/2',
+      'npm run test:system -- --shard 1/2',
+    ]);
+    expect(stdout).toMatch(/\nno file is left for later\n2 passed, 0 failed, 0 skipped\n$/);
+  });
+
   test('passes without ../shared, and names the tests that lack their recordings', () => {
     const { status, stdout } = runCi([UNRECORDED]);
     expect(stdout).toMatch(/recordings.*:\n {2}a recorded day\n2 passed, 0 failed, 1 skipped\n$/);

@@ -103,3 +103,20 @@ describe('the jobs of a suite', () => {
     expect(events).toBe(expected);
   });
 });
+
+test.each([
+  ['', true],
+  ['--shuffle 1', true],
+  ['--shard 1/2', true],
+  ['--shard 2/2', false],
+  ['margin/', false],
+])('npm test -- %s runs the checks of the whole repository: %s', (line, expected) => {
+  const code = `
+    let found;
+    const { log } = console;
+    console.log = () => {};
+    await runSuite(['units'], {}, (_, hasChecks) => (found = hasChecks), '${line}'.split(' ').filter(Boolean));
+    console.log = log;
+    return found;`;
+  expect(evaluate(['test-run.mjs'], code)).toBe(expected);
+});
