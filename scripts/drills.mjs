@@ -1,58 +1,88 @@
+import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { ROOT } from './lib/checkout.mjs';
-import { DrillPasses } from './lib/drill-passes.mjs';
+import { DrillPasses, RELEASE_COMMANDS } from './lib/drill-passes.mjs';
 import { setUpSystemTests } from './lib/set-up.mjs';
+import { takesSeed } from './lib/suites.cjs';
 import { jobOf, runJobs } from './lib/test-jobs.mjs';
-import { runJob, testFiles, withTotals } from './lib/test-run.mjs';
+import { runCommand, runJob, testFiles, withTotals } from './lib/test-run.mjs';
 import { withTestServers } from './lib/test-servers.mjs';
 
-// `npm run drills` runs the long tests that haven't passed on this commit. CONTRIBUTING.md has the arguments.
+// `npm run drills` runs the long tests that haven't passed on this code. CONTRIBUTING.md has the arguments.
 
 const TEST_TIMEOUT_MS = 7_200_000;
 const SLOTS = { computing: 1, waiting: 4 };
-/** Assumed for a drill that has never passed. */
+/** Assumed for a drill that has no pass. */
 const USUAL_SECONDS = 300;
+const MAX_SEED = 1_000_000;
+const OPTIONS = { minutes: { type: 'string' }, release: { type: 'boolean' }, seed: { type: 'string' } };
 
 const passes = new DrillPasses(ROOT);
+/** The set-up changes the PATH. */
+const firstEnvironment = { ...process.env };
 
 await withTotals(async () => {
-  const options = { minutes: { type: 'string' }, release: { type: 'boolean' } };
-  const { values, positionals: words } = parseArgs({ options, allowPositionals: true });
-  const minutes = Number(values.minutes ?? Infinity);
-  if (!(minutes > 0)) throw new Error(`--minutes must be a number above 0, not "${values.minutes}"`);
-  const names = passes.oldestFirst(chooseDrills(values, words));
-  if (names.length === 0) return console.log('no drill is left to run');
+  const { values, positionals: words } = parseArgs({ options: OPTIONS, allowPositionals: true });
+  const { minutes, seed } = readNumbers(values);
+  const { drills, commands } = choose(values, words);
+  if (drills.length + commands.length === 0) return console.log('no drill is left to run');
   const commit = passes.cleanCommit();
-  if (commit === undefined) console.log('the checkout has uncommitted changes, so no pass is recorded');
+  if (commit === undefined) console.log('the code has uncommitted changes, so no pass is recorded');
   const node = await setUpSystemTests('drills');
   const endMs = Date.now() + minutes * 60_000;
+  const runIfItFits = async (name, run) => {
+    const { seconds = USUAL_SECONDS, failedSeed } = passes.of(name) ?? {};
+    if (seconds >= minutes * 60) console.log(`${name} needs more than ${minutes} minutes`);
+    if (Date.now() + seconds * 1_000 > endMs) return;
+    // With a new seed, a drill that has failed could pass although the fault is still there.
+    await record(name, { commit, seed: seed ?? failedSeed ?? randomInt(1, MAX_SEED) }, run);
+  };
   await withTestServers((addresses) =>
-    runJobs(names.map(jobOf), SLOTS, async ({ names: [name] }, slot) => {
-      const fits = Date.now() + (passes.of(name)?.seconds ?? USUAL_SECONDS) * 1_000 <= endMs;
-      if (fits) await runDrill(name, commit, { node, addresses, slot });
-    }),
+    runJobs(drills.map(jobOf), SLOTS, ({ names: [name] }, slot) =>
+      runIfItFits(name, (seed) => runDrill(name, { node, addresses, slot, seed })),
+    ),
   );
+  for (const command of commands) await runIfItFits(command, () => runCommand(command, firstEnvironment));
   const left = testFiles(['drills']).filter((name) => !passes.counts(name));
-  console.log(`\n${left.length} drills have no pass on this commit`);
+  console.log(`\n${left.length} drills have no pass on this code`);
 });
 
-function chooseDrills({ minutes, release }, words) {
-  const names = testFiles(['drills'], words);
+function readNumbers(values) {
+  const minutes = Number(values.minutes ?? Infinity);
+  if (!(minutes > 0)) throw new Error(`--minutes must be a number above 0, not "${values.minutes}"`);
+  if (values.seed === undefined) return { minutes };
+  const seed = Number(values.seed);
+  if (Number.isInteger(seed) && seed >= 1 && seed <= MAX_SEED) return { minutes, seed };
+  throw new Error(`--seed must be a whole number from 1 to ${MAX_SEED}, not "${values.seed}"`);
+}
+
+function choose({ minutes, release }, words) {
+  const names = passes.oldestFirst(testFiles(['drills'], words));
   if (release) {
-    const missing = passes.missingForRelease(testFiles(['drills']));
-    return names.filter((name) => missing.has(name));
+    const missing = passes.missingForRelease(names);
+    const isMissing = (name) => missing.has(name);
+    return {
+      drills: names.filter(isMissing),
+      commands: words.length > 0 ? [] : RELEASE_COMMANDS.filter(isMissing),
+    };
   }
-  return words.length > 0 || minutes !== undefined ? names : names.filter((name) => !passes.counts(name));
+  const isChosen = words.length > 0 || minutes !== undefined;
+  return { drills: isChosen ? names : names.filter((name) => !passes.counts(name)), commands: [] };
+}
+
+function runDrill(name, options) {
+  if (takesSeed(name)) console.log(`${name} begins with --seed ${options.seed}`);
+  return runJob([name], { ...options, testTimeoutMs: TEST_TIMEOUT_MS });
 }
 
 /** A failure removes the last pass. A drill with a skipped test has neither passed nor failed. */
-async function runDrill(name, commit, options) {
+async function record(name, { commit, seed }, run) {
   const startedAtMs = Date.now();
-  const { failed, skipped } = await runJob([name], { ...options, testTimeoutMs: TEST_TIMEOUT_MS });
+  const { failed, skipped } = await run(seed);
   if (commit === undefined) return;
   const seconds = Math.round((Date.now() - startedAtMs) / 1_000);
-  if (failed > 0) passes.set(name, undefined);
-  else if (!passes.isUnchangedSince(commit))
+  if (failed > 0) passes.set(name, { failedSeed: seed });
+  else if (!passes.isUnchangedSince(commit, name))
     console.log('the code has changed, so this pass is not recorded');
   else if (skipped === 0) passes.set(name, { commit, passedAt: new Date().toISOString(), seconds });
 }

@@ -1,27 +1,40 @@
-import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { changedFiles, filesOfTest, git } from './changes.mjs';
+import { ROTATION } from './rotation.mjs';
 import { readJson, writeJson } from './test-times.mjs';
 
-/** The last pass of each drill: `{ commit, passedAt, seconds }`. */
+/** The last pass of each drill: `{ commit, passedAt, seconds }`. A failure replaces it with `{ failedSeed }`. */
 const PASSES = 'test/drills/passes.json';
-/** Everything that a pass depends on, as paths for git. */
-const CODE = ['.', `:!${PASSES}`];
-const DRILLS = 'test/drills/*.ts';
-const GIT_TIMEOUT_MS = 60_000;
-
-/** A release needs these drills, and so many long torture runs, on its own commit. */
-const ON_RELEASE = ['mixed-groups', 'mixed-close-outs', 'stopped-orders', 'released-adapters'];
-const TORTURE_RUNS = 4;
-/** A release needs a pass of these drills since their files changed. */
-const FILES_OF = {
-  images: ['*Dockerfile', '.dockerignore', 'docker-compose*.yml', 'deploy', 'package*.json', DRILLS],
-  kubernetes: ['deploy/kubernetes', 'docs/production.md', DRILLS],
-  installation: ['package*.json', 'scripts', 'src/dev', 'test/system/installation.ts', DRILLS],
-};
+/** The files in which the test runs keep their own records. */
+const RECORDS = [PASSES, ROTATION, 'test/durations.json'];
 
 const drill = (name) => `drills/${name}.drill`;
 
-/** The passes of the drills in a checkout. A pass counts for every commit that differs only in their file. */
+/** A release also needs a pass of these commands. They are recorded like drills. */
+export const RELEASE_COMMANDS = ['npm run cluster', '.ci/run --all'];
+const RELEASE_DRILLS = [
+  'mixed-close-outs',
+  'mixed-groups',
+  'released-adapters',
+  'stopped-orders',
+  'stored-orders-between',
+  'torture/fix',
+  'torture/rest',
+].map(drill);
+
+/** The drills of the installation depend only on these files, and on their own. */
+const INSTALLED_FILES = {
+  [drill('images')]:
+    /^(package(-lock)?\.json|Dockerfile|\.dockerignore|docker-compose|deploy\/(?!kubernetes\/))/,
+  [drill('kubernetes')]: /^deploy\/kubernetes\//,
+  [drill('installation')]:
+    /^(package(-lock)?\.json|src\/dev\/|scripts\/(prepare|setup|start|lib\/(build|checkout|process-group|run|set-up))\.mjs)/,
+};
+
+const isCode = (file) => !RECORDS.includes(file) && !/\.(md|test\.ts)$/.test(file);
+
+/** The passes of the drills in a checkout. */
 export class DrillPasses {
   #root;
 
@@ -33,75 +46,65 @@ export class DrillPasses {
     return readJson(join(this.#root, PASSES))[name];
   }
 
-  /** Stores a drill's pass, or removes it if `pass` is undefined. */
-  set(name, pass) {
-    writeJson(join(this.#root, PASSES), { ...readJson(join(this.#root, PASSES)), [name]: pass });
+  set(name, outcome) {
+    writeJson(join(this.#root, PASSES), { ...readJson(join(this.#root, PASSES)), [name]: outcome });
   }
 
   /** The commit that is checked out, or undefined if the code differs from it. */
   cleanCommit() {
-    if (this.#git('status', '--porcelain', '--', ...CODE) !== '') return undefined;
-    return this.#git('rev-parse', '--short=8', 'HEAD');
+    const commit = git(this.#root, 'rev-parse', '--short=8', 'HEAD');
+    return this.#changedSince(commit)?.some(isCode) === false ? commit : undefined;
   }
 
-  /** True if these files are as they were in the commit. */
-  isUnchangedSince(commit, files = CODE) {
-    return commit !== undefined && this.#git('diff', '--quiet', commit, '--', ...files) !== undefined;
+  /** True if a drill would run the same code now as in that commit. The manual and other tests may differ. */
+  isUnchangedSince(commit, name) {
+    const own = filesOfTest(this.#root, name);
+    return this.#changedSince(commit)?.some((file) => isCode(file) || own.includes(file)) === false;
   }
 
-  /** True if the drill has passed with these files as they are now. */
-  counts(name, files) {
-    return this.isUnchangedSince(this.of(name)?.commit, files);
+  /** True if the drill has passed on the code as it is now. */
+  counts(name) {
+    return this.isUnchangedSince(this.of(name)?.commit, name);
   }
 
-  /** Those that have never passed come first. */
+  /** Those without a pass come first. */
   oldestFirst(names) {
     const timeOf = (name) => Date.parse(this.of(name)?.passedAt ?? '1970-01-01');
     return names.toSorted((a, b) => timeOf(a) - timeOf(b));
   }
 
-  /** Returns the drills that the next release still needs, each with the reason. @returns {Map<string, string>} */
-  missingForRelease(names) {
-    const { version } = readJson(join(this.#root, 'package.json'));
-    const release = this.#git(
-      'log',
-      '-1',
-      '--format=%H',
-      '--diff-filter=A',
-      '--',
-      `test/releases/${version}`,
-    );
-    const isSinceRelease = (name) =>
-      this.#isAncestor(release, this.of(name)?.commit) && this.#isAncestor(this.of(name).commit, 'HEAD');
-    const runs = this.oldestFirst(names.filter((name) => name.startsWith('drills/torture/')));
-    const older = runs.filter((name) => !this.counts(name));
-    const lacking = older.slice(0, Math.max(0, TORTURE_RUNS - (runs.length - older.length)));
-    const changed = Object.keys(FILES_OF).filter((name) => !this.counts(drill(name), FILES_OF[name]));
-    const because = (reason, drills) => drills.map((name) => [name, reason]);
-    return new Map([
-      ...because('no pass on this commit', [
-        ...lacking,
-        ...ON_RELEASE.map(drill).filter((name) => !this.counts(name)),
-      ]),
-      ...because('no pass since its files changed', changed.map(drill)),
-      ...because(
-        `no pass since ${version}`,
-        names.filter((name) => !isSinceRelease(name)),
-      ),
-    ]);
+  /** Returns the drills and commands that the next release still needs, each with the reason. @returns {Map<string, string>} */
+  missingForRelease(drills) {
+    const reasons = [...drills, ...RELEASE_COMMANDS].map((name) => [name, this.#whyMissing(name)]);
+    return new Map(reasons.filter(([, reason]) => reason !== undefined));
   }
 
-  #isAncestor(earlier = '', later = '') {
-    return this.#git('merge-base', '--is-ancestor', earlier, later) !== undefined;
+  #whyMissing(name) {
+    if (this.of(name)?.commit === undefined) return 'it has failed, or never run';
+    if (name in INSTALLED_FILES)
+      return this.#isInstalledAlike(name) ? undefined : 'no pass since its files changed';
+    const isRequired = [...RELEASE_DRILLS, ...RELEASE_COMMANDS].includes(name);
+    return isRequired && !this.counts(name) ? 'no pass on this code' : undefined;
   }
 
-  /** Returns the output, or undefined if git fails. */
-  #git(...args) {
-    const { status, stdout } = spawnSync('git', args, {
-      cwd: this.#root,
-      encoding: 'utf8',
-      timeout: GIT_TIMEOUT_MS,
-    });
-    return status === 0 ? stdout.trim() : undefined;
+  #isInstalledAlike(name) {
+    const { commit } = this.of(name);
+    const own = filesOfTest(this.#root, name);
+    const isItsFile = (file) => own.includes(file) || (isCode(file) && INSTALLED_FILES[name].test(file));
+    const changed = this.#changedSince(commit)?.filter(isItsFile);
+    return changed?.every((file) => this.#differsOnlyInVersion(commit, file)) === true;
+  }
+
+  /** Each release writes its version into some of those files. */
+  #differsOnlyInVersion(commit, file) {
+    const before = (path) => git(this.#root, 'show', `${commit}:./${path}`);
+    const now = (path) => readFileSync(join(this.#root, path), 'utf8').trim();
+    if (before(file) === undefined || !existsSync(join(this.#root, file))) return false;
+    const [earlier, current] = [before, now].map((read) => JSON.parse(read('package.json')).version);
+    return before(file).replaceAll(earlier, current) === now(file).replaceAll(earlier, current);
+  }
+
+  #changedSince(commit) {
+    return commit === undefined ? undefined : changedFiles(this.#root, commit);
   }
 }

@@ -1,23 +1,17 @@
 import { MIXES } from '../order-groups/mixes';
-import { walk } from '../order-groups/random-desk';
+import { testRandomCloses, testRandomDays } from '../order-groups/random-runs';
 import { walkSales } from '../order-groups/random-sales';
-import { TROUBLES, walkCloses } from '../order-groups/troubled-closes';
+import { TROUBLES } from '../order-groups/troubled-closes';
+import { drillSeed } from '../support/seeded';
 
-const SEEDS = Array.from({ length: 25 }, (_, index) => index + 2);
+/** As many as fit into half an hour on two slow cores. */
+const SEEDS = Array.from({ length: 20 }, (_, index) => drillSeed() + index);
 
-test.each(Object.keys(MIXES).flatMap((mix) => SEEDS.map((seed) => [mix, seed] as const)))(
-  'in a random run with %s and the seed %d, a position has its stop or needs attention',
-  async (mix, seed) => {
-    expect((await walk(mix, seed)).trades.length).toBeGreaterThan(0);
-  },
-);
+const withEachSeed = (kinds: object) =>
+  Object.keys(kinds).flatMap((kind) => SEEDS.map((seed) => [kind, seed] as const));
 
-test.each(Object.keys(TROUBLES).flatMap((trouble) => SEEDS.map((seed) => [trouble, seed] as const)))(
-  'after closes with %s and the seed %d, what stays has its own stop',
-  async (trouble, seed) => {
-    expect((await walkCloses(trouble, seed)).trades.length).toBeGreaterThan(0);
-  },
-);
+testRandomDays(withEachSeed(MIXES));
+testRandomCloses(withEachSeed(TROUBLES));
 
 test.each(SEEDS)(
   'in a random run with the seed %d, a cash account can pay for its stops or needs attention',

@@ -1,32 +1,23 @@
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
 import { describeWith } from '../support/outside';
+import { commit, git, root, useScratchRepository, write } from './scratch-repository';
 import { evaluate } from './script-modules';
 
 describeWith('git')('the passes of drills', () => {
-  const TORTURE = ['1', '2', '3', '4', '5'].map((seed) => `torture/${seed}`);
-  const ON_RELEASE = ['mixed-groups', 'mixed-close-outs', 'stopped-orders', 'released-adapters'];
-  const ALL = [...TORTURE, ...ON_RELEASE, 'images', 'kubernetes', 'installation', 'flood'];
-  const nameOf = (drill: string): string => `drills/${drill}.drill`;
-  let root: string;
+  const COMMANDS = ['npm run cluster', '.ci/run --all'];
+  const ON_RELEASE = [
+    'mixed-close-outs',
+    'mixed-groups',
+    'released-adapters',
+    'stopped-orders',
+    'stored-orders-between',
+    'torture/fix',
+    'torture/rest',
+  ];
+  const DRILLS = [...ON_RELEASE, 'torture/both', 'images', 'kubernetes', 'installation', 'flood'];
+  const nameOf = (drill: string): string => (COMMANDS.includes(drill) ? drill : `drills/${drill}.drill`);
   let passes: Record<string, object>;
   let day: number;
 
-  const git = (...args: string[]): string =>
-    execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], { cwd: root })
-      .toString()
-      .trim();
-  const write = (file: string, text = String((day += 1))): void => {
-    mkdirSync(dirname(join(root, file)), { recursive: true });
-    writeFileSync(join(root, file), text);
-  };
-  const commit = (file: string, text?: string): void => {
-    write(file, text);
-    git('add', '--all');
-    git('commit', '--no-gpg-sign', '--message', file);
-  };
   const pass = (drills: readonly string[], at = git('rev-parse', 'HEAD')): void => {
     for (const drill of drills)
       passes[nameOf(drill)] = { commit: at, passedAt: new Date(Date.UTC(2026, 0, (day += 1))), seconds: 1 };
@@ -35,63 +26,100 @@ describeWith('git')('the passes of drills', () => {
   const ask = (call: string): unknown =>
     evaluate(
       ['drill-passes.mjs'],
-      `const [passes, all] = [new DrillPasses(${JSON.stringify(root)}), ${JSON.stringify(ALL.map(nameOf))}];
+      `const [passes, all] = [new DrillPasses(${JSON.stringify(root)}), ${JSON.stringify(DRILLS.map(nameOf))}];
        return ${call} ?? null;`,
     );
   const missing = () => ask('Object.fromEntries(passes.missingForRelease(all))');
   const because = (reason: string, drills: readonly string[]) =>
     Object.fromEntries(drills.map((drill) => [nameOf(drill), reason]));
+  const release = (version: string, dependency = '1.0.0 sha-a'): void => {
+    write('package-lock.json', `tekil ${version}\npg ${dependency}`);
+    write('deploy/kubernetes/kustomization.yaml', `newTag: ${version}`);
+    commit('package.json', JSON.stringify({ version }));
+  };
 
+  useScratchRepository();
   beforeEach(() => {
-    [root, passes, day] = [mkdtempSync(join(tmpdir(), 'tekil-passes-')), {}, 0];
-    git('init', '--quiet');
-    commit('package.json', '{"version":"1.0.0"}');
-    commit('test/releases/1.0.0/offered');
-    commit('src/feature.ts');
-    pass(ALL);
-  });
-  afterEach(() => {
-    rmSync(root, { recursive: true });
+    [passes, day] = [{}, 0];
+    release('1.0.0');
+    commit('test/drills/images.drill.test.ts', "import { Images } from './images';");
+    pass([...DRILLS, ...COMMANDS]);
   });
 
-  test('count for a commit that differs only in their file', () => {
+  test.each([
+    'CHANGELOG.md',
+    'docs/production.md',
+    'deploy/kubernetes/README.md',
+    'test/orders/ids.unit.test.ts',
+    'test/drills/flood.drill.test.ts',
+    'test/durations.json',
+    'test/rotation.json',
+  ])('still count for a release after a change of %s', (file) => {
+    commit(file);
     expect(missing()).toEqual({});
   });
 
-  test('must be renewed after a change for four torture runs and the drills with earlier releases', () => {
-    commit('README.md');
-    expect(missing()).toEqual(because('no pass on this commit', [...TORTURE.slice(0, 4), ...ON_RELEASE]));
-    pass([...TORTURE.slice(2), ...ON_RELEASE]);
-    expect(missing()).toEqual(because('no pass on this commit', ['torture/1']));
+  test.each(['src/feature.ts', 'migrations/0001_orders.sql', 'test/support/system.ts', 'scripts/test.mjs'])(
+    'must be renewed after a change of %s, but only those that a release needs',
+    (file) => {
+      commit(file);
+      expect(missing()).toEqual(because('no pass on this code', [...ON_RELEASE, ...COMMANDS]));
+      pass([...ON_RELEASE, ...COMMANDS]);
+      expect(missing()).toEqual({});
+    },
+  );
+
+  test("must be renewed after a change of the drill's own file", () => {
+    commit('test/drills/mixed-groups.drill.test.ts');
+    expect(missing()).toEqual(because('no pass on this code', ['mixed-groups']));
   });
 
   test.each([
     ['Dockerfile', ['images']],
-    ['deploy/kubernetes/gate.yaml', ['images', 'kubernetes']],
+    ['deploy/fix-adapter.Dockerfile', ['images']],
+    ['docker-compose.fix.yml', ['images']],
+    ['test/drills/images.ts', ['images']],
+    ['deploy/kubernetes/gate.yaml', ['kubernetes']],
     ['src/dev/start.ts', ['installation']],
+    ['scripts/lib/set-up.mjs', ['installation']],
+    ['package-lock.json', ['images', 'installation']],
   ])('must be renewed after a change of %s for %s', (file, drills) => {
     commit(file);
-    pass([...TORTURE, ...ON_RELEASE]);
+    pass([...ON_RELEASE, ...COMMANDS]);
     expect(missing()).toEqual(because('no pass since its files changed', drills));
   });
 
   test.each([
-    ['from before the last release', () => git('rev-list', '--max-parents=0', 'HEAD')],
-    ['of an unknown commit', () => '01234567'],
-    ['of another branch', () => git('commit-tree', '-p', 'HEAD', '-m', 'other', 'HEAD^{tree}')],
-  ])('do not count for a release if they are %s', (_, commitOf) => {
-    pass(['flood'], commitOf());
-    expect(missing()).toEqual(because('no pass since 1.0.0', ['flood']));
+    ['its version', '1.0.0 sha-a', []],
+    ['a dependency, too', '1.1.0 sha-b', ['images', 'installation']],
+  ])('of the installation, after a release that has changed %s', (_, dependency, drills) => {
+    release('1.1.0', dependency);
+    pass([...ON_RELEASE, ...COMMANDS]);
+    expect(missing()).toEqual(because('no pass since its files changed', drills));
+  });
+
+  test('do not count if git does not know their commit', () => {
+    pass(['torture/fix', 'images'], '01234567');
+    expect(missing()).toEqual({
+      ...because('no pass on this code', ['torture/fix']),
+      ...because('no pass since its files changed', ['images']),
+    });
+  });
+
+  test('are needed of every drill that has failed', () => {
+    ask(`passes.set('drills/flood.drill', { failedSeed: 7 })`);
+    expect(missing()).toEqual(because('it has failed, or never run', ['flood']));
   });
 
   test('order the drills: first those without one, then the oldest', () => {
-    pass(['torture/1']);
-    const order = ask(`(passes.set(all.at(-1), undefined), passes.oldestFirst(all))`);
-    expect(order).toEqual(['flood', ...ALL.slice(1, -1), 'torture/1'].map(nameOf));
+    pass(DRILLS.slice(0, 1));
+    const order = ask(`(passes.set(all.at(-1), { failedSeed: 7 }), passes.oldestFirst(all))`);
+    expect(order).toEqual(['flood', ...DRILLS.slice(1, -1), DRILLS[0]!].map(nameOf));
   });
 
   test('name no commit while the code has uncommitted changes', () => {
     write('test/drills/passes.json', '{}');
+    write('README.md');
     expect(ask('passes.cleanCommit()')).toBe(git('rev-parse', '--short=8', 'HEAD'));
     write('src/new.ts');
     expect(ask('passes.cleanCommit()')).toBeNull();

@@ -11,3 +11,8 @@ export function seeded(seed: number): () => number {
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
   };
 }
+
+/** The seed that `npm run drills` has drawn for this run, or got with `--seed`. */
+export function drillSeed(): number {
+  return Number(process.env['TEKIL_TEST_SEED'] ?? 1);
+}

@@ -1,3 +1,0 @@
-import { LONG_RUN, testTorture } from '../../torture/torture-test';
-
-testTorture({ ...LONG_RUN, protocol: 'fix', seed: 13 });

@@ -1,3 +1,0 @@
-import { LONG_RUN, testTorture } from '../../torture/torture-test';
-
-testTorture({ ...LONG_RUN, protocol: 'rest', usesTransactions: true, seed: 4 });
