@@ -6,8 +6,10 @@ import {
   type PurgeSession,
   type PurgeSessionOptions,
 } from '../../src/db/retention/purge-session';
-import { DAY_MS, WINDOW_MS } from './dedup-rows';
+import { WINDOW_MS } from './dedup-rows';
 import { waitFor } from './wait-for';
+
+const HOUR_MS = 3_600_000;
 
 export const SESSION: PurgeSessionOptions = { lockTimeoutMs: 200, statementTimeoutMs: 5_000 };
 
@@ -16,8 +18,8 @@ export function aPlan(change: Partial<PurgePlan> = {}): PurgePlan {
   return {
     windowMs: {
       processed_events: WINDOW_MS,
-      idempotency_keys: WINDOW_MS - DAY_MS,
-      quote_minutes: WINDOW_MS - 2 * DAY_MS,
+      idempotency_keys: WINDOW_MS - HOUR_MS,
+      quote_minutes: WINDOW_MS + HOUR_MS,
     },
     batchSizing: { maxRows: 100, minRows: 10, slowMs: 5_000 },
     maxBatches: 1_000,
