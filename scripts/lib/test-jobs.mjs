@@ -22,8 +22,9 @@ export function capacityOf(cores = availableParallelism()) {
 /** Returns the same for `test:system`. A whole system needs a core: with three on two, little time is left for the tests. */
 export function systemCapacityOf(cores = availableParallelism()) {
   const computing = Math.min(Math.max(cores, MIN_SYSTEMS), MAX_SYSTEMS);
-  const waiting = Math.floor(computing / 2);
-  return { slots: { computing, waiting }, connections: CONNECTIONS_PER_SYSTEM * computing };
+  // Of the files that every landing runs, those that mostly wait take half of the time.
+  const waiting = Math.floor(computing / 2) + 1;
+  return { slots: { computing, waiting }, connections: CONNECTIONS_PER_SYSTEM * (computing + 1) };
 }
 
 /** A job is one process of Jest. @typedef {{ names: string[], load: 'alone' | 'computing' | 'waiting' }} Job */

@@ -31,10 +31,10 @@ describe('the jobs of a suite', () => {
 
   test('of whole systems grow with the cores, too', () => {
     expect(evaluate(['test-jobs.mjs'], 'return [1, 2, 4, 64].map(systemCapacityOf);')).toEqual([
-      { slots: { computing: 2, waiting: 1 }, connections: 200 },
-      { slots: { computing: 2, waiting: 1 }, connections: 200 },
-      { slots: { computing: 4, waiting: 2 }, connections: 400 },
-      { slots: { computing: 6, waiting: 3 }, connections: 600 },
+      { slots: { computing: 2, waiting: 2 }, connections: 300 },
+      { slots: { computing: 2, waiting: 2 }, connections: 300 },
+      { slots: { computing: 4, waiting: 3 }, connections: 500 },
+      { slots: { computing: 6, waiting: 4 }, connections: 700 },
     ]);
   });
 
