@@ -30,19 +30,18 @@ await withTotals(async () => {
   if (commit === undefined) console.log('the code has uncommitted changes, so no pass is recorded');
   const node = await setUpSystemTests('drills');
   const endMs = Date.now() + minutes * 60_000;
-  const runIfItFits = async (name, run) => {
-    const { seconds = USUAL_SECONDS, failedSeed } = passes.of(name) ?? {};
+  const fits = (name) => {
+    const seconds = passes.of(name)?.seconds ?? USUAL_SECONDS;
     if (seconds >= minutes * 60) console.log(`${name} needs more than ${minutes} minutes`);
-    if (Date.now() + seconds * 1_000 > endMs) return;
-    // With a new seed, a drill that has failed could pass although the fault is still there.
-    await record(name, { commit, seed: seed ?? failedSeed ?? randomInt(1, MAX_SEED) }, run);
+    return Date.now() + seconds * 1_000 <= endMs;
   };
   await withTestServers((addresses) =>
-    runJobs(drills.map(jobOf), SLOTS, ({ names: [name] }, slot) =>
-      runIfItFits(name, (seed) => runDrill(name, { node, addresses, slot, seed })),
-    ),
+    runJobs(drills.map(jobOf), SLOTS, async ({ names: [name] }, slot) => {
+      if (fits(name)) await runDrill(name, commit, { node, addresses, slot, seed });
+    }),
   );
-  for (const command of commands) await runIfItFits(command, () => runCommand(command, firstEnvironment));
+  for (const command of commands)
+    if (fits(command)) await record(command, { commit }, () => runCommand(command, firstEnvironment));
   const left = testFiles(['drills']).filter((name) => !passes.counts(name));
   console.log(`\n${left.length} drills have no pass on this code`);
 });
@@ -70,18 +69,28 @@ function choose({ minutes, release }, words) {
   return { drills: isChosen ? names : names.filter((name) => !passes.counts(name)), commands: [] };
 }
 
-function runDrill(name, options) {
-  if (takesSeed(name)) console.log(`${name} begins with --seed ${options.seed}`);
-  return runJob([name], { ...options, testTimeoutMs: TEST_TIMEOUT_MS });
+function runDrill(name, commit, options) {
+  const seed = takesSeed(name)
+    ? (options.seed ?? passes.of(name)?.failedSeed ?? randomInt(1, MAX_SEED))
+    : undefined;
+  if (seed !== undefined) console.log(`${name} begins with --seed ${seed}`);
+  return record(name, { commit, seed }, () =>
+    runJob([name], { ...options, seed, testTimeoutMs: TEST_TIMEOUT_MS }),
+  );
 }
 
-/** A failure removes the last pass. A drill with a skipped test has neither passed nor failed. */
+/**
+ * A failure removes the last pass, and keeps its seed: with another one, the drill could pass although the fault is still there.
+ * A drill with a skipped test has neither passed nor failed.
+ */
 async function record(name, { commit, seed }, run) {
   const startedAtMs = Date.now();
-  const { failed, skipped } = await run(seed);
+  const { failed, skipped } = await run();
   if (commit === undefined) return;
   const seconds = Math.round((Date.now() - startedAtMs) / 1_000);
+  const { failedSeed = seed } = passes.of(name) ?? {};
   if (failed > 0) passes.set(name, { failedSeed: seed });
+  else if (seed !== failedSeed) console.log(`${name} still has to pass with --seed ${failedSeed}`);
   else if (!passes.isUnchangedSince(commit, name))
     console.log('the code has changed, so this pass is not recorded');
   else if (skipped === 0) passes.set(name, { commit, passedAt: new Date().toISOString(), seconds });

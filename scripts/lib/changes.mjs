@@ -23,14 +23,18 @@ export function changedFiles(root, commit) {
 }
 
 /**
- * Lists the files whose change is a change of this test: its own, and the helpers that it imports, which often have its cases.
+ * Lists the files whose change is a change of this test: its own, and its helpers with theirs, which often have its cases.
  * Those of test/support belong to all tests.
  */
 export function filesOfTest(root, name) {
-  const own = `test/${name}.test.ts`;
-  const source = existsSync(join(root, own)) ? readFileSync(join(root, own), 'utf8') : '';
-  const imported = [...source.matchAll(/ from '(\.[^']+)';$/gm)].map(
-    ([, path]) => `${posix.join(posix.dirname(own), path)}.ts`,
-  );
-  return [own, ...imported.filter((file) => /^test\/(?!support\/)/.test(file))];
+  const files = new Set([`test/${name}.test.ts`]);
+  for (const file of files) for (const helper of helpersOf(root, file)) files.add(helper);
+  return [...files];
+}
+
+function helpersOf(root, file) {
+  const source = existsSync(join(root, file)) ? readFileSync(join(root, file), 'utf8') : '';
+  return [...source.matchAll(/ from '(\.[^']+)';$/gm)]
+    .map(([, path]) => `${posix.join(posix.dirname(file), path)}.ts`)
+    .filter((path) => /^test\/(?!support\/)/.test(path));
 }

@@ -11,8 +11,9 @@ const RECORDS = [PASSES, ROTATION, 'test/durations.json'];
 
 const drill = (name) => `drills/${name}.drill`;
 
+const ALL_TESTS = '.ci/run --all';
 /** A release also needs a pass of these commands. They are recorded like drills. */
-export const RELEASE_COMMANDS = ['npm run cluster', '.ci/run --all'];
+export const RELEASE_COMMANDS = ['npm run cluster', ALL_TESTS];
 const RELEASE_DRILLS = [
   'mixed-close-outs',
   'mixed-groups',
@@ -27,7 +28,7 @@ const RELEASE_DRILLS = [
 const INSTALLED_FILES = {
   [drill('images')]:
     /^(package(-lock)?\.json|Dockerfile|\.dockerignore|docker-compose|deploy\/(?!kubernetes\/))/,
-  [drill('kubernetes')]: /^deploy\/kubernetes\//,
+  [drill('kubernetes')]: /^(deploy\/kubernetes\/|docs\/production\.md)/,
   [drill('installation')]:
     /^(package(-lock)?\.json|src\/dev\/|scripts\/(prepare|setup|start|lib\/(build|checkout|process-group|run|set-up))\.mjs)/,
 };
@@ -59,7 +60,8 @@ export class DrillPasses {
   /** True if a drill would run the same code now as in that commit. The manual and other tests may differ. */
   isUnchangedSince(commit, name) {
     const own = filesOfTest(this.#root, name);
-    return this.#changedSince(commit)?.some((file) => isCode(file) || own.includes(file)) === false;
+    const isOwn = (file) => (name === ALL_TESTS ? /(?<!\.drill)\.test\.ts$/.test(file) : own.includes(file));
+    return this.#changedSince(commit)?.some((file) => isCode(file) || isOwn(file)) === false;
   }
 
   /** True if the drill has passed on the code as it is now. */
@@ -90,7 +92,7 @@ export class DrillPasses {
   #isInstalledAlike(name) {
     const { commit } = this.of(name);
     const own = filesOfTest(this.#root, name);
-    const isItsFile = (file) => own.includes(file) || (isCode(file) && INSTALLED_FILES[name].test(file));
+    const isItsFile = (file) => own.includes(file) || INSTALLED_FILES[name].test(file);
     const changed = this.#changedSince(commit)?.filter(isItsFile);
     return changed?.every((file) => this.#differsOnlyInVersion(commit, file)) === true;
   }

@@ -45,7 +45,8 @@ function readTurn(root) {
   const lastLanding = commits.find((commit) => partIn(root, commit) !== part);
   if (lastLanding === undefined) return { doubt: `git has no earlier part in ${ROTATION}` };
   const next = (partIn(root, lastLanding) % PARTS.length) + 1;
-  if (part !== next) return { doubt: `"part" in ${ROTATION} must be ${next}, not ${part}` };
+  if (part !== next)
+    return { doubt: `"part" in ${ROTATION} must be ${next}, not ${part}: amend that commit` };
   const changed = changedFiles(root, lastLanding);
   return changed === undefined ? { doubt: 'git cannot list the changed files' } : { part, changed };
 }
@@ -54,13 +55,16 @@ function partIn(root, commit) {
   return Number(/"part": *(\d+)/.exec(git(root, 'show', `${commit}:./${ROTATION}`) ?? '')?.[1] ?? 0);
 }
 
-/** Remembers whether a file's last run failed. */
-export function keepOutcome(name, hasFailed) {
+/** Remembers that a file has failed, until all its tests have passed. */
+export function keepOutcome(name, { failed, skipped }) {
   if (!isRotated(name)) return;
   const mark = failureMark(name);
-  if (!hasFailed) return rmSync(mark, { force: true });
-  mkdirSync(dirname(mark), { recursive: true });
-  writeFileSync(mark, '');
+  if (failed > 0) {
+    mkdirSync(dirname(mark), { recursive: true });
+    writeFileSync(mark, '');
+  } else if (skipped === 0 && existsSync(mark)) {
+    rmSync(mark, { force: true });
+  }
 }
 
 /** It lies outside the checkout, because a landing is tested in a fresh clone. */

@@ -146,7 +146,7 @@ export async function runJob(names, options) {
     counts.failed = 1;
     summary.push(`failed: ${names.join(', ')}: Jest ${trouble ?? `ended with ${code}`}`);
   }
-  for (const name of names) keepOutcome(name, counts.failed > 0);
+  for (const name of names) keepOutcome(name, counts);
   for (const outcome of Object.keys(total)) total[outcome] += counts[outcome];
   return counts;
 }

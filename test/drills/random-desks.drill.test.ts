@@ -4,8 +4,8 @@ import { walkSales } from '../order-groups/random-sales';
 import { TROUBLES } from '../order-groups/troubled-closes';
 import { drillSeed } from '../support/seeded';
 
-/** As many as fit into half an hour on two slow cores. */
-const SEEDS = Array.from({ length: 20 }, (_, index) => drillSeed() + index);
+/** With more, the drill would not fit into `--minutes 30` on two slow cores. */
+const SEEDS = Array.from({ length: 15 }, (_, index) => drillSeed() + index);
 
 const withEachSeed = (kinds: object) =>
   Object.keys(kinds).flatMap((kind) => SEEDS.map((seed) => [kind, seed] as const));

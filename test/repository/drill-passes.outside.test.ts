@@ -48,9 +48,7 @@ describeWith('git')('the passes of drills', () => {
 
   test.each([
     'CHANGELOG.md',
-    'docs/production.md',
-    'deploy/kubernetes/README.md',
-    'test/orders/ids.unit.test.ts',
+    'docs/orders.md',
     'test/drills/flood.drill.test.ts',
     'test/durations.json',
     'test/rotation.json',
@@ -69,9 +67,12 @@ describeWith('git')('the passes of drills', () => {
     },
   );
 
-  test("must be renewed after a change of the drill's own file", () => {
-    commit('test/drills/mixed-groups.drill.test.ts');
-    expect(missing()).toEqual(because('no pass on this code', ['mixed-groups']));
+  test.each([
+    ['test/drills/mixed-groups.drill.test.ts', 'mixed-groups'],
+    ['test/orders/ids.unit.test.ts', '.ci/run --all'],
+  ])('must be renewed after a change of the test %s only for %s', (file, drill) => {
+    commit(file);
+    expect(missing()).toEqual(because('no pass on this code', [drill]));
   });
 
   test.each([
@@ -80,6 +81,7 @@ describeWith('git')('the passes of drills', () => {
     ['docker-compose.fix.yml', ['images']],
     ['test/drills/images.ts', ['images']],
     ['deploy/kubernetes/gate.yaml', ['kubernetes']],
+    ['docs/production.md', ['kubernetes']],
     ['src/dev/start.ts', ['installation']],
     ['scripts/lib/set-up.mjs', ['installation']],
     ['package-lock.json', ['images', 'installation']],

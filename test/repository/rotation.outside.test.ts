@@ -74,6 +74,7 @@ describeWith('git')('the rotation of the slowest files', () => {
       name = rotated.find((each) => !earlier.includes(each) && each.split('/').length === 2)!;
       file = `test/${name}.test.ts`;
       write(file, "import { cases } from './cases';\nimport { waitFor } from '../support/wait-for';");
+      write(join(file, '../cases.ts'), "import { steps } from './steps';");
       end(3);
     });
 
@@ -91,6 +92,7 @@ describeWith('git')('the rotation of the slowest files', () => {
     test.each([
       ['the file', () => file, true],
       ['its helper', () => join(file, '../cases.ts'), true],
+      ["its helper's helper", () => join(file, '../steps.ts'), true],
       ['a helper of all tests', () => 'test/support/wait-for.ts', false],
     ])('after an uncommitted change of %s', (_, changed, runs) => {
       end(1);
@@ -99,9 +101,10 @@ describeWith('git')('the rotation of the slowest files', () => {
     });
 
     test('until it has passed, if its last run has failed', () => {
-      ask(`keepOutcome('${name}', true); return null;`);
+      ask(`keepOutcome('${name}', { failed: 1, skipped: 0 }); return null;`);
+      ask(`keepOutcome('${name}', { failed: 0, skipped: 1 }); return null;`);
       expect(land(1)).toContain(name);
-      ask(`keepOutcome('${name}', false); return null;`);
+      ask(`keepOutcome('${name}', { failed: 0, skipped: 0 }); return null;`);
       expect(land(2)).not.toContain(name);
     });
   });
@@ -117,7 +120,9 @@ describeWith('git')('the rotation of the slowest files', () => {
 
     test.each([2, 4])('if the part after 3 is %d', (part) => {
       end(part);
-      expect(choose()).toEqual(everything(`"part" in test/rotation.json must be 1, not ${part}`));
+      expect(choose()).toEqual(
+        everything(`"part" in test/rotation.json must be 1, not ${part}: amend that commit`),
+      );
     });
 
     test('in a shallow clone, and without git', () => {
