@@ -69,6 +69,7 @@ export function keepOutcome(name, { failed, skipped }) {
 
 /** It lies outside the checkout, because a landing is tested in a fresh clone. */
 function failureMark(name) {
-  const state = process.env['XDG_STATE_HOME'] || join(homedir(), '.local', 'state');
+  const named = process.env['XDG_STATE_HOME'] ?? '';
+  const state = named === '' ? join(homedir(), '.local', 'state') : named;
   return join(state, 'tekil', 'failed-tests', name);
 }

@@ -7,7 +7,7 @@ import { verifyOrders } from '../db/orders/verify-orders';
 import type { Pool } from '../db/pool';
 import { LIVE_STATUSES, ORDER_STATUSES, type OrderStatus } from '../domain/order';
 import { addOrderCancel } from './cancels';
-import type * as Repairs from './order-repair';
+import type { repair, Resume, withResume } from './order-repair';
 import { addOrderShow, describeFilled, describeTerms } from './order-show';
 import { jsonOption, printNewest, printOne, printProgress, tableOption, type ReadOptions } from './output';
 import {
@@ -26,8 +26,15 @@ import { limitOption, timeOption } from './typed-values';
 /** Applies to one page of orders. */
 const VERIFY_TIMEOUT_MS = 60_000;
 
+interface Repairs {
+  readonly repair: typeof repair;
+  readonly withResume: typeof withResume;
+}
+
 /** Only repairs need the clients of Temporal and Kafka, which take longer to load than everything else. */
-const loadRepairs = (): typeof Repairs => require('./order-repair') as typeof Repairs;
+function loadRepairs(): Repairs {
+  return require('./order-repair') as Repairs;
+}
 
 interface VerifyOptions extends ActionOptions {
   readonly account?: string;
@@ -132,7 +139,7 @@ async function verify(options: VerifyOptions): Promise<void> {
 
 async function compareAll(
   { databaseUrl, account, mend, json, by, reason }: VerifyOptions,
-  resume?: Repairs.Resume,
+  resume?: Resume,
 ): Promise<void> {
   const differences: unknown[] = [];
   const printDifferences = async (pool: Pool): Promise<void> => {
