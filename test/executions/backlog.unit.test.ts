@@ -31,6 +31,18 @@ test('a backlog is as old as the first look whose messages are not all read', ()
   ]);
 });
 
+test('a backlog ends if its topic is created again and is empty', () => {
+  expect(oldestAfter([40, 100], [0, 0])).toEqual([0, undefined]);
+});
+
+test('a topic that was fully read is not behind as soon as its offsets are set back', () => {
+  const looks = [
+    { atMs: 0, partitions: [{ partition: 0, committed: 100n, lag: 0n }] },
+    { atMs: 1, partitions: [{ partition: 0, committed: 40n, lag: 60n }] },
+  ];
+  expect(isTopicBehind(looks)).toBe(false);
+});
+
 test('the wait for an answer in the backlog doubles, and ends', () => {
   const lateMs = [0, 2_000, 4_000, 100_000, MAX_BACKLOG_WAIT_MS];
   expect(lateMs.map(backlogPauseMs)).toEqual([2_000, 2_000, 4_000, 30_000, undefined]);

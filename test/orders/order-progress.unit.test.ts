@@ -1,7 +1,12 @@
+import { attentionInSequence, REASONS } from '../../src/domain/attention';
 import { decimal, decimalText } from '../../src/domain/decimal';
-import type { Execution, ExecutionType } from '../../src/domain/execution';
+import { OPERATOR_END, type Execution, type ExecutionType } from '../../src/domain/execution';
+import { lacksFills, missingQuantity } from '../../src/domain/missing-fills';
+import { attentionWithOldReports } from '../../src/domain/old-reports';
 import {
   advanceOrder,
+  beginCancel,
+  giveUpCommand,
   withReport,
   type ExecutionEffect,
   type OrderProgress,
@@ -44,6 +49,12 @@ const fillOf = (quantity: string, price = '1.1'): ExecutionEffect => ({
 });
 
 const end = (type: ExecutionType): OrderProgress => advanceOrder(anOrder({ reports: {} }), anExecution(type));
+
+const EARLIER = '2026-03-14T09:26:00Z';
+const LATER = '2026-03-14T09:28:00Z';
+
+const cancelled = (change: Partial<Execution> = {}, order = anOrder()): OrderProgress =>
+  advanceOrder(order, anExecution('CANCELLED', change));
 
 describe('an order after an execution', () => {
   test('sums up its fills exactly', () => {
@@ -114,6 +125,23 @@ describe('an order after an execution', () => {
     const order = advanceOrder(filled, anExecution('CANCEL_REJECTED'));
     expect(order).toMatchObject({ status: 'FILLED', attention: [] });
   });
+
+  test('needs attention if it is acknowledged after an operator has ended it', () => {
+    const ended = cancelled(OPERATOR_END);
+    expect(advanceOrder(ended, anExecution('NEW')).attention).toEqual([
+      'NEW E1 arrived when the order was CANCELLED',
+    ]);
+    expect(advanceOrder(ended, anExecution('CANCEL_REJECTED')).attention).toEqual([]);
+  });
+
+  test('needs no attention if its acknowledgement arrives after the venue has cancelled it', () => {
+    expect(advanceOrder(end('CANCELLED'), anExecution('NEW')).attention).toEqual([]);
+  });
+
+  test('no longer needs attention for unanswered cancels if the venue answers a new one', () => {
+    const order = beginCancel(anOrder({ attention: [REASONS.cancel_unanswered] }), 6);
+    expect(advanceOrder(order, anExecution('CANCEL_REJECTED', { attempt: 6 })).attention).toEqual([]);
+  });
 });
 
 describe('a question to the venue', () => {
@@ -172,5 +200,105 @@ describe('a question to the venue', () => {
       status: 'NEW',
       venueOrderId: 'V-9',
     });
+  });
+
+  test('changes the order only the first time that it gets no answer', () => {
+    expect(giveUpCommand(anOrder(), 'STATUS_REQUEST', 1)?.attention).toEqual([REASONS.silent]);
+    expect(giveUpCommand(anOrder({ attention: [REASONS.silent] }), 'STATUS_REQUEST', 2)).toBeUndefined();
+  });
+});
+
+describe('the missing fills of an ended order', () => {
+  const calledFilled = anExecution('STATUS', { orderStatus: 'FILLED', executedAt: LATER });
+
+  /** Fills of 4 and 2, and a cancel with this total. Then the fill of 4 is amended, with a time before the cancel. */
+  function amendedAfter(total: string, type: 'BUST' | 'CORRECT', left: string): OrderProgress {
+    const order = cancelled({ cumulativeQuantity: total }, anOrder({ cumulativeQuantity: decimal('6') }));
+    expect(order.attention).toEqual([]);
+    const fill = { executionId: 'E1', quantity: decimal('4'), price: decimal('1.1') };
+    const report = { type, executionId: 'A1', refExecutionId: 'E1', executedAt: EARLIER };
+    const amendment = type === 'BUST' ? report : { ...report, quantity: decimal(left), price: fill.price };
+    const amended = { tradedQuantity: decimal('6'), at: EARLIER, fills: [{ fill, amendments: [amendment] }] };
+    const change = decimalText(decimal(left).minus(fill.quantity));
+    return advanceOrder({ ...order, amended }, anExecution(type, report), fillOf(change));
+  }
+
+  test.each([
+    ['BUST', '0', '3'],
+    ['CORRECT', '1', '2'],
+  ] as const)('show when a %s from before the total arrives', (type, left, missing) => {
+    const order = amendedAfter('5', type, left);
+    expect(decimalText(missingQuantity(order))).toBe(missing);
+    expect(order.attention).toContain(REASONS.fills_missing);
+  });
+
+  test('are possible, but have no quantity, if the total still contains a busted fill', () => {
+    const order = amendedAfter('6', 'BUST', '0');
+    expect(decimalText(missingQuantity(order))).toBe('0');
+    expect(lacksFills(order)).toBe(true);
+  });
+
+  test('are its whole quantity if the venue calls it filled after a cancel without a total', () => {
+    const order = advanceOrder(cancelled(), calledFilled);
+    expect(decimalText(missingQuantity(order))).toBe('10');
+    expect(order.attention).toEqual([REASONS.fills_missing]);
+  });
+
+  test.each<[string, Partial<Execution>]>([
+    ['an end with a total', { cumulativeQuantity: '0' }],
+    ['an end by an operator', OPERATOR_END],
+  ])('are none if the venue calls it filled after %s', (_, change) => {
+    const order = advanceOrder(cancelled(change), calledFilled);
+    expect(decimalText(missingQuantity(order))).toBe('0');
+    expect(order.attention).toEqual([]);
+  });
+});
+
+describe('a fill that was applied after the end of its order, as after a restore,', () => {
+  const fill = anExecution('FILL', { executedAt: EARLIER });
+
+  test('is no surprise if the venue made it before the end', () => {
+    const order = advanceOrder(cancelled(), fill, fillOf('4'));
+    expect(order.attention).toHaveLength(1);
+    expect(attentionInSequence(order, [fill])).toEqual([]);
+  });
+
+  test.each([
+    ['was refused', anOrder({ status: 'REFUSED', reports: {} })],
+    ['was rejected', advanceOrder(anOrder(), anExecution('STATUS', { orderStatus: 'REJECTED' }))],
+    ['was ended by an operator', cancelled(OPERATOR_END)],
+  ])('stays a surprise if the order %s', (_, ended) => {
+    const order = advanceOrder(ended, fill, fillOf('4'));
+    expect(attentionInSequence(order, [fill])).toEqual([
+      `FILL E1 arrived when the order was ${ended.status}`,
+    ]);
+  });
+
+  test('is not listed again after an operator has seen it', () => {
+    const late = anExecution('FILL', { executedAt: LATER });
+    const seen = { ...advanceOrder(cancelled(), late, fillOf('4')), attention: [] };
+    expect(attentionInSequence(seen, [late])).toEqual([]);
+  });
+});
+
+describe('an order that old fills have filled', () => {
+  const doubtful = advanceOrder(
+    anOrder({ attention: [REASONS.may_be_live] }),
+    anExecution('FILL'),
+    fillOf('10'),
+  );
+
+  const attentionAfter = (...executions: Execution[]) => {
+    const order = executions.reduce((before, each) => advanceOrder(before, each), doubtful);
+    return attentionWithOldReports({ ...order, acceptedAtMs: Date.parse(EARLIER) }, executions.at(-1));
+  };
+
+  test('is no longer in doubt when the venue confirms its end', () => {
+    expect(attentionAfter(anExecution('CANCELLED'))).toEqual([]);
+  });
+
+  test('may still be live if the venue says so after that end', () => {
+    const live = anExecution('STATUS', { orderStatus: 'LIVE', executedAt: LATER });
+    expect(attentionAfter(live, anExecution('CANCELLED'))).toContain(REASONS.may_be_live);
   });
 });

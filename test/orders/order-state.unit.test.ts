@@ -5,6 +5,8 @@ import {
   mergeReports,
   reportOf,
   stateOf,
+  unsentEnd,
+  wasNeverSent,
   type OrderFacts,
   type VenueReports,
 } from '../../src/domain/order-state';
@@ -46,7 +48,9 @@ describe('the state of an order', () => {
   test.each<[string, readonly VenueReports[], string]>([
     ['PENDING_NEW 0/10', [], '0'],
     ['UNACKNOWLEDGED 0/10', [{ isOverdue: true }], '0'],
+    ['UNACKNOWLEDGED 0/10', [{ isOverdue: true }, report('CANCEL_REJECTED')], '0'],
     ['NEW 0/10', [{ isOverdue: true }, report('NEW')], '0'],
+    ['NEW 0/10', [report('REJECTED'), status('FILLED')], '0'],
     // A trade that was busted shows that the venue has the order.
     ['NEW 0/10', [report('FILL'), report('BUST')], '0'],
     ['PARTIALLY_FILLED 4/6', [report('FILL')], '4'],
@@ -71,6 +75,12 @@ describe('the state of an order', () => {
   test('is open while the venue may still carry out a larger replacement', () => {
     expect(stateAfter([report('FILL')], '10', '20')).toBe('PARTIALLY_FILLED 10/10');
     expect(stateAfter([report('FILL')], '4', '5')).toBe('PARTIALLY_FILLED 4/6');
+  });
+
+  test.each(['NEW', 'FILL'] as const)('no longer counts as never sent after a %s', (type) => {
+    const unsent = unsentEnd('EXPIRED', 'could not be sent to the venue in time');
+    expect(wasNeverSent(unsent)).toBe(true);
+    expect(wasNeverSent(mergeReports(unsent, report(type)))).toBe(false);
   });
 });
 

@@ -1,4 +1,4 @@
-import { effectiveTrade, type Amendment } from '../../src/domain/amendment';
+import { amendmentsByFill, effectiveTrade, type Amendment } from '../../src/domain/amendment';
 import { decimal, decimalText } from '../../src/domain/decimal';
 
 const fill = { executionId: 'E1', quantity: decimal('100'), price: decimal('1.1') };
@@ -98,4 +98,15 @@ describe('the effective quantity and price of a fill', () => {
     expect(effective(circle)).toMatchObject({ quantity: '0' });
     expect(effective(circle.toReversed())).toMatchObject({ quantity: '0' });
   });
+});
+
+test.each([
+  ['a correction of its bust', [aBust(), aCorrection('90', { refExecutionId: 'B1' })]],
+  [
+    'a bust with the execution id of the correction that it refers to',
+    [aCorrection('80'), aBust({ executionId: 'C1', refExecutionId: 'C1' })],
+  ],
+])('the amendments of a fill include %s, whichever arrived first', (_, amendments) => {
+  for (const arrived of [amendments, amendments.toReversed()])
+    expect(amendmentsByFill(new Set(['E1']), arrived).get('E1')).toEqual(arrived);
 });
