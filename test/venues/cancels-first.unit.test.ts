@@ -2,22 +2,31 @@ import { TIMES_IN_FORCE } from '../../src/domain/order';
 import { VENUE_ORDER_TYPES } from '../../src/domain/venue-command';
 import { silentLogger } from '../../src/platform/logger';
 import { Turns, type Priority } from '../../src/venues/fix/turns';
+import type { VenueReport } from '../../src/venues/kit';
+import type { Report } from '../../src/venues/kit/adapter-options';
 import { CommandSender, NotSentError } from '../../src/venues/kit/command-sender';
 import type { IdentifiedCommand } from '../../src/venues/kit/journal-commands';
-import { aCommand } from '../support/venue-commands';
+import { aCommand, anIdentifiedCommand } from '../support/venue-commands';
 import { waitFor } from '../support/wait-for';
 
-function setup(send: (command: IdentifiedCommand) => Promise<void>) {
+function setup(send: (command: IdentifiedCommand, report: Report) => Promise<void>) {
   // A journal in which every command is in the expected state.
   const query = ({ values }: { values: string[][] }) =>
     Promise.resolve({ rows: values[2]!.map((id) => ({ id })) });
   const declared = { maxEntryDelayMs: 0, orderTypes: VENUE_ORDER_TYPES, timesInForce: TIMES_IN_FORCE };
-  const sender = new CommandSender({ journal: { lock: { query } }, declared, send } as never, silentLogger());
+  const reported: VenueReport[] = [];
+  const report = (reports: VenueReport[]) => Promise.resolve(void reported.push(...reports));
+  const parts = { journal: { lock: { query } }, declared, send, report };
+  const sender = new CommandSender(parts as never, silentLogger());
   const enter = (command: IdentifiedCommand['command'], orderId: string): void => {
     const sendBy = new Date(Date.now() + 600_000).toISOString();
     sender.send({ ...aCommand({ command, sendBy }), id: `${command} ${orderId}`, orderId, sentAt: sendBy });
   };
-  return { sender, enter };
+  const check = (orderId: string): void => {
+    const command = anIdentifiedCommand({ command: 'STATUS_REQUEST', id: orderId, orderId, isCheck: true });
+    sender.check(command, (all) => all);
+  };
+  return { sender, enter, check, reported };
 }
 
 test('status requests that cannot be sent hold up no other command', async () => {
@@ -55,6 +64,43 @@ test('a cancel waits for its own order, and not for others that a slow venue hol
   answer();
   await waitFor('the rest', () => sent.length === 1_503);
   await sender.stop();
+});
+
+test.each([
+  ['is sent beside 49 commands', 'NEW_ORDER', 49, 'resting', true],
+  ['is dropped beside 50 commands', 'NEW_ORDER', 50, 'resting', false],
+  ['is sent beside 249 checks', 'CHECK', 249, 'resting', true],
+  ['is dropped beside 250 checks', 'CHECK', 250, 'resting', false],
+  ['is dropped during a replacement of its order', 'REPLACE', 1, '0', false],
+  ['is dropped during a status request about its order', 'STATUS_REQUEST', 1, '0', false],
+] as const)('a check %s', async (_name, command, count, orderId, isSent) => {
+  const checked: string[] = [];
+  const { sender, enter, check } = setup(({ id, isCheck }) => {
+    if (isCheck === true) checked.push(id);
+    return Promise.resolve();
+  });
+  for (let order = 0; order < count; order += 1) {
+    if (command === 'CHECK') check(String(order));
+    else enter(command, String(order));
+  }
+  check(orderId);
+  await waitFor('all calls', () => sender.load === 0);
+  await sender.stop();
+  expect(checked.includes(orderId)).toBe(isSent);
+});
+
+test('in the call of a check, only the status of its own order counts as its answer', async () => {
+  const { sender, check, reported } = setup((_command, report) =>
+    report([
+      { id: 'checked', type: 'STATUS', orderStatus: 'LIVE' },
+      { id: 'other', type: 'STATUS', orderStatus: 'CANCELLED' },
+      { id: 'checked', type: 'CANCELLED' },
+    ]),
+  );
+  check('checked');
+  await waitFor('the call', () => sender.load === 0);
+  await sender.stop();
+  expect(reported.map(({ isCheck }) => isCheck)).toEqual([true, undefined, undefined]);
 });
 
 test('a cancel gets the next turn on a FIX line, and a check the last', async () => {

@@ -1,126 +1,25 @@
-import type { CheckAnswer, CheckCommand } from '../../src/contracts/order-check';
 import { countAttention } from '../../src/db/operators/backlog';
-import { storeCheckAnswers } from '../../src/db/order-checks/answers';
-import { countUnanswered, findOrderCheck } from '../../src/db/order-checks/views';
-import { findAttention, markOrderSeen } from '../../src/db/orders/attention';
+import { countUnanswered } from '../../src/db/order-checks/views';
+import { markOrderSeen } from '../../src/db/orders/attention';
 import { recordBacklogs } from '../../src/db/orders/backlogs';
 import { findOrder } from '../../src/db/orders/orders';
-import type { Pool } from '../../src/db/pool';
-import { importInstruments } from '../../src/db/trading/instruments';
 import { listVenues } from '../../src/db/venues/venues';
 import { CHECK_REASONS, isUnresolved } from '../../src/domain/attention';
-import type { Execution } from '../../src/domain/execution';
-import { followsCheck } from '../../src/domain/venue-command';
-import { silentLogger } from '../../src/platform/logger';
-import { createMetrics } from '../../src/platform/metrics';
-import { createCheckTurn } from '../../src/services/tasks/order-checks';
-import { anInstrument } from '../money/funded-account';
 import { TESTER } from '../support/author';
-import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
-import { connectAsService } from '../support/service-role';
-import { createTestDatabase, type TestDatabase } from '../support/test-database';
-
-/** The interval is so long that only `pass` lets time go by. */
-const INTERVAL_MS = 600_000;
-const CHECKED = { venue: 'main', perMinute: 600, intervalMs: INTERVAL_MS };
-
-let database: TestDatabase;
-let service: Pool;
-let sent: CheckCommand[];
-const load = { hasTimedOut: jest.fn<boolean, []>(), isBehind: jest.fn<Promise<boolean>, []>() };
-const metrics = createMetrics();
-const query = (text: string, ...values: unknown[]) =>
-  database.pool.query<Record<string, number>>(text, values);
-
-beforeAll(async () => {
-  database = await createTestDatabase();
-  service = await connectAsService(database);
-  await importInstruments(database.pool, [anInstrument('EURUSD')], TESTER);
-});
-beforeEach(async () => {
-  await query(`
-    update orders set status = 'CANCELLED', attention = null; delete from order_checks; delete from venue_backlogs;
-    update event_publication set recovery_from = null; update instruments set trading_hours = null, open_minutes = null, time_zone = null`);
-  load.hasTimedOut.mockReset().mockReturnValue(false);
-  load.isBehind.mockReset().mockResolvedValue(false);
-  sent = [];
-  await turn();
-});
-afterAll(async () => {
-  await service.end();
-  await database.drop();
-});
-
-function turn(checked = CHECKED): Promise<void> {
-  const publish = (command: unknown) => Promise.resolve(void sent.push(command as CheckCommand));
-  return createCheckTurn(
-    { pool: service, producer: { publish }, load, metrics, logger: silentLogger() },
-    checked,
-  )();
-}
-
-/** Dates everything back by some intervals, and takes a turn. */
-async function pass(intervals: number, checked = CHECKED): Promise<void> {
-  const ms = intervals * INTERVAL_MS;
-  const earlier = (...columns: string[]) =>
-    columns.map((name) => `${name} = ${name} - interval '${ms} ms'`).join();
-  const member = (name: string) => `'${name}', (difference ->> '${name}')::float8 - ${ms}`;
-  await query(`
-    update orders set ${earlier('accepted_at')}; update order_replacements set ${earlier('updated_at')};
-    update venue_checks set ${earlier('spent_until', 'renewed_at')};
-    update order_checks set ${earlier('sent_at', 'asked_at', 'awaited_at', 'judge_at')},
-      difference = difference || jsonb_strip_nulls(jsonb_build_object(${member('sinceMs')}, ${member('requestedAtMs')}))`);
-  await turn(checked);
-}
-
-const closeMarket = () =>
-  query(`update instruments set trading_hours = 'never', open_minutes = '{}', time_zone = 'UTC'`);
-
-/** An acknowledged order to buy 100. */
-async function open() {
-  const { pool } = database;
-  const order = await anAcceptedOrder(pool, { quantity: '100', type: 'limit', limitPrice: '1' });
-  const key = keyOf(order);
-  const book = (type: Execution['type'], change = {}) =>
-    applyTo(pool, order, anExecutionOf(order, type, change));
-  await book('NEW');
-  const { id } = (await findOrder(pool, key))!;
-  const checks = () => sent.filter(({ clientOrderId }) => clientOrderId === key.clientOrderId);
-  return {
-    id,
-    key,
-    book,
-    checks,
-    answer: async (orderStatus: CheckAnswer['orderStatus'], cumulativeQuantity = '0', change = {}) => {
-      const { attempt } = checks().at(-1)!;
-      await storeCheckAnswers(service, [
-        { source: 'TEST', type: 'CHECKED', ...key, attempt, orderStatus, cumulativeQuantity, ...change },
-      ]);
-      await turn();
-    },
-    replace: () =>
-      query(
-        `insert into order_replacements (account_id, client_order_id, replace_id, attempt, quantity, sent_quantity, sent_limit_price, status)
-         values ($1, $2, 'r', 1, 90, 90, 1, 'PENDING')`,
-        key.accountId,
-        key.clientOrderId,
-      ),
-    confirmedAt: async () => (await findOrderCheck(service, id))?.confirmedAt,
-    /** The number of status requests, and the reasons for attention. */
-    outcome: async () => {
-      const { rows } = await query('select attempt from group_commands where order_id = $1', id);
-      expect(rows.every(({ attempt }) => followsCheck(attempt!))).toBe(true);
-      return [rows.length, ...(await findAttention(pool, key))];
-    },
-  };
-}
-
-/** The same after its first check has left. */
-async function setup() {
-  const order = await open();
-  await pass(1);
-  return order;
-}
+import { anAcceptedOrder } from '../support/orders';
+import {
+  CHECKED,
+  closeMarket,
+  database,
+  load,
+  open,
+  pass,
+  query,
+  sent,
+  service,
+  setup,
+  turn,
+} from './checked-orders';
 
 test('an acknowledged open order is checked once in each interval, and no other', async () => {
   const [order, ended] = [await open(), await open()];
@@ -134,6 +33,13 @@ test('an acknowledged open order is checked once in each interval, and no other'
   await pass(0.5);
   expect(sent).toHaveLength(2);
   expect((await query('select from order_checks')).rowCount).toBe(1);
+});
+
+test('an order that is partly filled before its first turn is checked', async () => {
+  const { book, checks } = await open();
+  await book('FILL', { quantity: '40' });
+  await pass(1);
+  expect(checks()).toHaveLength(1);
 });
 
 test('an answer that agrees confirms the order, changes nothing of it, and asks Temporal nothing', async () => {
@@ -244,6 +150,41 @@ test('a lost fill outlasts the end of its order, until an operator has seen it',
   expect((await query('select from order_checks')).rowCount).toBe(0);
 });
 
+test('the late fill of an ended order clears the attention from its check', async () => {
+  const { book, answer, outcome } = await setup();
+  await answer('LIVE', '40');
+  await book('CANCELLED');
+  await pass(2);
+  await pass(3);
+  expect(await outcome()).toEqual([1, CHECK_REASONS.differs]);
+  await book('FILL', { quantity: '40' });
+  await pass(1);
+  expect(await outcome()).toEqual([1, expect.stringContaining('arrived when the order was CANCELLED')]);
+});
+
+test('an answer that arrives after the end of its order still shows a lost fill', async () => {
+  const { book, answer, outcome } = await setup();
+  await book('CANCELLED');
+  await pass(0.5);
+  await answer('LIVE', '40');
+  await pass(1);
+  expect(await outcome()).toEqual([1]);
+});
+
+test.each<[string, object]>([
+  ['another id', { executionId: 'other' }],
+  ['the same id from another source', { source: 'OTHER' }],
+])('the correction of one fill explains no total through a fill with %s', async (name, change) => {
+  const { book, answer, outcome } = await setup();
+  await book('FILL', { quantity: '30', executionId: name });
+  await book('FILL', { quantity: '10', executionId: name, ...change });
+  await book('CORRECT', { refExecutionId: name, quantity: '40', price: '1' });
+  await answer('LIVE', '60');
+  await pass(1);
+  await pass(3);
+  expect(await outcome()).toEqual([1, CHECK_REASONS.differs]);
+});
+
 test.each(['40', '30'])(
   'a total that the bust of a fill of %s may explain is asked about once, and calls nobody',
   async (quantity) => {
@@ -306,6 +247,28 @@ test.each(['CANCELLED', 'UNKNOWN'] as const)('%s across a replacement is ignored
   expect(await outcome()).toEqual([0]);
 });
 
+test('an end across a cancel is ignored', async () => {
+  const { id, answer, outcome } = await setup();
+  await query('update orders set cancel_requested_at = now() where id = $1', id);
+  await answer('CANCELLED');
+  await pass(7);
+  expect(await outcome()).toEqual([0]);
+});
+
+test.each([
+  ['is ignored while a replacement has no answer', 'UNANSWERED', 1, 0],
+  ['is ignored if a replacement was confirmed after the check', 'REPLACED', 0, 0],
+  ['counts if a replacement was confirmed before the check', 'REPLACED', 1, 1],
+  ['counts if a replacement was rejected after the check', 'REJECTED', 0, 1],
+])('an end %s', async (_name, status, intervals, requests) => {
+  const { replace, answer, outcome } = await setup();
+  await replace(status);
+  await pass(intervals);
+  await answer('CANCELLED');
+  await pass(1);
+  expect(await outcome()).toEqual([requests]);
+});
+
 test('the request for a fill waits for an open replacement, but not in silence', async () => {
   const { replace, book, answer, outcome } = await setup();
   await replace();
@@ -366,7 +329,7 @@ test('a status request uses up the room that a due check would have', async () =
   const slow = { ...CHECKED, perMinute: 1 };
   const [order] = [await open(), await setup()];
   await order.answer('LIVE', '40');
-  sent = [];
+  sent.length = 0;
   await pass(2, slow);
   expect([await order.outcome(), sent.length]).toEqual([[1], 0]);
   await pass(0.2, slow);

@@ -42,6 +42,37 @@ test.each([
     [status('FILLED'), status('LIVE', '0'), CANCELLED, status('UNKNOWN')],
     ['STATUS', 'CANCELLED'],
   ],
+  [
+    'a FILLED without a total',
+    [status('FILLED'), status('CANCELLED'), status('UNKNOWN')],
+    ['STATUS', 'CANCELLED 10'],
+  ],
+  [
+    'a FILLED that has overtaken a fill',
+    [status('FILLED'), { ...fill('T1', '1'), orderStatus: 'LIVE' }, CANCELLED, status('UNKNOWN')],
+    ['STATUS', 'CANCELLED', 'CANCELLED 10'],
+  ],
+  [
+    'a FILLED before an end with a total',
+    [status('FILLED'), { ...CANCELLED, cumulativeQuantity: '3' }, status('UNKNOWN')],
+    ['STATUS', 'CANCELLED 3'],
+  ],
+  [
+    'an end with a status but no total',
+    [fill('T2', '1', '3'), { ...CANCELLED, orderStatus: 'CANCELLED' }, status('UNKNOWN')],
+    ['CANCELLED', 'CANCELLED 3', 'STATUS'],
+  ],
+  [
+    'a bust that has overtaken a fill',
+    [
+      fill('T1', '4', '4'),
+      { ...bust('T1'), cumulativeQuantity: '2' },
+      fill('T2', '2', '6'),
+      CANCELLED,
+      status('UNKNOWN'),
+    ],
+    ['CANCELLED', 'STATUS'],
+  ],
   ['complete fills', [fill('T1', '3'), status('CANCELLED', '3')], ['STATUS', 'CANCELLED 3']],
   ['a live order', [status('LIVE', '3')], ['STATUS']],
 ])(

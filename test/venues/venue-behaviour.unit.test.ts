@@ -28,6 +28,17 @@ describe('the plan of an order', () => {
     expect(planned.end).toBe('FILLED');
   });
 
+  test('withholds only the fills if they are not to be reported', () => {
+    const plans = [plan({ reportFills: false, pieces: 2 }), plan({ reportFills: false, order: 'reject' })];
+    const executions = plans.flatMap(({ steps }) => steps).flatMap((step) => step.executions);
+    expect(executions.map(({ event, published }) => [event.type, published])).toEqual([
+      ['NEW', true],
+      ['FILL', false],
+      ['FILL', false],
+      ['REJECTED', true],
+    ]);
+  });
+
   test('contains valid executions', () => {
     for (const planned of [plan({ pieces: 3 }), plan({ order: 'reject' }), plan({}, false)]) {
       for (const event of eventsOf(planned)) expect(executionEvent.safeParse(event).error).toBeUndefined();

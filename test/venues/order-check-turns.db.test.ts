@@ -1,0 +1,102 @@
+import { storeCheckAnswers } from '../../src/db/order-checks/answers';
+import { countUnanswered, findVenueChecks } from '../../src/db/order-checks/views';
+import { recordBacklogs } from '../../src/db/orders/backlogs';
+import { CHECKED, load, open, pass, query, service, turn } from './checked-orders';
+
+/** The checks of several orders and venues, side by side. */
+
+const SLOW = { ...CHECKED, perMinute: 1 };
+const VENUE_B = { ...CHECKED, venue: 'b' };
+
+beforeEach(() => turn(VENUE_B));
+
+/** An order at each of two venues. */
+async function setup() {
+  const [atMain, atB] = [await open(), await open()];
+  await query(`update orders set venue = 'b' where id = $1`, atB.id);
+  return { atMain, atB };
+}
+
+test('each answer of a batch counts for its own order', async () => {
+  const agreed = await open();
+  const sameAccount = await open({ accountId: agreed.key.accountId });
+  const sameId = await open({ clientOrderId: agreed.key.clientOrderId });
+  await pass(1);
+  await storeCheckAnswers(service, [agreed.answerOf('LIVE'), sameAccount.answerOf('LIVE', '40')]);
+  await turn();
+  await pass(0.6);
+  expect([await agreed.confirmedAt(), await agreed.outcome()]).toEqual([expect.any(String), [0]]);
+  expect([await sameAccount.confirmedAt(), await sameAccount.outcome()]).toEqual([null, [1]]);
+  expect([await sameId.confirmedAt(), await sameId.outcome()]).toEqual([null, [0]]);
+});
+
+test('each venue checks its own orders, and counts only their silence', async () => {
+  const { atMain, atB } = await setup();
+  const counts = () => [atMain.checks().length, atB.checks().length];
+  await pass(1);
+  expect(counts()).toEqual([1, 0]);
+  await pass(1, VENUE_B);
+  expect(counts()).toEqual([1, 1]);
+  await pass(4);
+  expect(counts()).toEqual([2, 1]);
+  expect([await countUnanswered(service, CHECKED), await countUnanswered(service, VENUE_B)]).toEqual([1, 1]);
+});
+
+test("a venue's turn keeps what another venue has confirmed", async () => {
+  const { atMain } = await setup();
+  await pass(1);
+  await atMain.answer('LIVE');
+  const oldestCheckAt = await atMain.confirmedAt();
+  await pass(2, VENUE_B);
+  await turn();
+  expect((await findVenueChecks(service)).get('main')).toMatchObject({ oldestCheckAt });
+  expect(await atMain.confirmedAt()).toBe(oldestCheckAt);
+});
+
+test('a difference at one venue is neither pursued by another, nor holds up its checks', async () => {
+  const { atMain, atB } = await setup();
+  await pass(1);
+  await atMain.answer('LIVE', '40');
+  load.isBehind.mockResolvedValue(true);
+  await pass(1, VENUE_B);
+  expect([await atMain.outcome(), atB.checks().length]).toEqual([[0], 1]);
+});
+
+test('the checks of a venue go on while the reports of another wait', async () => {
+  const { atMain, atB } = await setup();
+  await recordBacklogs(service, new Map([['main', 3_000]]));
+  await pass(1, VENUE_B);
+  await turn();
+  expect([atMain.checks().length, atB.checks().length]).toEqual([0, 1]);
+});
+
+test('a venue with a low rate does not use that of another', async () => {
+  const orders = [await open(), await open()];
+  await query(
+    `update orders set venue = 'b' where id = any ($1)`,
+    orders.map(({ id }) => id),
+  );
+  await pass(1, { ...VENUE_B, perMinute: 1 });
+  expect(orders.flatMap(({ checks }) => checks())).toHaveLength(1);
+});
+
+test.each([
+  ['entry', true],
+  ['stopLoss', true],
+  ['takeProfit', true],
+  ['slice', false],
+])('an order with the role %s goes before an older one: %s', async (role, isFirst) => {
+  const [older, member] = [await open(), await open()];
+  await query(`update orders set group_id = 'group', group_role = $2 where id = $1`, member.id, role);
+  await query('update venue_checks set turn = 0');
+  await pass(1, SLOW);
+  expect([older.checks().length, member.checks().length]).toEqual(isFirst ? [0, 1] : [1, 0]);
+});
+
+test('an order that the venue denies goes first for two intervals, and then waits its turn', async () => {
+  const orders = [await open(), await open(), await open()];
+  await pass(1);
+  await orders[0]!.answer('UNKNOWN');
+  for (let round = 0; round < 4; round += 1) await pass(1.4, SLOW);
+  expect(orders.map(({ checks }) => checks().length)).toEqual([3, 2, 2]);
+});
