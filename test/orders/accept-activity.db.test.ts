@@ -21,8 +21,13 @@ const KAFKA = {
   'does not answer': () => Promise.reject(new KafkaUnavailableError('no answer', { mayBePublished: true })),
 };
 
-/** Runs one attempt of the activity. */
-function accept(command: AcceptOrderCommand, publishCommand: () => Promise<void>) {
+/** Runs one attempt of the activity. Attempts with the same `info` see each other's heartbeats. */
+function accept(
+  command: AcceptOrderCommand,
+  publishCommand: () => Promise<void>,
+  change: Partial<ActivityDependencies> = {},
+  info = { isLocal: false },
+) {
   const deps: Partial<ActivityDependencies> = {
     pool: database.pool,
     metrics: createMetrics(),
@@ -31,8 +36,10 @@ function accept(command: AcceptOrderCommand, publishCommand: () => Promise<void>
     findInstruments: () => Promise.resolve({}),
     findTerms: () => Promise.resolve(undefined),
     publishCommand,
+    ...change,
   };
-  const context = { info: { isLocal: false }, heartbeat: () => undefined } as unknown as Context;
+  const heartbeat = (heartbeatDetails: unknown) => Object.assign(info, { heartbeatDetails });
+  const context = { info, heartbeat } as unknown as Context;
   return asyncLocalStorage.run(context, () => acceptOrder(deps as ActivityDependencies, command));
 }
 
@@ -59,4 +66,20 @@ test('an order that an earlier attempt has stored may be live, although its retr
   const result = await accept({ ...command, sendBy: new Date(Date.now() - 1).toISOString() }, publish);
   expect(result).toMatchObject({ outcome: 'accepted', publication: 'ACK_LOST' });
   expect(publish).not.toHaveBeenCalled();
+});
+
+test.each([
+  ['the database', 'undecided'],
+  ['the quote gate', 'refused'],
+] as const)('an order that is late because %s was away is %s', async (server, outcome) => {
+  const command = anOrderCommand({}, new Date(Date.now() + 600_000).toISOString());
+  const fail = () => Promise.reject(Object.assign(new Error('no connection'), { code: 'ECONNREFUSED' }));
+  const outage =
+    server === 'the database'
+      ? { pool: { query: fail } as never }
+      : { askGate: () => Promise.reject(new Error('no answer')) };
+  const info = { isLocal: false };
+  await expect(accept(command, KAFKA.acknowledges, outage, info)).rejects.toThrow(/no (connection|answer)/);
+  const late = { ...command, acceptBy: new Date(Date.now() - 1_000).toISOString() };
+  expect(await accept(late, KAFKA.acknowledges, {}, info)).toMatchObject({ outcome });
 });

@@ -291,6 +291,7 @@ describe('an operator who ends an order', () => {
     const { report, giveUp, path } = await setup();
     await report(fill('4'), ['STATUS', AHEAD]);
     await giveUp('STATUS_REQUEST', 2);
+    expect((await ops.get(`/v1/operator/${path}`)).json).toMatchObject({ unresolved: true });
     const first = await post(`${path}/end`);
     expect(first.json).toMatchObject({ status: 'CANCELLED', cumulativeQuantity: '4', attention: null });
     expect((await post(`${path}/end`)).body).toBe(first.body);

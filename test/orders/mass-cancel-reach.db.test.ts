@@ -276,6 +276,19 @@ describe('a group', () => {
     expect(await open()).toEqual(['g:sl:1 100', 'g:tp:1 100']);
   });
 
+  test('that goes to a venue after a cancel-all of that venue is spared by one of another symbol', async () => {
+    const { account, submit, report, settle, pass, cancelAll, read } = await setup();
+    await submit(TWAP);
+    await report('t:slice:1', 'FILL');
+    await cancelAll({ venue: 'b' });
+    await account.setRule({ venues: ['b'] });
+    await pass(60);
+    await settle('t');
+    await cancelAll({ symbol: 'CALL' });
+    expect(await settle('t')).toEqual(['t:slice:2 10']);
+    expect(await read('t')).toMatchObject({ status: 'OPEN' });
+  });
+
   test('is cancelled with the venue of any of its slices', async () => {
     const { account, submit, report, settle, pass, cancelAll, read } = await setup();
     await submit(TWAP);

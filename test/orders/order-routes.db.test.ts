@@ -1,3 +1,4 @@
+import { listOrders } from '../../src/db/orders/orders';
 import { anOrder, startHttpApi, type HttpAnswer, type HttpApi, type HttpClient } from '../support/http-api';
 
 describe('reading and cancelling orders over HTTP', () => {
@@ -146,6 +147,22 @@ describe('reading and cancelling orders over HTTP', () => {
     ])('refuses the query ?%s because of %s', async (query, field) => {
       const answer = await client.get(`/v1/orders?${query}`);
       expect(answer).toMatchObject({ status: 400, json: { code: 'INVALID_REQUEST', errors: [{ field }] } });
+    });
+
+    test('can be limited to a short period, with or without an end', async () => {
+      const hoursAgo = (hours: number) => new Date(Date.now() - hours * 3_600_000).toISOString();
+      for (const hours of [5, 3, 1]) {
+        await api.pool.query('update orders set accepted_at = $2 where client_order_id = $1', [
+          await submitted({ clientOrderId: `${hours}-hours-old` }),
+          hoursAgo(hours),
+        ]);
+      }
+      const listed = async (to?: string) => {
+        const page = { accountId: client.accountId, from: hoursAgo(4), to, limit: 10 };
+        return (await listOrders(api.pool, page)).map(({ clientOrderId }) => clientOrderId);
+      };
+      expect(await listed()).toEqual(['1-hours-old', '3-hours-old']);
+      expect(await listed(hoursAgo(2))).toEqual(['3-hours-old']);
     });
 
     test('has pages of up to 200 orders', async () => {

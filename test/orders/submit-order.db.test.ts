@@ -210,6 +210,15 @@ describe('submitting an order over HTTP', () => {
       expect(answer.headers['idempotency-replayed']).toBe('true');
     });
 
+    test('is started again if Temporal has deleted that run meanwhile', async () => {
+      jest.spyOn(api.workflows, 'findClosedRun').mockResolvedValueOnce(undefined);
+      api.workflows.onStart = () => {
+        api.workflows.onStart = (command) => api.workflows.acceptHere(command);
+        return Promise.resolve('closed');
+      };
+      expect(await client.submit(anOrder())).toMatchObject({ status: 201 });
+    });
+
     test('is pending until its accept window is over if there is no answer', async () => {
       api.workflows.onStart = () => Promise.resolve('closed');
       api.workflows.acceptBy = new Date((await databaseNow()) + 60_000).toISOString();

@@ -1,0 +1,244 @@
+import { beginRecovery } from '../../src/db/books';
+import {
+  findAnswerDeadline,
+  followsCommand,
+  isBeyondReplacing,
+  listExpiredOrders,
+  markCancelsPublished,
+  markPublishedByWorkflow,
+  recordCancels,
+  repeatEarlyCancels,
+  takeCancelsForWorkflows,
+  takeUnpublishedCancels,
+} from '../../src/db/orders/cancels';
+import { listOrderEvents } from '../../src/db/orders/orders';
+import { recordCancelRequest } from '../../src/db/orders/venue-commands';
+import type { Queryable } from '../../src/db/pool';
+import { MAX_CANCEL_ATTEMPTS } from '../../src/domain/order-progress';
+import { secondText } from '../support/report-time';
+import { CLIENT, Order, pool } from './neighbours';
+
+const HOUR_MS = 3_600_000;
+
+beforeEach(() => pool.query('delete from pending_cancels; delete from early_cancels'));
+
+const take = (sendableMs = HOUR_MS) => takeUnpublishedCancels(pool, { sendableMs, retryAfterMs: HOUR_MS });
+const takenIds = async (sendableMs?: number) => (await take(sendableMs)).map(({ orderId }) => orderId);
+
+/** Runs the work in a transaction that is rolled back. `now()` stands still in it. */
+async function tryOut(work: (connection: Queryable) => Promise<void>): Promise<void> {
+  const connection = await pool.connect();
+  await connection.query('begin');
+  try {
+    await work(connection);
+  } finally {
+    await connection.query('rollback');
+    connection.release();
+  }
+}
+
+describe('a recorded cancel', () => {
+  test('of a partly filled order is published at once', async () => {
+    const order = await Order.accepted();
+    await order.report('FILL');
+    await order.cancel();
+    expect(await takenIds()).toEqual([order.id]);
+  });
+
+  test.each<[string, (order: Order) => Promise<void>]>([
+    ['its order has been filled', (order) => order.report('FILL', { quantity: '10' })],
+    ['the venue has refused it', (order) => order.report('CANCEL_REJECTED')],
+    ['the workflow has begun the next attempt', (order) => order.giveUp('CANCEL')],
+  ])('is no longer pursued once %s', async (_, settle) => {
+    const order = await Order.accepted();
+    await order.cancel();
+    await settle(order);
+    expect(await takenIds(0)).toEqual([]);
+    expect(await takeCancelsForWorkflows(pool, 10)).toEqual([]);
+  });
+
+  test('of an ended order that may be live is published, but goes to no workflow afterwards', async () => {
+    const order = await Order.accepted();
+    await order.report('CANCELLED', { executedAt: secondText(Date.now() - 48 * HOUR_MS) });
+    await order.cancel();
+    const taken = await take(0);
+    expect(taken).toMatchObject([{ orderId: order.id }]);
+    await markCancelsPublished(pool, taken, 0);
+    expect(await takeCancelsForWorkflows(pool, 10)).toEqual([]);
+  });
+
+  test.each([
+    ['waits for a planned command that is being published', {}, true],
+    ['does not wait for a planned command that is published', { publishAt: null }, false],
+    ['does not wait for a planned command that is overdue', { sendBy: '-1 s' }, false],
+  ])('%s', async (_, planned, waits) => {
+    const order = await Order.acknowledged();
+    await order.plan(planned);
+    await order.cancel();
+    expect(await followsCommand(pool, order.key)).toBe(waits);
+    expect(await takenIds()).toEqual(waits ? [] : [order.id]);
+  });
+
+  test('does not wait for the planned commands of other orders', async () => {
+    const order = await Order.acknowledged();
+    for (const other of await order.neighbours()) await other.plan();
+    await order.cancel();
+    expect(await followsCommand(pool, order.key)).toBe(false);
+    expect(await takenIds()).toEqual([order.id]);
+  });
+
+  test('waits for the latest replacement that its own order has sent, until that is given up', async () => {
+    const order = await Order.acknowledged();
+    for (const other of await order.neighbours()) {
+      await other.replace('9');
+      await other.report('REPLACED');
+      await other.replace('8');
+    }
+    await order.report('FILL', { quantity: '2' });
+    await order.replace('8');
+    // This one is refused, because more is filled already.
+    await order.replace('1');
+    await order.cancel();
+    // The clock of the test: the cancel was requested just now.
+    await pool.query(`update orders set cancel_requested_at = now() + interval '1 hour' where id = $1`, [
+      order.id,
+    ]);
+    expect(await takenIds()).toEqual([]);
+    await order.giveUp('REPLACE');
+    expect(await takenIds()).toEqual([order.id]);
+  });
+});
+
+describe('a cancel that a workflow has published', () => {
+  test('leaves the cancels of other orders unpublished, and without a deadline', async () => {
+    const order = await Order.acknowledged();
+    const others = await order.neighbours();
+    for (const each of [order, ...others]) await each.cancel();
+    await markPublishedByWorkflow(pool, { ...order.key, attempt: 1 });
+    expect((await takenIds()).toSorted()).toEqual(others.map(({ id }) => id).toSorted());
+    expect(await findAnswerDeadline(pool, order.key)).toBeDefined();
+    await pool.query('delete from pending_cancels where order_id <> $1', [order.id]);
+    for (const other of others) expect(await findAnswerDeadline(pool, other.key)).toBeUndefined();
+  });
+
+  test('leaves the next attempt unpublished', async () => {
+    const order = await Order.acknowledged();
+    await order.cancel();
+    await order.report('CANCEL_REJECTED');
+    await order.cancel();
+    await markPublishedByWorkflow(pool, { ...order.key, attempt: 1 });
+    expect(await take()).toMatchObject([{ orderId: order.id, attempt: 2 }]);
+  });
+
+  test('keeps the deadline of its first publication', async () => {
+    const order = await Order.acknowledged();
+    await order.cancel();
+    await markCancelsPublished(pool, await take(), HOUR_MS);
+    const deadline = await findAnswerDeadline(pool, order.key);
+    await markPublishedByWorkflow(pool, { ...order.key, attempt: 1 });
+    expect(await findAnswerDeadline(pool, order.key)).toBe(deadline);
+  });
+});
+
+test.each<[string, (order: Order) => Promise<void>, string]>([
+  ['was answered in time', (order) => order.report('CANCELLED'), '-2 s'],
+  ['was given up', (order) => order.giveUp('CANCEL'), '0'],
+])('an overdue cancel goes to its workflow, although another one %s just now', async (_, settle, offset) => {
+  const [settled, overdue] = [await Order.acknowledged(), await Order.acknowledged()];
+  await settled.cancel();
+  await overdue.cancel();
+  await settle(settled);
+  await tryOut(async (connection) => {
+    await connection.query(
+      `update pending_cancels set publish_at = null, answer_by = now() - interval '1 s', tell_at = now()`,
+    );
+    await connection.query('update orders set updated_at = now() + $2::interval where id = $1', [
+      settled.id,
+      offset,
+    ]);
+    expect(await takeCancelsForWorkflows(connection, 10)).toEqual([{ ...overdue.key, attempt: 1 }]);
+  });
+});
+
+describe('a cancel that the venue refuses while another command is under way', () => {
+  /** Repeats the refused cancels, and returns the order's latest request. */
+  async function repeat({ key }: Order): Promise<unknown> {
+    await repeatEarlyCancels(pool);
+    const events = await listOrderEvents(pool, key, { afterSequence: 0, limit: 100 });
+    return events.findLast(({ type }) => type === 'CANCEL_REQUESTED')?.detail;
+  }
+
+  test('is also repeated if it was the second request', async () => {
+    const order = await Order.accepted();
+    for (const attempt of [1, 2]) {
+      await order.cancel();
+      await order.report('CANCEL_REJECTED', { attempt });
+    }
+    await order.report('NEW');
+    expect(await repeat(order)).toEqual({ attempt: 3, repeats: 2, ...CLIENT });
+  });
+
+  test("is repeated in the name of the client who has joined Tekil's own cancel", async () => {
+    const order = await Order.accepted();
+    await recordCancels(pool, [order.id]);
+    await order.cancel();
+    await order.report('CANCEL_REJECTED');
+    await order.report('NEW');
+    expect(await repeat(order)).toEqual({ attempt: 2, repeats: 1, ...CLIENT });
+  });
+
+  test('waits for an overdue replacement, but not for a later one or those of other orders', async () => {
+    const order = await Order.acknowledged();
+    for (const each of [order, ...(await order.neighbours())]) await each.replace('8');
+    await order.cancel();
+    await order.report('CANCEL_REJECTED');
+    await order.giveUp('REPLACE');
+    expect(await repeat(order)).toEqual({ attempt: 1, ...CLIENT });
+    await order.report('REPLACED');
+    await order.replace('7');
+    expect(await repeat(order)).toEqual({ attempt: 2, repeats: 1, ...CLIENT });
+  });
+
+  test('does not wait for an overdue replacement once the venue has confirmed a later one', async () => {
+    const order = await Order.acknowledged();
+    await order.replace('8');
+    await order.giveUp('REPLACE');
+    await order.replace('7');
+    await order.cancel();
+    await order.report('CANCEL_REJECTED');
+    await order.report('REPLACED', { attempt: 2 });
+    expect(await repeat(order)).toEqual({ attempt: 2, repeats: 1, ...CLIENT });
+  });
+});
+
+test('a refused early cancel is not repeated after all attempts of a later request got no answer', async () => {
+  const order = await Order.accepted();
+  await order.cancel();
+  await order.report('CANCEL_REJECTED');
+  await order.report('NEW');
+  await recordCancelRequest(pool, { ...order.key, attempt: 2 });
+  for (let count = 0; count < MAX_CANCEL_ATTEMPTS; count += 1) await order.giveUp('CANCEL', 2 + count);
+  await repeatEarlyCancels(pool);
+  expect(await take()).toEqual([]);
+});
+
+test('a replacement is pointless once its order has ended, whatever has become of other orders', async () => {
+  const order = await Order.acknowledged();
+  for (const other of await order.neighbours()) await other.cancel();
+  expect(await isBeyondReplacing(pool, order.key)).toBe(false);
+  await order.report('EXPIRED');
+  expect(await isBeyondReplacing(pool, order.key)).toBe(true);
+});
+
+test('an expired order needs no cancel while one is pending, and gets none during a recovery', async () => {
+  const [cancelling, resting] = [await Order.acknowledged(), await Order.acknowledged()];
+  await cancelling.cancel();
+  await tryOut(async (connection) => {
+    await connection.query(`update orders set time_in_force = 'gtd', expire_at = now() where id = any ($1)`, [
+      [cancelling.id, resting.id],
+    ]);
+    expect(await listExpiredOrders(connection)).toMatchObject([{ id: resting.id }]);
+    await beginRecovery(connection);
+    expect(await listExpiredOrders(connection)).toEqual([]);
+  });
+});
