@@ -1,6 +1,8 @@
 import { tradingRuleChangeBody } from '../../src/contracts/trading';
 import { countNegativeBalances, lockAccounts } from '../../src/db/money/balances';
+import { setSchedule } from '../../src/db/money/commission-schedules';
 import { findTightestLimit } from '../../src/db/orders/allowed-quantity';
+import { firstRow } from '../../src/db/pool';
 import { findPosition } from '../../src/db/positions/positions';
 import { inTransaction } from '../../src/db/transaction';
 import { lockRouting } from '../../src/db/venues/venues';
@@ -237,6 +239,43 @@ describe('with the cash check', () => {
   );
 });
 
+describe('with the cash check and a commission of 1', () => {
+  const charge = ({ accountId }: FundedAccount, change: object = {}) =>
+    setSchedule(pool, { accountId, minimum: '1', reason: 'a test', ...change }, 'ann');
+
+  test('a sell needs no money for it', async () => {
+    const account = await setup();
+    await account.trade('ACME', '10', '100');
+    await charge(account);
+    expect((await account.submit(sell('10'))).refusal).toBeUndefined();
+  });
+
+  test('a buy needs it in the currency of the schedule', async () => {
+    const account = await setup();
+    await charge(account, { currency: 'USDT' });
+    expect(await account.refused(buy('10'))).toMatchObject(lacks('USDT', '1', '0', '0'));
+    await account.transfer('DEPOSIT', '1', { currency: 'USDT' });
+    await account.accepted(buy('10'));
+  });
+
+  test('buying back a currency needs its price, and the commission only beyond the short position', async () => {
+    const account = await FundedAccount.open(pool);
+    await account.trade('BTCUSDT', '-2', '100');
+    await account.setRule({ funds: 'cash' });
+    await charge(account);
+    expect(await account.refused(buy('2', '101', 'BTCUSDT'))).toMatchObject({ required: '202' });
+    expect(await account.refused(buy('3', '100', 'BTCUSDT'))).toMatchObject({ required: '301' });
+    await account.accepted(buy('2', '100', 'BTCUSDT'));
+  });
+
+  test('money that pays for it does not limit a buy at a negative price', async () => {
+    const account = await setup('1');
+    await charge(account);
+    const text = `select lacking_funds($1, 'ACME', 'buy', null, -20, 0, null, 0, terms => commission_terms($1, 'ACME')) as "lack"`;
+    expect(await firstRow(pool, { text, values: [account.accountId] })).toEqual({ lack: null });
+  });
+});
+
 test('an account without the check neither needs money nor waits for its lock', async () => {
   const account = await FundedAccount.open(pool);
   await inTransaction(pool, async (connection) => {
@@ -254,6 +293,12 @@ test.each([null, 'USD'])('maxOrderValue in %s includes the multiplier', async (v
     value: '505420',
     allowedQuantity: '0',
   });
+});
+
+test('a maxOrderValue that cannot be converted allows less than any other limit', async () => {
+  const account = await FundedAccount.open(pool);
+  await account.setRule({ maxOrderQuantity: '5', maxOrderValue: '100000', valueCurrency: 'USDT' });
+  expect(await account.refused(buy('10'))).toMatchObject({ limit: 'maxOrderValue', allowedQuantity: '0' });
 });
 
 test.each([

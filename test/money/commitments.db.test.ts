@@ -98,6 +98,16 @@ describe('after a symbol change, an earlier order', () => {
     });
   });
 
+  test('is not replaced while the new symbol is halted, although it only reduces', async () => {
+    const account = await setup(10);
+    const order = await account.accepted(sell(4));
+    await rename(account);
+    await account.setRule({ ...NEWCO, state: 'HALTED' });
+    expect(await account.replace(order, { limitPrice: '1.1' })).toMatchObject({
+      reason: 'trading is halted: a test',
+    });
+  });
+
   test('is cancelled under both symbols and spared as reducing, unlike a later one of the old symbol', async () => {
     const account = await setup(10);
     await account.accepted(sell(10));

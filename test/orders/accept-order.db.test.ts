@@ -35,6 +35,20 @@ describe('accepting an order', () => {
     });
   });
 
+  test('again returns the first result', async () => {
+    const command = anOrderCommand();
+    const first = await storeOrder(database.pool, command, {});
+    expect(await storeOrder(database.pool, command, {})).toEqual({ ...first, stored: false });
+  });
+
+  test('for a venue that was removed refuses it, although main is open', async () => {
+    const { answer } = await storeOrder(database.pool, anOrderCommand({ venue: 'b' }), {});
+    expect(JSON.parse(answer?.body ?? '')).toMatchObject({
+      code: 'VENUE_UNAVAILABLE',
+      reason: 'b was removed',
+    });
+  });
+
   test('twenty times at once stores it once, and every call returns the same answer', async () => {
     const command = anOrderCommand();
     const outcomes = await Promise.all(

@@ -4,6 +4,7 @@ import { registerTrading } from '../../src/cli/trading';
 import { limitOf, limitsText } from '../../src/console/rules';
 import { fieldName } from '../../src/console/words';
 import { OTHER_TERMS } from '../../src/contracts/trading';
+import { findTightestLimit } from '../../src/db/orders/allowed-quantity';
 import { firstRow } from '../../src/db/pool';
 import { columnOf, STORED_MEMBERS } from '../../src/db/trading/rule-members';
 import type { OrderRequest, OrderTerms } from '../../src/domain/order';
@@ -102,6 +103,16 @@ async function setLimit(limit: OrderLimit, typed: string, change: object = {}) {
 test('a rule stores no limit that ORDER_LIMITS lacks', () => {
   const others = ['state', 'stateReason', 'valueCurrency', 'exceptions', 'reason', 'note', 'changedBy'];
   expect(new Set(STORED_MEMBERS)).toEqual(new Set([...ORDER_LIMITS, ...OTHER_TERMS, ...others]));
+});
+
+test('maxOpenOrders limits no quantity until it is reached', async () => {
+  const { account, within } = await setup('maxOpenOrders');
+  const intended = { accountId: account.accountId, symbol: 'EURUSD', side: 'buy' } as const;
+  const tightest = () => findTightestLimit(api.pool, intended, { bid: 100, ask: 100 }, jest.fn());
+  await setLimit('maxOpenOrders', '1');
+  expect(await tightest()).toBeUndefined();
+  await account.accepted(within);
+  expect(await tightest()).toMatchObject({ limit: 'maxOpenOrders', allowedQuantity: '0' });
 });
 
 describe.each(ORDER_LIMITS)('%s, as the only limit,', (limit) => {

@@ -89,6 +89,12 @@ describe('instruments', () => {
     expect(await submitUnquoted('ANY')).toMatchObject({ code: 'INVALID_FOR_SYMBOL' });
   });
 
+  test('do not change a refusal that has nothing to do with the quote', async () => {
+    const refusal = { code: 'ABANDONED', detail: 'a test' } as const;
+    const { result } = await storeOrder(database.pool, anOrderCommand({ symbol: 'XAUUSD' }), { refusal });
+    expect(result).toMatchObject({ code: 'ABANDONED' });
+  });
+
   test('can only be traded during their trading hours', async () => {
     const day = new Intl.DateTimeFormat('en-GB', { weekday: 'short', timeZone: 'UTC' });
     const today = day.format(Date.now());
@@ -100,6 +106,7 @@ describe('instruments', () => {
     writeFileSync(file, [head, line('OPEN', today), line('CLOSED', other)].join('\n'));
     await tekil('import', file);
     expect(await submit({ symbol: 'OPEN' })).toMatchObject({ status: 'PENDING_NEW' });
+    expect(await submit({ symbol: 'OPEN', quantity: '101' })).toMatchObject({ rule: 'maxQuantity' });
     expect(await submit({ symbol: 'CLOSED' })).toMatchObject({
       code: 'INVALID_FOR_SYMBOL',
       detail: `the symbol can be traded ${other} 00:00-${other} 24:00 UTC`,

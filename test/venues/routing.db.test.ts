@@ -183,6 +183,18 @@ describe('an order that reduces a position', () => {
     expect(await account.route(sell(1))).toContain('reduce a position there, by up to 0 ');
   });
 
+  test('is offered a part at a venue that may only reduce, unless other orders cover it', async () => {
+    await account.trade('main', 60);
+    await account.trade('b', 40);
+    await setState('b', 'REDUCE_ONLY');
+    const atMain = { venue: 'main', quantity: '60' };
+    expect(await account.refused(sell(100))).toMatchObject({
+      venues: [atMain, { venue: 'b', quantity: '40' }],
+    });
+    await account.accepted({ ...sell(40), venue: 'b' });
+    expect(await account.refused(sell(100))).toMatchObject({ venues: [atMain] });
+  });
+
   test('counts fills that the venue has announced but not reported', async () => {
     await account.trade('b', 100);
     const order = await account.accepted(sell(100));
