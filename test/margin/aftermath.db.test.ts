@@ -75,6 +75,23 @@ describe.each([
     expect(await flagged()).toEqual([]);
   });
 
+  test('needs no attention while its cancel has no answer, if another stop covers the position', async () => {
+    const { desk, flagged } = await cancelled(false);
+    await market.hold({ EURUSD: '1.1' });
+    await desk.round();
+    await desk.rest('other', '200000', { side, stopPrice });
+    expect(await flagged()).toEqual([]);
+  });
+
+  test('is not replaced by a stop in another symbol', async () => {
+    const { account, desk, flagged } = await cancelled();
+    await market.hold({ EURUSD: '1.1' });
+    await desk.round();
+    await account.transfer('DEPOSIT', '10000');
+    await desk.rest('other', '200000', { symbol: 'GBPUSD', side, stopPrice });
+    expect(await flagged()).toEqual([stop]);
+  });
+
   test('needs attention if the price returns, until stops cover the position', async () => {
     const { desk, flagged } = await cancelled();
     await market.hold({ EURUSD: '1.1' });
@@ -162,8 +179,9 @@ describe.each([
 
 test.each([
   ['FILL', { quantity: '10000', price: '1.1' }, ['g:entry:1']],
+  ['FILL', { quantity: '4000', price: '1.1' }, ['g:entry:1']],
   ['CANCELLED', { cumulativeQuantity: '0' }, []],
-] as const)('the entry of a cancelled bracket stands for its stop after %s', async (type, report, ids) => {
+] as const)('the entry of a cancelled bracket stands for its stop after %s %j', async (type, report, ids) => {
   const { account, desk, flagged } = await setup('stop_missing');
   await account.trade('EURUSD', '200000', '1.1');
   await desk.group({

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { setSchedule } from '../../src/db/money/commission-schedules';
+import { createApiKey } from '../../src/db/operators/api-keys';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
 import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
 import { importInstruments, removeInstruments } from '../../src/db/trading/instruments';
@@ -204,7 +205,54 @@ describe('the guard names an account', () => {
     await market.hold({ EURUSD: '0.9' });
     expect((await give('ES', '5000')).notes).toEqual([expect.stringContaining(`due for ${accountId}`)]);
   });
+
+  test('whose orders only a spread has saved', async () => {
+    const account = await market.account('9000');
+    await account.trade('EURUSD', '50000', '1.1');
+    await account.accepted({ quantity: '150000' });
+    await market.hold({ EURUSD: '0.88/1.1' });
+    const notes = await importInstruments(market.pool, [{ ...INSTRUMENTS[0]!, marginRate: '0.12' }], TESTER);
+    expect(notes).toContainEqual(expect.stringContaining(`cancels open orders of ${account.accountId}`));
+  });
 });
+
+describe("an operator's price announces no close-out", () => {
+  test.each([
+    [{ symbol: 'GBPUSD' }, 'HALTED'],
+    [{ symbol: 'ES', accountId: 'other' }, 'HALTED'],
+    [{ symbol: 'ES', maxOpenOrders: 5 }, 'ACTIVE'],
+  ] as const)('that was due before, if %j is %s', async (scope, state) => {
+    await market.accountB();
+    await createApiKey(market.pool, 'other');
+    await setState(market, scope, state);
+    await market.hold({ EURUSD: '0.9', ES: null });
+    expect((await give('ES', '5000')).notes).toEqual([]);
+  });
+
+  test('that a jump of another symbol still holds up', async () => {
+    await market.accountB();
+    await halt('ES');
+    await jump('EURUSD', '0.9');
+    expect((await give('ES', '5000')).notes).toEqual([]);
+  });
+});
+
+test.each([
+  ['all accounts', false, false],
+  ['all accounts', true, true],
+  ['the account', true, false],
+])(
+  "the end of an account's halt, while a holding is halted for %s and has an operator's price (%s), announces a close-out: %s",
+  async (scope, hasPrice, isDue) => {
+    const account = await market.accountB();
+    await account.setRule({ state: 'HALTED' });
+    await (scope === 'the account' ? account.setRule({ symbol: 'ES', state: 'HALTED' }) : halt('ES'));
+    await market.hold({ EURUSD: '0.9', ES: null });
+    if (hasPrice) await give('ES', '5000', true);
+    const { notes } = await account.setRule({ state: 'ACTIVE' });
+    expect(notes.join().includes(`due for ${account.accountId}`)).toBe(isDue);
+  },
+);
 
 describe('a jump', () => {
   test('whose feed stops sells nobody and pages, until three fresh readings follow', async () => {
@@ -227,6 +275,21 @@ describe('a jump', () => {
     await act();
     await ageSamples(market, 2 * DOUBT_SECONDS);
     expect(await countJumpedPrices(market.pool)).toBe(0);
+  });
+
+  test('pages for five minutes, even if its symbol is halted at once', async () => {
+    await jump('USDJPY', '15');
+    await halt('USDJPY');
+    expect(await countJumpedPrices(market.pool)).toBe(1);
+  });
+
+  test('keeps paging if its symbol has a limit, or is halted for one account', async () => {
+    const account = await market.account('1');
+    await account.setRule({ symbol: 'USDJPY', state: 'HALTED' });
+    await setState(market, { symbol: 'USDJPY', maxOpenOrders: 5 }, 'ACTIVE');
+    await jump('USDJPY', '15');
+    await ageSamples(market, 2 * DOUBT_SECONDS);
+    expect(await countJumpedPrices(market.pool)).toBe(1);
   });
 
   test('can be confirmed by an operator', async () => {

@@ -318,6 +318,11 @@ describe('with a largest jump of 5 % and a doubt of a minute', () => {
     },
   );
 
+  test('a close does not stand for the three fresh readings that end a doubt', () => {
+    const tape = jumped().wait(600).read('90', '90').set(CLOSED).read(null);
+    expect(tape.price).toMatchObject({ price: '90', source: 'close', isDoubtful: true });
+  });
+
   test("an operator's price ends the doubt, and the feed can jump from it", () => {
     const tape = jumped().give('70');
     expect(tape.read(null).price).toMatchObject(CERTAIN);
