@@ -41,6 +41,10 @@ test('an order is overdue whatever it waits for, until it goes on', async () => 
   const unanswered = await anAcceptedOrder(pool, { clientOrderId: 'unanswered', ...LIMIT });
   await anAcknowledgedOrder('resting');
   await anAcknowledgedOrder('market', { type: 'market' });
+  await anAcknowledgedOrder('ioc', { ...LIMIT, timeInForce: 'ioc' });
+  await anAcknowledgedOrder('fok', { ...LIMIT, timeInForce: 'fok' });
+  await anAcceptedOrder(pool, { clientOrderId: 'silent', ...LIMIT });
+  await pool.query(`update orders set status = 'UNACKNOWLEDGED' where client_order_id = 'silent'`);
   await recordCancelRequest(pool, { ...keyOf(await anAcknowledgedOrder('cancelled')), attempt: 1 });
   await storeReplacement(pool, {
     ...keyOf(await anAcknowledgedOrder('replaced')),
@@ -51,7 +55,7 @@ test('an order is overdue whatever it waits for, until it goes on', async () => 
   const fill = anExecutionOf(filled, 'FILL');
   await recordWaitingExecutions(pool, [fill]);
   expect(await overdueOrders({ orderMs: 600_000, replacementMs: 600_000, executionMs: 600_000 })).toEqual({});
-  const others = { market: false, cancelled: true, replaced: true };
+  const others = { market: false, ioc: false, fok: false, silent: false, cancelled: true, replaced: true };
   expect(await overdueOrders()).toEqual({ ...others, unanswered: true, filled: true });
   await applyTo(pool, unanswered, anExecutionOf(unanswered, 'NEW'));
   await applyTo(pool, filled, fill);
