@@ -105,8 +105,18 @@ test('a fee under a foreign name is offered only if money is compared', async ()
   ]);
 });
 
+test('a second fee is offered in addition to the first', async () => {
+  const change = { Commission: '1.5 2.5', Provision: '0.4 0.9' };
+  const { questions, warnings } = await open(change, 'compareMoney=true', 'currency=USD', 'feeSign=positive');
+  expect([...questions, ...warnings]).toMatchObject([
+    { setting: 'columns.fee', answers: ['Commission+Provision', 'Commission', 'none'] },
+  ]);
+});
+
 test.each<Columns>([
   { Ticker: 'ZINC TIN' },
+  { Ticker: ' ' },
+  { Whg: 'USD USD' },
   { Instrument: 'Zinc Tin' },
   { 'Client Order ID': 'a-1 a-2', 'Order ID': '9001 9002' },
   { 'Exec ID': 'X-1 X-2' },

@@ -8,14 +8,17 @@ import {
 } from '../../src/db/reconciliation/differences';
 import { recheckDifferences } from '../../src/db/reconciliation/compare-statements';
 import { listActions } from '../../src/db/audit-log';
+import { listDayOrders } from '../../src/db/reconciliation/day-orders';
 import { withdrawStatement } from '../../src/db/reconciliation/statements';
 import type { Execution } from '../../src/domain/execution';
-import { anAcceptedOrder, anExecutionOf, applyTo, verdictsOf } from '../support/orders';
+import { anAcceptedOrder, anExecutionOf, applyTo, keyOf, verdictsOf } from '../support/orders';
 import {
+  adoptByTwo,
   compareWithRandomChanges,
   database,
   importContent,
   openDifferences,
+  recheck,
   statement,
   tradeOf,
 } from './statements';
@@ -124,6 +127,49 @@ test('a trade whose order id was cut is adopted into the order on which two oper
   expect(await positionOf(accountId)).toEqual(['4']);
   await recheckDifferences(database.pool);
   expect(await listOpen()).toMatchObject([{ kind: 'DIFFERENT', clientOrderId: 'order-0001' }]);
+});
+
+test('a trade with an order id but no account is adopted into the account that the operators name', async () => {
+  const order = await anAcceptedOrder(database.pool);
+  const key = keyOf(order);
+  const trade = tradeOf(anExecutionOf(order, 'FILL', { source: 'NO_ACCOUNT' }));
+  await statement('NO_ACCOUNT', [{ ...trade, clientOrderId: key.clientOrderId }]);
+  await anAcceptedOrder(database.pool, { accountId: 'namesake', clientOrderId: key.clientOrderId });
+  const [difference] = await listDifferences(database.pool, {
+    source: 'NO_ACCOUNT',
+    closed: false,
+    limit: 1,
+  });
+  expect(await adoptByTwo(difference!, key)).toMatchObject({ adopted: { key } });
+});
+
+describe('a difference keeps its order although a decision names another,', () => {
+  async function setup(source: string) {
+    const missing = await aMissingFill(source);
+    const key = keyOf(missing.order);
+    const other = await anAcceptedOrder(database.pool, { accountId: key.accountId, clientOrderId: 'other' });
+    return { ...missing, key, other: keyOf(other) };
+  }
+
+  test('once its adoption is decided', async () => {
+    const { decide, key, other } = await setup('DECIDED');
+    await decide({});
+    await decide({ by: 'bob' });
+    expect(await decide({ by: 'bob', order: other })).toMatchObject({ difference: key, adopted: { key } });
+  });
+
+  test('if it is accepted', async () => {
+    const { decide, key, other } = await setup('ACCEPTED');
+    expect(await decide({ decision: 'accept', order: other })).toMatchObject({ difference: key });
+  });
+
+  test('if its fill is booked', async () => {
+    const { order, fill, key, other } = await setup('BOOKED');
+    await applyTo(database.pool, order, { ...fill, quantity: '3' });
+    const [difference] = await recheck('BOOKED');
+    expect(difference).toMatchObject({ kind: 'DIFFERENT' });
+    expect(await adoptByTwo(difference!, other)).toMatchObject({ difference: key, adopted: { key } });
+  });
 });
 
 test('the log names both operators, and keeps a proposal that another one has replaced', async () => {
@@ -268,4 +314,17 @@ test('an account that is only written like a known one is asked for', async () =
   await expect(statement('CASE', [{ ...trade, accountId }])).rejects.toThrow(
     `Which account is ${accountId}? Only ${trade.accountId} is known.`,
   );
+});
+
+test('an order that is rejected after the end of a day was open at that end', async () => {
+  const order = await anAcceptedOrder(database.pool, { accountId: 'rejected-later' });
+  const { accountId, clientOrderId } = order.request;
+  await applyTo(database.pool, order, anExecutionOf(order, 'REJECTED'));
+  await database.pool.query(`update orders set accepted_at = '2020-03-02T12:00Z' where account_id = $1`, [
+    accountId,
+  ]);
+  const day = { fromMs: Date.parse('2020-03-02'), toMs: Date.parse('2020-03-03'), previous: undefined };
+  expect(await listDayOrders(database.pool, { accountId, ...day })).toMatchObject([
+    { clientOrderId, status: 'PENDING_NEW' },
+  ]);
 });
