@@ -1,9 +1,12 @@
+import { ApplicationFailure } from '@temporalio/common';
 import { orderWorkflowId } from '../../src/domain/order';
 import type { Routed } from '../../src/domain/venue';
+import { MAY_BE_PUBLISHED } from '../../src/domain/venue-command';
 import { TemporalUnavailableError } from '../../src/temporal/interfaces';
 import { createOrderWorkflows } from '../../src/temporal/order-workflows';
 import { orderRunQuery } from '../../workflows/messages';
 import { DEADLINE_RULES, keyOf } from '../support/orders';
+import { ACCEPTED_UNSENT } from '../support/recording-activities';
 import { temporalClient } from '../support/temporal-client';
 import {
   connectHarness,
@@ -72,6 +75,25 @@ describe('cancelling an order', () => {
       findOrder: () => Promise.resolve(undefined),
       ...DEADLINE_RULES,
     });
+
+  test('an order that Kafka may have is cancelled at the venue, although its later attempts certainly fail', async () => {
+    let attempts = 0;
+    const order = await startOrder({
+      override: ({ sendToVenue }) => ({
+        acceptOrder: () => Promise.resolve(ACCEPTED_UNSENT),
+        sendToVenue: (command) => {
+          if (command.command !== 'NEW_ORDER') return sendToVenue(command);
+          attempts += 1;
+          const type = attempts === 1 ? MAY_BE_PUBLISHED : 'KafkaUnavailableError';
+          return Promise.reject(ApplicationFailure.create({ type, message: 'no broker' }));
+        },
+      }),
+    });
+    await waitFor('the second attempt', () => attempts > 1);
+    await order.cancel(1);
+    await cancelsSent(order, 1);
+    await fill(order);
+  });
 
   test('a second cancel waits until the workflow has received the rejection of the first', async () => {
     const order = await startOrder();
