@@ -64,6 +64,27 @@ describe.each(['plain', 'partitioned'] as const)('acknowledging without a workfl
     expect(await effectOn(second)).toEqual(before);
   });
 
+  test('leaves an acknowledgement with another symbol to the workflow', async () => {
+    const command = await anAcceptedOrder(database.pool);
+    expect(await acknowledge(anExecutionOf(command, 'NEW', { symbol: 'GBPUSD' }))).toEqual([false]);
+  });
+
+  test('leaves an order about which the venue has reported before to the workflow', async () => {
+    const command = await anAcceptedOrder(database.pool);
+    await applyTo(database.pool, command, anExecutionOf(command, 'STATUS', { orderStatus: 'UNKNOWN' }));
+    expect(await acknowledge(anExecutionOf(command, 'NEW'))).toEqual([false]);
+  });
+
+  test.each([
+    ['is no longer pending', `status = 'NEW'`],
+    ['has events that its reports do not include yet', 'last_event_sequence = reported_through + 1'],
+  ])('leaves an order that %s to the workflow', async (_, change) => {
+    const command = await anAcceptedOrder(database.pool);
+    const { accountId } = command.request;
+    await database.pool.query(`update orders set ${change} where account_id = $1`, [accountId]);
+    expect(await acknowledge(anExecutionOf(command, 'NEW'))).toEqual([false]);
+  });
+
   test('changes nothing if the order is missing, contradicted, filled or locked', async () => {
     const filled = await anAcceptedOrder(database.pool, { quantity: '1' });
     await applyTo(database.pool, filled, anExecutionOf(filled, 'FILL', { quantity: '1' }));

@@ -71,6 +71,15 @@ describe('a fill from a second source', () => {
     await report({ source: 'COPY' });
     expect(await read()).toMatchObject({ attention: null });
   });
+
+  test('is no copy if it belongs to another account with the same client order id', async () => {
+    const { fill, report, read } = await setup();
+    const other = await anAcceptedOrder(api.pool, { clientOrderId: fill.clientOrderId });
+    await applyTo(api.pool, other, { ...fill, ...keyOf(other) });
+    await report({ executionId: `${fill.executionId}-2` });
+    await report({ source: 'COPY' });
+    expect(await read()).toMatchObject({ attention: null });
+  });
 });
 
 describe('a movement from a second source', () => {
@@ -89,6 +98,14 @@ describe('a movement from a second source', () => {
       expect(await balancesOf(api.pool, accountId)).toEqual({ USD: '-1' });
     },
   );
+
+  test('is no copy once both sources have withdrawn it', async () => {
+    const { copiesOf } = await setup();
+    await copiesOf({});
+    await copiesOf({ source: 'COPY' });
+    await copiesOf({ revision: 2, amount: '0' });
+    expect(await copiesOf({ source: 'COPY', revision: 2, amount: '0' })).toEqual([]);
+  });
 
   test.each<[Partial<Movement>, number]>([
     [{ movementId: 'other' }, 0],

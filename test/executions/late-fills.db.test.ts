@@ -31,6 +31,7 @@ async function setup() {
   const key = keyOf(order);
   const { source } = anExecutionOf(order, 'NEW');
   return {
+    accountId: key.accountId,
     /** Quarantines what the kit makes of these statements about an order without fills. */
     notify: async (...statements: Statement[]) => {
       const commands = [anIdentifiedCommand({ quantity: '10' })];
@@ -91,6 +92,39 @@ test.each([
   await notify({ type: 'STATUS', status: 'FILLED', total }, { ...NO_STATEMENT, doubt });
   await fill(total);
   expect(await outcome()).toEqual(expected);
+});
+
+test('the fill of another order does not stand in for the missing one', async () => {
+  const [own, other] = [await setup(), await setup()];
+  await own.notify(SIX_FILLED);
+  await other.fill('6');
+  expect(await own.outcome()).toEqual(WAITING);
+});
+
+test('a hundred notices that have ended do not keep a new one from ending', async () => {
+  const [earlier, later] = [await setup(), await setup()];
+  await earlier.notify(SIX_FILLED);
+  await earlier.fill('6');
+  expect(await earlier.outcome()).toEqual(CLEARED);
+  const columns = 'reason, detail, event_type, account_id, client_order_id, payload, decision_id';
+  await database.pool.query(
+    `insert into quarantined_events (${columns}, content_hash)
+     select ${columns}, sha256(n::text::bytea) from quarantined_events, generate_series(1, 100) n where account_id = $1`,
+    [earlier.accountId],
+  );
+  await later.notify(SIX_FILLED);
+  await later.fill('6');
+  expect(await later.outcome()).toEqual(CLEARED);
+});
+
+test('a malformed execution that mentions a total is no notice, and stays', async () => {
+  const { accountId, notify, fill, outcome } = await setup();
+  await notify(SIX_FILLED);
+  await database.pool.query(`update quarantined_events set event_type = 'FILL' where account_id = $1`, [
+    accountId,
+  ]);
+  await fill('6');
+  expect(await outcome()).toEqual(WAITING);
 });
 
 test('a later trade does not stand in for the missing one', async () => {

@@ -1,6 +1,7 @@
 import { adjustmentRequestBody, type AdjustmentBody } from '../../src/contracts/adjustments';
 import type { PositionDifference } from '../../src/contracts/maintenance';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
+import { bookSet } from '../../src/db/executions/apply-executions';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import { findPositionsByTrade } from '../../src/db/positions/day-positions';
 import {
@@ -10,9 +11,10 @@ import {
   type PositionKey,
 } from '../../src/db/positions/positions';
 import { verifyPositions } from '../../src/db/positions/verify-positions';
+import { DependentBookingsError } from '../../src/domain/booking-sets';
 import type { Execution } from '../../src/domain/execution';
 import type { OrderRequest } from '../../src/domain/order';
-import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
+import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { seeded } from '../support/seeded';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { QUERIES, type Row } from '../torture/checker/evidence';
@@ -71,6 +73,55 @@ describe('adjustments of positions', () => {
     expect(await differences(key.accountId)).toEqual([]);
     const [latest] = await listPositionChanges(database.pool, key, { limit: 1 });
     expect(latest).toMatchObject({ type: 'CORRECT', source: '', adjustment: { kind: 'OPENING_BALANCE' } });
+  });
+
+  test.each<[string, string, object, string]>([
+    ['an earlier split', 'EURUSD', { kind: 'SPLIT', ratio: '2:1', at: at(2) }, '3'],
+    ['a later split of another symbol', 'GBPUSD', { kind: 'SPLIT', ratio: '2:1', at: at(9) }, '1'],
+    ['a later transfer', 'EURUSD', { kind: 'TRANSFER', quantity: '1', price: '4', at: at(9) }, '2'],
+  ])('leave a fill at the end of its position after %s', async (_, symbol, change, held) => {
+    const buying = await anOrder();
+    const { accountId } = buying.request;
+    const other = await anOrder({ accountId, symbol: 'GBPUSD' });
+    const selling = await anOrder({ accountId, side: 'sell' });
+    await applyTo(database.pool, buying, aFill(buying, '2', '4', 1));
+    await applyTo(database.pool, other, aFill(other, '2', '4', 1));
+    await adjust({ accountId, symbol }, change);
+    await applyTo(database.pool, selling, aFill(selling, '1', '5', 5));
+    expect(await findPosition(database.pool, buying.request)).toMatchObject({ quantity: held });
+    const { rows } = await database.pool.query(
+      'select counts_after from fills where account_id = $1 and client_order_id = $2',
+      [accountId, selling.request.clientOrderId],
+    );
+    expect(rows).toEqual([{ counts_after: null }]);
+  });
+
+  test('keep a trade from before a split out of a set with other orders', async () => {
+    const order = await anOrder();
+    const other = await anOrder({ accountId: order.request.accountId });
+    await applyTo(database.pool, order, aFill(order, '2', '4', 1));
+    await adjust(order.request, { kind: 'SPLIT', ratio: '2:1', at: at(3) });
+    const commands = [
+      { ...keyOf(other), executions: [aFill(other, '1', '2', 5)] },
+      { ...keyOf(order), executions: [aFill(order, '1', '4', 2)] },
+    ];
+    await expect(bookSet(database.pool, commands)).rejects.toThrow(DependentBookingsError);
+  });
+
+  test('are shown only at their own change of the history, even if a fill has the same id', async () => {
+    const order = await anOrder();
+    const key = order.request;
+    await applyTo(database.pool, order, aFill(order, '2', '4', 1));
+    const { id } = await adjust(key, { kind: 'SPLIT', ratio: '2:1', at: at(2) });
+    await adjust(key, { kind: 'TRANSFER', quantity: '1', price: '4', at: at(3) });
+    await applyTo(database.pool, order, { ...aFill(order, '1', '2', 5), executionId: id });
+    const changes = await listPositionChanges(database.pool, key, { limit: 9 });
+    expect(changes.map(({ adjustment }) => adjustment?.kind)).toEqual([
+      undefined,
+      'TRANSFER',
+      'SPLIT',
+      undefined,
+    ]);
   });
 
   test('convert trades from before a split, in whatever order these, the splits, busts and corrections arrive', async () => {

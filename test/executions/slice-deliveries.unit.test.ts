@@ -1,0 +1,120 @@
+import type { ExecutionEvent } from '../../src/contracts/execution-event';
+import { orderWorkflowId } from '../../src/domain/order';
+import { PartitionState } from '../../src/fill-bridge/assigned-partitions';
+import { processSlice, type ExecutionPorts, type Slice } from '../../src/fill-bridge/execution-slice';
+import { createLimiter } from '../../src/platform/limiter';
+import { createMetrics } from '../../src/platform/metrics';
+import { aMessage, anAcknowledgement, anEvent } from '../support/execution-events';
+
+const ACKNOWLEDGEMENT = anAcknowledgement({ executionId: 'N' });
+const FILL = anEvent({ executionId: 'F' });
+
+function setup(events: readonly ExecutionEvent[], change: Partial<ExecutionPorts> = {}) {
+  const acknowledged: string[] = [];
+  const delivered: string[] = [];
+  const slice: Slice = {
+    topic: 'executions',
+    partition: 0,
+    messages: events.map((event, offset) => ({
+      ...aMessage(event),
+      offset: String(offset),
+      timestamp: '0',
+      attributes: 0,
+      headers: {},
+    })),
+    lastOffset: String(events.length - 1),
+    done: new Set(),
+    held: new Map(),
+  };
+  const ports: ExecutionPorts = {
+    claimSources: () => Promise.reject(new Error('there is only one venue')),
+    findAlreadyHandled: () => Promise.resolve(new Set()),
+    acknowledge: (executions) => {
+      acknowledged.push(...executions.map(({ execution }) => execution.executionId));
+      return Promise.resolve(new Set(executions));
+    },
+    deliver: ({ executions }) => {
+      delivered.push(...executions.map(({ executionId }) => executionId));
+      return Promise.resolve('order');
+    },
+    recordDuplicate: () => undefined,
+    quarantine: () => Promise.resolve(),
+    storeCheckAnswers: () => Promise.resolve(),
+    publishDeadLetters: () => Promise.resolve(),
+    unavailableServer: () => undefined,
+    ...change,
+  };
+  const run = async (mayContinue = (): boolean => true) => {
+    await processSlice(slice, ports, {
+      metrics: createMetrics(),
+      limiter: createLimiter(1),
+      maxHeldOrders: 9,
+      slowOrderMs: Infinity,
+      mayContinue,
+      heartbeat: () => Promise.resolve(),
+    });
+    return { acknowledged, delivered };
+  };
+  return { slice, run };
+}
+
+describe('the executions of an order in a slice', () => {
+  test.each([
+    ['skip the workflow if there is only an acknowledgement', [ACKNOWLEDGEMENT], ['N'], []],
+    ['go to the workflow if there is only a fill', [FILL], [], ['F']],
+    ['all go to the workflow if a fill follows the acknowledgement', [ACKNOWLEDGEMENT, FILL], [], ['N', 'F']],
+  ])('%s', async (_, events, acknowledged, delivered) => {
+    expect(await setup(events).run()).toEqual({ acknowledged, delivered });
+  });
+
+  test('wait while the order is held, and those of other orders do not', async () => {
+    const { slice, run } = setup([FILL, anEvent({ executionId: 'G', clientOrderId: 'other' })]);
+    slice.held.set(orderWorkflowId(FILL), { server: 'temporal' });
+    expect(await run()).toMatchObject({ delivered: ['G'] });
+    expect([...slice.done]).toEqual(['1']);
+  });
+
+  test('are not delivered after an error that a retry would not fix', async () => {
+    const deliver = jest.fn(() => Promise.reject(new Error('a bug')));
+    const { run } = setup([FILL, anEvent({ executionId: 'G', clientOrderId: 'other' })], { deliver });
+    await expect(run()).rejects.toThrow('a bug');
+    expect(deliver).toHaveBeenCalledTimes(1);
+  });
+
+  test('are left to the next owner if the partition is revoked during the search for duplicates', async () => {
+    let isOwner = true;
+    const findAlreadyHandled: ExecutionPorts['findAlreadyHandled'] = () => {
+      isOwner = false;
+      return Promise.resolve(new Set());
+    };
+    const { run } = setup([ACKNOWLEDGEMENT], { findAlreadyHandled });
+    expect(await run(() => isOwner)).toEqual({ acknowledged: [], delivered: [] });
+  });
+});
+
+describe('a partition whose offsets 10 to 19 are done', () => {
+  test.each([
+    ['keeps them as read if the next fetch follows them', 20, { from: 10, end: 20 }],
+    ['does not count the offsets that a fetch has skipped as read', 30, { from: 30, end: 30 }],
+    ['starts counting again if a fetch is before them', 5, { from: 5, end: 5 }],
+  ])('%s', (_, offset, unstored) => {
+    const state = new PartitionState();
+    state.recordFetch(10);
+    state.recordSlice('19');
+    state.recordFetch(offset);
+    expect(state.unstored).toEqual(unstored);
+  });
+
+  test.each([
+    ['is read on without a held order', false, { end: 20n, accountIds: ['acme'] }],
+    ['bypasses no order while it is paused', true, undefined],
+  ])('%s', (_, isPaused, bypass) => {
+    const state = new PartitionState();
+    state.held.set(orderWorkflowId(FILL), { server: 'temporal' });
+    state.recordBypass('19', isPaused);
+    expect([String(state.bypass?.end), state.bypass?.accountIds]).toEqual([
+      String(bypass?.end),
+      bypass?.accountIds,
+    ]);
+  });
+});
