@@ -1,4 +1,5 @@
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
+import { listGroups, type GroupPage } from '../../src/db/order-groups/groups';
 import { TIMER_DELAY_MS } from '../../src/db/order-groups/round';
 import { findOrder } from '../../src/db/orders/orders';
 import { registerGroup } from '../../src/cli/group';
@@ -99,6 +100,18 @@ describe('a request for a group', () => {
     const second = (await client.get(`/v1/order-groups?status=open&cursor=${String(first['nextCursor'])}`))
       .json;
     expect([first['groups'], second['groups']].flat()).toHaveLength(MAX_OPEN_GROUPS);
+  });
+
+  test('is listed by its symbol, and for operators across accounts', async () => {
+    const [own, other] = [await setup(), await setup()];
+    for (const { submit } of [own, other]) await submit({ ...TWAP, groupId: 'listed' });
+    const accountsOf = async (filters: Partial<GroupPage>) =>
+      (await listGroups(own.pool, { groupId: 'listed', limit: 10, ...filters })).map(
+        ({ request }) => request.accountId,
+      );
+    expect(await accountsOf({})).toEqual([other.accountId, own.accountId]);
+    expect(await accountsOf({ accountId: own.accountId, symbol: 'ACME' })).toEqual([own.accountId]);
+    expect(await accountsOf({ symbol: 'EURUSD' })).toEqual([]);
   });
 
   test.each([
