@@ -43,6 +43,13 @@ async function isDropped(execution: Execution): Promise<boolean> {
   return (await findAlreadyHandled(database.pool, [hashExecution(execution)])).size > 0;
 }
 
+async function discardParked(execution: Execution): Promise<void> {
+  const text = `select 'p' || sequence as id from parked_executions where execution_id = $1`;
+  const { rows } = await database.pool.query<{ id: string }>(text, [execution.executionId]);
+  const command = { eventId: rows[0]!.id, decision: 'discard', reason: 'a test', decidedBy: 'ann' } as const;
+  await decide(database.pool, command, () => execution);
+}
+
 /** Books a provisional fill, as the adoption of a statement's trade without an id does. */
 async function adopt(order: AcceptOrderCommand, change: Partial<Execution>): Promise<void> {
   adoptions += 1;
@@ -173,12 +180,23 @@ test('a parked execution that an operator has discarded is dropped even after it
   const order = anOrderCommand();
   const [discarded, waiting] = [anExecutionOf(order, 'FILL'), anExecutionOf(order, 'FILL')];
   await applyTo(pool, order, discarded, waiting);
-  const text = `select 'p' || sequence as id from parked_executions where execution_id = $1`;
-  const { rows } = await pool.query<{ id: string }>(text, [discarded.executionId]);
-  const command = { eventId: rows[0]!.id, decision: 'discard', reason: 'a test', decidedBy: 'ann' } as const;
-  await decide(pool, command, () => discarded);
+  await discardParked(discarded);
   await storeOrder(pool, order, {});
   expect([await isDropped(discarded), await isDropped(waiting)]).toEqual([true, false]);
+});
+
+test.each<[string, Partial<Execution>]>([
+  ['id', { executionId: 'another' }],
+  ['type', { type: 'CANCELLED' }],
+])('an execution is applied if it differs from a discarded one only in its %s', async (_, change) => {
+  const { pool } = database;
+  const order = anOrderCommand();
+  const discarded = anExecutionOf(order, 'NEW');
+  await applyTo(pool, order, discarded);
+  await discardParked(discarded);
+  await storeOrder(pool, order, {});
+  const verdicts = await verdictsOf(applyTo(pool, order, discarded, { ...discarded, ...change }));
+  expect(verdicts.toSorted()).toEqual(['applied', 'duplicate']);
 });
 
 test('only the executions of a test order are discarded automatically, and each of them once', async () => {
