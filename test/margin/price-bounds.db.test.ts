@@ -39,7 +39,11 @@ test("the best case believes an account's own fill until the next readings", asy
 describe('a symbol that is quoted at 1.1', () => {
   const earlier = () => findEarlierPrices(market.pool, 'EURUSD');
   const version = async () =>
-    (await market.pool.query<object>(`select xmin::text from margin_prices where symbol = 'EURUSD'`)).rows;
+    (
+      await market.pool.query<{ xmin: string }>(
+        `select xmin::text from margin_prices where symbol = 'EURUSD'`,
+      )
+    ).rows;
 
   test.each([
     { low: '1', high: '1.1' },

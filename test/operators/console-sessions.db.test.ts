@@ -1,4 +1,6 @@
 import { createServer } from 'node:http';
+import { createApiKey } from '../../src/db/operators/api-keys';
+import { claimCheck, storePersonSession } from '../../src/db/operators/person-sessions';
 import { createConsole } from '../../src/http/console';
 import { serve } from '../../src/platform/http-server';
 import { startHttpApi, type HttpApi } from '../support/http-api';
@@ -64,5 +66,20 @@ describe('a session of the console', () => {
     expect(rows).not.toEqual([]);
     const secrets = [Buffer.from(key), Buffer.from(cookie.split('=')[1]!, 'base64url')];
     for (const secret of secrets) expect(JSON.stringify(rows)).not.toContain(secret.toString('hex'));
+  });
+
+  test("is checked once with its own token, and leaves another person's check due", async () => {
+    const people = [Buffer.from('ann'), Buffer.from('bob')];
+    for (const person of people) {
+      const { keyId } = await createApiKey(api.pool, person.toString(), 'operator');
+      await storePersonSession(api.pool, person, keyId, person, 3_600_000);
+    }
+    await api.pool.query(
+      `update person_sessions set confirmed_at = now() - interval '1 hour', asked_at = now() - interval '1 hour'`,
+    );
+    for (const person of people) {
+      expect(String(await claimCheck(api.pool, person))).toBe(String(person));
+      expect(await claimCheck(api.pool, person)).toBeUndefined();
+    }
   });
 });
