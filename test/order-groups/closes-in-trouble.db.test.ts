@@ -177,13 +177,21 @@ describe('the places of closes', () => {
     age: '0 s',
     hasBegun: false,
     waitsAt: `'{main}'`,
+    reason: 'null',
+    sellBy: 'infinity',
+    sales: '{}',
     count: MIN_PLACES,
   };
   const insertOf = (change: Partial<typeof NEW>): string => {
-    const { account, status, venue, age, hasBegun, waitsAt, count } = { ...NEW, ...change };
+    const { account, status, venue, age, hasBegun, waitsAt, reason, sellBy, sales, count } = {
+      ...NEW,
+      ...change,
+    };
     return `
-      insert into position_closes (account_id, close_id, symbol, request, status, stop_venues, has_begun, waits_at, accepted_at, sell_by)
-      select ${account}, gen_random_uuid(), n, '{}', '${status}', '{${venue}}', ${hasBegun}, ${waitsAt}, now() - interval '${age}', 'infinity'
+      insert into position_closes (account_id, close_id, symbol, request, status, stop_venues, has_begun, waits_at, accepted_at, sell_by,
+                                   reason, sales)
+      select ${account}, gen_random_uuid(), n, '{}', '${status}', '{${venue}}', ${hasBegun}, ${waitsAt}, now() - interval '${age}',
+             '${sellBy}', ${reason}, '${sales}'
       from generate_series(1, ${count}) n`;
   };
 
@@ -192,6 +200,11 @@ describe('the places of closes', () => {
     ['one is left', [{ count: MIN_PLACES - 1 }], 'free'],
     ['a close has just ended in time', [{}, { status: 'DONE', count: 1 }], 'free'],
     ['a close has ended slowly', [{}, { status: 'DONE', count: 1, age: '6 s' }], 'full'],
+    ['a close has just ended short', [{}, { status: 'INCOMPLETE', count: 1 }], 'full'],
+    ['a close has just ended at another venue', [{}, { status: 'DONE', count: 1, venue: 'b' }], 'full'],
+    ['the closes sell no more', [{ reason: `'a test'` }], 'free'],
+    ['the closes are past their deadline', [{ sellBy: '-infinity' }], 'free'],
+    ['old closes wait for their sales', [{ age: '6 s', hasBegun: true, sales: '{sale}' }], 'free'],
     ['those of another venue are taken', [{ venue: 'b' }], 'free'],
     ['old closes wait with their stops', [{ age: '6 s' }], 'free'],
     ['many old closes wait with their stops', [{ age: '6 s', count: 2 * MIN_PLACES }], 'full'],
