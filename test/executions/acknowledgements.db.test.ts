@@ -69,14 +69,9 @@ describe.each(['plain', 'partitioned'] as const)('acknowledging without a workfl
     expect(await acknowledge(anExecutionOf(command, 'NEW', { symbol: 'GBPUSD' }))).toEqual([false]);
   });
 
-  test('leaves an order about which the venue has reported before to the workflow', async () => {
-    const command = await anAcceptedOrder(database.pool);
-    await applyTo(database.pool, command, anExecutionOf(command, 'STATUS', { orderStatus: 'UNKNOWN' }));
-    expect(await acknowledge(anExecutionOf(command, 'NEW'))).toEqual([false]);
-  });
-
   test.each([
     ['is no longer pending', `status = 'NEW'`],
+    ['has an earlier report', `venue_reports = '{"isKnown": true}'`],
     ['has events that its reports do not include yet', 'last_event_sequence = reported_through + 1'],
   ])('leaves an order that %s to the workflow', async (_, change) => {
     const command = await anAcceptedOrder(database.pool);

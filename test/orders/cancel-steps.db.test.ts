@@ -13,7 +13,7 @@ import {
 } from '../../src/db/orders/cancels';
 import { listOrderEvents } from '../../src/db/orders/orders';
 import { recordCancelRequest } from '../../src/db/orders/venue-commands';
-import type { Queryable } from '../../src/db/pool';
+import type { PoolClient } from '../../src/db/pool';
 import { MAX_CANCEL_ATTEMPTS } from '../../src/domain/order-progress';
 import { secondText } from '../support/report-time';
 import { CLIENT, Order, pool } from './neighbours';
@@ -26,7 +26,7 @@ const take = (sendableMs = HOUR_MS) => takeUnpublishedCancels(pool, { sendableMs
 const takenIds = async (sendableMs?: number) => (await take(sendableMs)).map(({ orderId }) => orderId);
 
 /** Runs the work in a transaction that is rolled back. `now()` stands still in it. */
-async function tryOut(work: (connection: Queryable) => Promise<void>): Promise<void> {
+async function tryOut(work: (connection: PoolClient) => Promise<void>): Promise<void> {
   const connection = await pool.connect();
   await connection.query('begin');
   try {

@@ -76,24 +76,35 @@ describe('cancelling an order', () => {
       ...DEADLINE_RULES,
     });
 
-  test('an order that Kafka may have is cancelled at the venue, although its later attempts certainly fail', async () => {
-    let attempts = 0;
-    const order = await startOrder({
-      override: ({ sendToVenue }) => ({
-        acceptOrder: () => Promise.resolve(ACCEPTED_UNSENT),
-        sendToVenue: (command) => {
-          if (command.command !== 'NEW_ORDER') return sendToVenue(command);
-          attempts += 1;
-          const type = attempts === 1 ? MAY_BE_PUBLISHED : 'KafkaUnavailableError';
-          return Promise.reject(ApplicationFailure.create({ type, message: 'no broker' }));
-        },
-      }),
-    });
-    await waitFor('the second attempt', () => attempts > 1);
-    await order.cancel(1);
-    await cancelsSent(order, 1);
-    await fill(order);
-  });
+  const failure = (type: string) => Promise.reject(ApplicationFailure.create({ type, message: 'no broker' }));
+
+  test.each([
+    ['is not acknowledged', () => failure(MAY_BE_PUBLISHED)],
+    [
+      'times out',
+      (retried: () => Promise<unknown>) => retried().then(() => failure('KafkaUnavailableError')),
+    ],
+  ])(
+    'an order whose first publication %s is cancelled at the venue, although later ones certainly fail',
+    async (_, first) => {
+      let attempts = 0;
+      const retried = () => waitFor('the second attempt', () => attempts > 1);
+      const order = await startOrder({
+        override: ({ sendToVenue }) => ({
+          acceptOrder: () => Promise.resolve(ACCEPTED_UNSENT),
+          sendToVenue: (command) => {
+            if (command.command !== 'NEW_ORDER') return sendToVenue(command);
+            attempts += 1;
+            return attempts === 1 ? first(retried) : failure('KafkaUnavailableError');
+          },
+        }),
+      });
+      await retried();
+      await order.cancel(1);
+      await cancelsSent(order, 1);
+      await fill(order);
+    },
+  );
 
   test('a second cancel waits until the workflow has received the rejection of the first', async () => {
     const order = await startOrder();
