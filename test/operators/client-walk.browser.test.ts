@@ -186,6 +186,7 @@ testWithBrowser('a dealer trades for it, and sees where the close-out comes', as
     Quantity: '1k',
     'Stop loss': '1.02',
   });
+  await see('from 200,000 to 201,000');
   await see('Margin required');
   expect(await page.getByText('Loss at the close-out').count()).toBe(0);
   await page.keyboard.press('Escape');
