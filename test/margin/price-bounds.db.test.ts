@@ -1,19 +1,9 @@
 import { findEarlierPrices, inheritPrices } from '../../src/db/valuation/inherited-prices';
 import { setPrice } from '../../src/db/valuation/operator-prices';
-import { createTestDatabase, type TestDatabase } from '../support/test-database';
-import { Market, SAMPLING, type MarginAccount } from './market';
+import { SAMPLING, type MarginAccount } from './market';
+import { market, pool } from './watched-market';
 
 /** The prices that bound an account's equity beside the present one. */
-
-let database: TestDatabase;
-let market: Market;
-beforeAll(async () => {
-  database = await createTestDatabase();
-});
-beforeEach(async () => {
-  market = await Market.open(database.pool);
-});
-afterAll(() => database.drop());
 
 async function equity(account: MarginAccount, valued: 'best' | 'strict'): Promise<string | undefined> {
   return (
