@@ -1,7 +1,7 @@
 import { findEarlierPrices, inheritPrices } from '../../src/db/valuation/inherited-prices';
 import { setPrice } from '../../src/db/valuation/operator-prices';
 import { SAMPLING, type MarginAccount } from './market';
-import { market, pool } from './watched-market';
+import { market } from './watched-market';
 
 /** The prices that bound an account's equity beside the present one. */
 
