@@ -325,7 +325,7 @@ test('workers share the rate, make up for no pause, and give exits three turns i
   expect(orders.map(({ checks }) => checks().length)).toEqual([1, 1, 3, 3]);
 });
 
-test('a status request uses up the room that a due check would have', async () => {
+test('a status request counts against the rate, so a due check waits', async () => {
   const slow = { ...CHECKED, perMinute: 1 };
   const [order] = [await open(), await setup()];
   await order.answer('LIVE', '40');
