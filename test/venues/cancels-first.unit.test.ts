@@ -1,11 +1,12 @@
 import { TIMES_IN_FORCE } from '../../src/domain/order';
 import { VENUE_ORDER_TYPES } from '../../src/domain/venue-command';
 import { silentLogger } from '../../src/platform/logger';
-import { Turns, type Priority } from '../../src/venues/fix/turns';
+import { priorityOf, Turns, type Priority } from '../../src/venues/fix/turns';
 import type { VenueReport } from '../../src/venues/kit';
 import type { Report } from '../../src/venues/kit/adapter-options';
 import { CommandSender, NotSentError } from '../../src/venues/kit/command-sender';
 import type { IdentifiedCommand } from '../../src/venues/kit/journal-commands';
+import { isUrgent } from '../../src/venues/kit/urgent-commands';
 import { aCommand, anIdentifiedCommand } from '../support/venue-commands';
 import { waitFor } from '../support/wait-for';
 
@@ -103,12 +104,66 @@ test('in the call of a check, only the status of its own order counts as its ans
   expect(reported.map(({ isCheck }) => isCheck)).toEqual([true, undefined, undefined]);
 });
 
-test('a cancel gets the next turn on a FIX line, and a check the last', async () => {
+test('a cancel gets the next turn on a FIX line, then an urgent order, and a check the last', async () => {
   const turns = new Turns(100);
   const sent: string[] = [];
-  const names = ['command 1', 'check', 'command 2', 'command 3', 'cancel 1', 'cancel 2'];
+  const names = ['command 1', 'check', 'command 2', 'command 3', 'urgent', 'cancel 1', 'cancel 2'];
   await Promise.all(
     names.map((name) => turns.next(name.split(' ')[0] as Priority).then(() => sent.push(name))),
   );
-  expect(sent).toEqual(['command 1', 'cancel 1', 'cancel 2', 'command 2', 'command 3', 'check']);
+  expect(sent).toEqual(['command 1', 'cancel 1', 'cancel 2', 'urgent', 'command 2', 'command 3', 'check']);
+});
+
+test('an urgent replacement takes the status request of its order along, and no other', async () => {
+  const turns = new Turns(100);
+  const sent: string[] = [];
+  const commands = [
+    { command: 'NEW_ORDER', orderId: 'first' },
+    { command: 'STATUS_REQUEST', orderId: 'other', isUrgent: true },
+    { command: 'STATUS_REQUEST', orderId: 'stop' },
+    { command: 'REPLACE', orderId: 'stop', isUrgent: true },
+  ] as const;
+  await Promise.all(
+    commands.map(async (each) => {
+      await turns.next(priorityOf(anIdentifiedCommand(each)), each.orderId);
+      sent.push(`${each.command} ${each.orderId}`);
+    }),
+  );
+  expect(sent).toEqual(['NEW_ORDER first', 'STATUS_REQUEST stop', 'REPLACE stop', 'STATUS_REQUEST other']);
+});
+
+test('an urgent order is sent while other orders have all their slots', async () => {
+  const sent: string[] = [];
+  let answer = (): void => undefined;
+  const answered = new Promise<void>((resolve) => {
+    answer = resolve;
+  });
+  const { sender, enter } = setup(({ id }) => {
+    sent.push(id);
+    return answered;
+  });
+  for (let order = 0; order < 1_500; order += 1) enter('NEW_ORDER', String(order));
+  sender.send(anIdentifiedCommand({ id: 'stop', orderId: 'stop', isUrgent: true }));
+  await waitFor('the slots to fill', () => sent.length >= 1_000);
+  answer();
+  await waitFor('the rest', () => sent.length === 1_501);
+  await sender.stop();
+  expect(sent.indexOf('stop')).toBeLessThanOrEqual(1_000);
+});
+
+const STOP = { type: 'stop', stopPrice: '1.07' } as const;
+
+test.each([
+  ['a plain order', {}, {}, false],
+  ['a stop order', STOP, {}, true],
+  ['the replacement of a stop order', { ...STOP, command: 'REPLACE' }, {}, true],
+  ['a status request about a stop order', { ...STOP, command: 'STATUS_REQUEST' }, {}, false],
+  ['a reduce-only order', {}, { reduceOnly: true }, true],
+  ['a stop loss', STOP, { group: { role: 'stopLoss' } }, true],
+  ['a take profit', {}, { group: { role: 'takeProfit' } }, true],
+  ['an entry with a stop price', STOP, { group: { role: 'entry' } }, false],
+  ['a slice', {}, { group: { role: 'slice' } }, false],
+  ['a reduce-only slice', {}, { group: { role: 'slice' }, reduceOnly: true }, true],
+] as const)('the urgency of %s', (_name, terms, purpose, expected) => {
+  expect(isUrgent(aCommand(terms), purpose)).toBe(expected);
 });

@@ -167,7 +167,7 @@ export class FixAdapter {
     const message = messageOf(command, history, this.#instrumentOf(named ?? command), this.#settings, now);
     if (command.command !== 'STATUS_REQUEST') this.#fates.sending(command);
     try {
-      await this.line.send(message, sendBy, priorityOf(command));
+      await this.line.send(message, sendBy, priorityOf(command), orderId);
     } catch (error) {
       if (isNew && error instanceof NotSentError) this.#fates.settled(orderId);
       throw error;

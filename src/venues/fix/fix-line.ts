@@ -144,12 +144,12 @@ export class FixLine {
   }
 
   /**
-   * Sends a message. A cancel goes ahead of the others that wait for their turn, and a check goes last.
+   * Sends a message. Of those that wait for their turn, cancels go first, then urgent orders, and checks last.
    * @throws {NotSentError} if it certainly wasn't sent. After any other error nobody knows
    */
-  async send(message: FixFields, sendBy: string, priority: Priority): Promise<void> {
+  async send(message: FixFields, sendBy: string, priority: Priority, orderId?: string): Promise<void> {
     this.requireUp();
-    await this.#turns.next(priority);
+    await this.#turns.next(priority, orderId);
     this.requireUp();
     const isSent = await this.#engine.send(message, Date.parse(sendBy));
     if (!isSent) throw new NotSentError('the FIX line is down, or it is too late');
@@ -169,8 +169,10 @@ export class FixLine {
     this.#engine.askForNumbers();
   }
 
-  stop(): Promise<void> {
-    return this.#engine.stop();
+  async stop(): Promise<void> {
+    await this.#engine.stop();
+    // The kit waits for these calls, and each would wait for its turn only to fail.
+    this.#turns.releaseAll();
   }
 
   #follow(message: FixMessage, stored: Promise<void>): void {

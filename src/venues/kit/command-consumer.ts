@@ -11,12 +11,14 @@ import {
   type VenueInstrument,
 } from '../../contracts/instrument-names';
 import { checkCommand } from '../../contracts/order-check';
+import { ORIGIN_HEADER } from '../../contracts/order-groups';
 import { venueCommand, type VenueCommand } from '../../contracts/venue-command';
 import { GroupMember } from '../../kafka/group-member';
 import { batchFaultOf } from '../../kafka/internals/record-batches';
 import type { Logger } from '../../platform/logger';
 import { adapterAssigner } from './consumer-groups';
 import type { OffsetRange } from './journal-commands';
+import { isUrgent, orderPurpose } from './urgent-commands';
 
 export interface ReceivedCommand {
   readonly command: VenueCommand;
@@ -29,6 +31,7 @@ export interface ReceivedCommand {
   readonly terms?: InstrumentTerms;
   /** True for a CHECK, which `command` has as a STATUS_REQUEST. */
   readonly isCheck?: boolean;
+  readonly isUrgent?: boolean;
 }
 
 export interface CommandConsumerOptions {
@@ -117,7 +120,14 @@ function readCommand(
     sentAt: new Date(Number(message.timestamp)).toISOString(),
     ...(instrument === undefined ? {} : { instrument }),
     ...(terms.value == null ? {} : { terms: terms.value }),
+    ...readUrgency(command.value.command, message),
   };
+}
+
+/** The header only decides when the command goes, so an unreadable one is no reason to skip it. */
+function readUrgency(command: VenueCommand, { headers }: KafkaMessage): Pick<ReceivedCommand, 'isUrgent'> {
+  const purpose = parseAs(orderPurpose, headers?.[ORIGIN_HEADER] ?? '{}').value;
+  return isUrgent(command, purpose) ? { isUrgent: true } : {};
 }
 
 function parseCommand(message: KafkaMessage): Parsed<Pick<ReceivedCommand, 'command' | 'isCheck'>> {

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { NOT_SENT_IN_TIME } from '../../domain/execution';
 import { withDeadline } from '../../platform/deadline';
-import { createLimiter } from '../../platform/limiter';
+import { createLimiter, type Limiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import {
   unsupportedTerms,
@@ -57,7 +57,7 @@ const MAX_RETRY_MS = 1_000;
 const MAX_WAIT_MS = 3_600_000;
 /** Then it may take this long, before it no longer holds up the next one of its order. */
 const MAX_CALL_MS = 30_000;
-/** Maximum number of cancels that are being sent, of status requests, and of other commands. The rest waits in memory. */
+/** Maximum number of cancels that are being sent, of status requests, of urgent and of other commands. The rest waits in memory. */
 const MAX_IN_PROGRESS = 1_000;
 /** A check is dropped while this many orders have other commands in progress, or this many checks are. */
 const MAX_LOAD_FOR_CHECK = { commands: 50, checks: 250 } as const;
@@ -68,8 +68,9 @@ type Sieve = (reports: readonly VenueReport[]) => readonly VenueReport[];
 type Outcome = Extract<CommandState, 'sent' | 'doubtful'> | NotSentError;
 
 /**
- * Sends the commands of each order one after the other, and never after their `sendBy`. Cancels have slots of their own, so they wait
- * for no other order. A status request follows the earlier commands of its order, but holds up only other status requests.
+ * Sends the commands of each order one after the other, and never after their `sendBy`. Cancels and urgent commands have slots of their
+ * own, so they wait for no opening order. A status request follows the earlier commands of its order, but holds up only other
+ * status requests.
  */
 export class CommandSender {
   readonly checks = new OpenChecks();
@@ -89,6 +90,7 @@ export class CommandSender {
   #checksInProgress = 0;
   readonly #cancelSlots = createLimiter(MAX_IN_PROGRESS);
   readonly #questionSlots = createLimiter(MAX_IN_PROGRESS);
+  readonly #urgentSlots = createLimiter(MAX_IN_PROGRESS);
   readonly #otherSlots = createLimiter(MAX_IN_PROGRESS);
   readonly #stopping = new AbortController();
 
@@ -164,14 +166,16 @@ export class CommandSender {
     await Promise.all([...this.#orders.values(), ...this.#questions.values()]);
   }
 
-  #enqueue({ orderId, command }: IdentifiedCommand, work: () => Promise<unknown>): void {
-    const isQuestion = command === 'STATUS_REQUEST';
-    const queue = isQuestion ? this.#questions : this.#orders;
-    const inTurn = isQuestion
-      ? this.#questionSlots
-      : command === 'CANCEL'
-        ? this.#cancelSlots
-        : this.#otherSlots;
+  #slotsOf({ command, isUrgent }: IdentifiedCommand): Limiter {
+    if (command === 'STATUS_REQUEST') return this.#questionSlots;
+    if (command === 'CANCEL') return this.#cancelSlots;
+    return isUrgent === true ? this.#urgentSlots : this.#otherSlots;
+  }
+
+  #enqueue(command: IdentifiedCommand, work: () => Promise<unknown>): void {
+    const { orderId } = command;
+    const queue = command.command === 'STATUS_REQUEST' ? this.#questions : this.#orders;
+    const inTurn = this.#slotsOf(command);
     const done: Promise<void> = Promise.all([this.#orders.get(orderId), queue.get(orderId)])
       .then(() => inTurn(() => (this.#stopping.signal.aborted ? Promise.resolve() : work())))
       .catch((error: unknown) => {

@@ -18,6 +18,8 @@ export interface IdentifiedCommand extends VenueCommand {
   readonly terms?: InstrumentTerms;
   /** True for a STATUS_REQUEST that is a routine check. It isn't repeated, so an adapter that is short of requests may drop it. */
   readonly isCheck?: boolean;
+  /** True for an order that reduces risk, such as a stop or a close, and for its replacements. Send them before other orders. */
+  readonly isUrgent?: boolean;
 }
 
 /**
@@ -122,14 +124,20 @@ export async function readOwnership(
   return new Map(rows.map(({ id, ownership }) => [id, ownership]));
 }
 
-/** Returns the commands that are still to be sent, in their sequence: those of some orders, or all. */
+/**
+ * Returns the commands that are still to be sent, in their sequence: those of some orders, or all. A replacement doesn't say what its
+ * order is for, so it inherits `isUrgent` here.
+ */
 export async function readWaiting(
   journal: Queryable,
   orderIds?: readonly string[],
 ): Promise<IdentifiedCommand[]> {
   const { rows } = await journal.query<{ command: IdentifiedCommand }>({
     text: `
-      select ${COMMAND_JSON} as command from commands c
+      select ${COMMAND_JSON} || coalesce((
+        select '{"isUrgent": true}'::jsonb from commands placed
+        where c.command = 'REPLACE' and placed.id = c.order_id and placed.content ->> 'isUrgent' = 'true'), '{}') as command
+      from commands c
       where state = 'waiting' and ($1::text[] is null or order_id = any($1::text[])) order by number`,
     values: [orderIds ?? null],
   });
