@@ -8,6 +8,6 @@ export const databaseSettings = {
   DATABASE_POOL_SIZE: positiveInt.default(16),
   /** Time limit for one SQL statement. */
   DATABASE_STATEMENT_TIMEOUT_MS: positiveInt.default(5_000),
-  /** Time limit for opening a connection. */
+  /** Time limit for getting a connection, free or new; a login that the server has begun to answer goes on for up to five times as long. */
   DATABASE_CONNECT_TIMEOUT_MS: positiveInt.default(2_000),
 };

@@ -5,7 +5,7 @@ import { noteConnectionAttempt, noteStatementFailure } from './connection-failur
  * A connection whose `query_timeout` counts from the previous answer. pg counts from the sending, so the statements of a pipeline
  * would share one limit, and a server that answers each in time would seem unreachable.
  */
-class PipelinedClient extends Client {
+export class PipelinedClient extends Client {
   readonly #timeoutMs: number | undefined;
   readonly #address: string | undefined;
   readonly #failure: Error | undefined;
@@ -20,9 +20,10 @@ class PipelinedClient extends Client {
     this.#failure = failure;
   }
 
-  /** Only the pool calls this, with a callback. */
+  /** Only the pool calls this, with a callback. Emits `loginEnd` first, also after a failure. */
   override connect(callback?: unknown): never {
     const settle = (error?: Error | null): void => {
+      this.emit('loginEnd');
       noteConnectionAttempt(this.#address, error ?? undefined);
       (callback as typeof settle)(error);
     };

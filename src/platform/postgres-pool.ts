@@ -1,11 +1,12 @@
-import { escapeIdentifier, Pool, type ClientBase, type PoolClient } from 'pg';
+import { escapeIdentifier, type ClientBase, type Pool, type PoolClient } from 'pg';
 import type { Logger } from './logger';
-import { PoolConnection } from './pipelined-client';
+import { LoginPool } from './login-pool';
 
 export interface PoolOptions {
   readonly connectionString: string;
   readonly size: number;
   readonly statementTimeoutMs: number;
+  /** The longest wait of a caller for a connection. A login may go on for longer, see `LoginPool`. */
   readonly connectTimeoutMs: number;
   readonly applicationName: string;
   /** Runs on each new connection, which is closed unused if it rejects. */
@@ -72,7 +73,7 @@ const CHECK_CONNECTION = {
 
 /** Creates a pool that limits every wait: for a connection, a lock and a statement. */
 export function createPool(options: PoolOptions, logger: Logger): Pool {
-  const pool = new Pool({
+  const pool = new LoginPool({
     connectionString: options.connectionString,
     max: options.size,
     min: options.checkIntervalMs === undefined ? 0 : (options.kept ?? KEPT_CONNECTIONS),
@@ -83,7 +84,6 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
     keepAlive: true,
     // A statement is sent without waiting for the answers to earlier ones, so several can share a round trip.
     pipeline: true,
-    Client: PoolConnection,
     // eslint-disable-next-line typescript/no-misused-promises -- the pool waits for it, although its type says otherwise
     onConnect: async (connection) => {
       await connection.query(sessionSettings(options));
