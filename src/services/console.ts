@@ -16,7 +16,7 @@ import { connectClient } from '../temporal/connection';
 import { startBooksGuard } from '../recovery/books-guard';
 import { connectOperatorParts } from './shared/operator-connections';
 import { connectOrderWorkflows } from './shared/order-workflows';
-import { databaseCheck, openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
+import { openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
 import { temporalCheck } from './shared/temporal-client';
 import { startTemporalReadiness } from './shared/temporal-readiness';
 import { temporalServer } from './shared/temporal-server';
@@ -79,11 +79,7 @@ export async function runConsole(): Promise<void> {
     lifecycle.started('event streams', () => eventStreams.close());
     logger.info({ host: config.CONSOLE_HOST, port: server.port }, 'console started');
     const others = { temporal: temporalCheck(temporal.client, config) };
-    const database = databaseCheck(pool);
-    const checks = {
-      database,
-      temporal: startTemporalReadiness(lifecycle, { config, logger }, 'console', others.temporal, database),
-    };
+    const checks = startTemporalReadiness(lifecycle, { config, logger }, 'console', others.temporal);
     await openAdminServer(lifecycle, config, { logger, metrics }, checks, others);
   });
 }

@@ -11,13 +11,7 @@ import { API_TASK_SLOTS, installRuntime } from '../temporal/worker';
 import { startBooksGuard } from '../recovery/books-guard';
 import { connectOperatorParts } from './shared/operator-connections';
 import { connectOrderWorkflows } from './shared/order-workflows';
-import {
-  databaseCheck,
-  openAdminServer,
-  openDatabase,
-  openDuplicateLog,
-  openPool,
-} from './shared/process-resources';
+import { openAdminServer, openDatabase, openDuplicateLog, openPool } from './shared/process-resources';
 import { temporalCheck } from './shared/temporal-client';
 import { startTemporalReadiness } from './shared/temporal-readiness';
 import { temporalServer } from './shared/temporal-server';
@@ -95,11 +89,7 @@ export async function runOrderApi(
     logger.info({ host: config.API_HOST, port: server.port }, 'API server started');
     await startSubmissions(lifecycle, { config, temporal, api: server.deps }, fail);
     const others = { ...workerChecks, temporal: temporalCheck(temporal.client, config) };
-    const database = databaseCheck(pool);
-    const checks = {
-      database,
-      temporal: startTemporalReadiness(lifecycle, { config, logger }, 'order-api', others.temporal, database),
-    };
+    const checks = startTemporalReadiness(lifecycle, { config, logger }, 'order-api', others.temporal);
     await openAdminServer(lifecycle, config, { logger, metrics }, checks, others);
   });
 }

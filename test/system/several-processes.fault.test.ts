@@ -83,3 +83,45 @@ test('an order-api without Temporal leaves its requests to one with it; if none 
     await Promise.all([api.kill(), other.kill(), line.stop(), otherLine.stop()]);
   }
 });
+
+test('an order-api whose main pool is full stays ready, but not one without its database', async () => {
+  const size = 4;
+  const url = new URL(system.database.url);
+  const line = await startTcpRelay(Number(url.port));
+  url.port = String(line.port);
+  const [api, client] = await Promise.all([
+    system.start('order-api', {
+      DATABASE_URL: url.href,
+      DATABASE_POOL_SIZE: String(size),
+      DATABASE_STATEMENT_TIMEOUT_MS: '300000',
+    }),
+    system.client(),
+  ]);
+  const readiness = async () => {
+    const response = await fetch(`http://127.0.0.1:${api.adminPort}/readyz`);
+    return { status: response.status, ...((await response.json()) as { failing: object }) };
+  };
+  const holder = await system.database.pool.connect();
+  try {
+    await holder.query('begin; set local idle_in_transaction_session_timeout = 0; lock table orders');
+    await waitFor('every connection of the main pool to wait for the lock', async () => {
+      const { rowCount } = await system.database.pool.query(`
+        select from pg_stat_activity
+        where datname = current_database() and application_name = 'tekil order-api' and wait_event_type = 'Lock'`);
+      if (rowCount === size) return true;
+      client.request('GET', `/v1/orders/${aBody().clientOrderId}`).catch(() => undefined);
+      return false;
+    });
+    // A stall of the machine can fail a single check.
+    await waitFor('it to be ready', async () => (await readiness()).status === 200);
+
+    line.turn('off');
+    expect(await readiness()).toMatchObject({
+      status: 503,
+      failing: { database: expect.any(String) as string },
+    });
+  } finally {
+    holder.release(true);
+    await Promise.all([api.kill(), line.stop()]);
+  }
+});

@@ -1,15 +1,18 @@
 import type { Config } from '../../config/config';
 import { announceReach, isReachedByAny } from '../../db/temporal-reach';
-import { failureOf } from '../../platform/admin-server';
+import { failureOf, type Checks } from '../../platform/admin-server';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import { repeat } from '../../platform/repeat';
-import { openPool } from './process-resources';
+import { databaseCheck, openPool } from './process-resources';
 
 const CHECK_INTERVAL_MS = 2_000;
 
 /**
- * A readiness check that fails while this process can't reach Temporal and another one of its program can. If none can, all stay
+ * Starts the readiness checks of a process behind a load balancer. They have a connection of their own: load fills the main pools of
+ * all processes at once, and cancels would then reach none.
+ *
+ * `temporal` fails while this process can't reach Temporal and another one of its program can. If none can, all stay
  * ready, because cancels and retries need no Temporal. Each announces its loss before it looks at the others, so the last one stays.
  * A process that isn't ready for lack of its database doesn't count.
  */
@@ -18,9 +21,9 @@ export function startTemporalReadiness(
   { config, logger }: { readonly config: Config; readonly logger: Logger },
   program: string,
   checkTemporal: () => Promise<void>,
-  checkDatabase: () => Promise<void>,
-): () => Promise<void> {
+): Record<'database' | 'temporal', Checks[string]> {
   const pool = openPool(lifecycle, config, logger, `tekil ${program} readiness`, { size: 1 });
+  const checkDatabase = databaseCheck(pool);
   let isOtherBetter = false;
   const watch = repeat(async () => {
     const isReached = await checkTemporal().then(
@@ -37,8 +40,9 @@ export function startTemporalReadiness(
     }
   }, CHECK_INTERVAL_MS);
   lifecycle.started('comparison with the other processes', () => watch.stop());
-  return () =>
+  const temporal = (): Promise<void> =>
     isOtherBetter
       ? Promise.reject(new Error(`it does not answer, but another ${program} reaches it`))
       : Promise.resolve();
+  return { database: checkDatabase, temporal };
 }
