@@ -68,7 +68,18 @@ export function createTaskSlots(taskTimeoutMs: number): TaskSlots {
 }
 
 /**
- * Six polls of the shared queue, where order-api keeps the SDK's two. Repeated tasks wait there. An order-api that is busy with new
+ * The SDK's defaults: five polls of each kind. For workflow tasks, that is one of the shared queue and four of the sticky one. They are
+ * set because a namespace can enrol unset pollers into autoscaling, with up to 100 polls each.
+ */
+const POLLS = {
+  maxConcurrentWorkflowTaskPolls: 5,
+  nonStickyToStickyPollRatio: 0.2,
+  maxConcurrentActivityTaskPolls: 5,
+  maxConcurrentNexusTaskPolls: 5,
+};
+
+/**
+ * Six polls of the shared queue, where order-api has one. Repeated tasks wait there. An order-api that is busy with new
  * orders would get every second one, and let it time out again.
  */
 const ORDER_WORKER_POLLS = { maxConcurrentWorkflowTaskPolls: 12, nonStickyToStickyPollRatio: 0.5 };
@@ -95,7 +106,7 @@ export async function createOrderWorker(options: OrderWorkerOptions): Promise<Wo
   return createWorker(all, options.sandbox);
 }
 
-/** The options of every worker; only the number of slots differs. */
+/** The options of every worker; only the numbers of slots and order-worker's polls differ. */
 export function workerOptions<A extends object>(
   parts: WorkerParts<A>,
   interceptors: readonly ActivityInterceptorsFactory[] = [],
@@ -108,6 +119,7 @@ export function workerOptions<A extends object>(
     workflowBundle: workflowBundle(parts),
     activities: parts.activities,
     interceptors: { activity: [...interceptors, countActivityAttempts(parts.metrics)] },
+    ...POLLS,
     shutdownGraceTime: parts.shutdownGraceMs,
     shutdownForceTime: parts.shutdownForceMs,
   };
