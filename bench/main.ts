@@ -1,10 +1,9 @@
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
-import { Argument, Command, InvalidArgumentError } from 'commander';
 import { AGED_DEFAULTS, measureAged } from './support/aged';
 import { measureBackendKey } from './support/backend-key';
 import { BAD_DAY, DEFAULT_LIMITS, measureBadDay, type BadDayOptions } from './support/bad-day';
-import { againstOption, rootsOf } from './support/builds';
+import { rootsOf } from './support/builds';
 import {
   measureBatch,
   measureCancelAll,
@@ -13,6 +12,7 @@ import {
   measureSingleCancels,
 } from './support/busy-moments';
 import { CLIENTS, RATE, runRounds, steadyRound, type Case, type Round, type Work } from './support/cases';
+import { parseCommandLine } from './support/command-line';
 import { startEmptyOrders } from './support/empty-lives';
 import { startFixRig } from './support/fix-rig';
 import { measureHalts } from './support/halts';
@@ -24,12 +24,13 @@ import { measureNight, measureNights, NIGHT_FEED } from './support/nights';
 import { CHECK_DEFAULTS, measureChecks } from './support/order-checks';
 import { measureReactions, restBrackets } from './support/order-groups';
 import { filledOrders, keepBalances, measureFills, newOrders } from './support/order-lives';
-import { measureLatency, measureMemory, measureOverload, measureQuiet } from './support/order-loads';
+import { measureLatency, measureMemory, measureQuiet } from './support/order-loads';
 import { anOrderBody, submitOrder, type OrderBody } from './support/order-requests';
 import { installPeers, PEERS, startPeer } from './support/peers';
 import { measurePriceStreams, STREAM_FEED } from './support/price-streams';
 import { measurePrices } from './support/prices';
 import { withCleanup, type Defer, type Env } from './support/processes';
+import { measureRecovery } from './support/recovery';
 import { compareRelay } from './support/relay';
 import { measureReplay, prepareReplay } from './support/replay';
 import { compareRetail } from './support/retail-orders';
@@ -46,6 +47,7 @@ interface Options extends BadDayOptions, NetworkOptions, ProcessOptions {
   readonly minutes: number;
   readonly streams: number;
   readonly accounts: number;
+  readonly triggers: readonly string[];
 }
 
 interface Bench extends Options {
@@ -75,10 +77,6 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
   latency: (bench) =>
     compare(bench, 'at half the highest rate', async (rig) =>
       measureLatency(rig, (await highestRate(bench, rig)) / 2, bench.seconds * 1_000),
-    ),
-  overload: (bench) =>
-    compare(bench, 'at three times the highest rate', async (rig) =>
-      measureOverload(rig, await highestRate(bench, rig), bench.seconds * 1_000),
     ),
   quiet: (bench) => compare(bench, 'the answer', measureQuiet),
   'cancel-all': (bench) =>
@@ -129,6 +127,8 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
 
 /** Parts that start their own servers. */
 const SEPARATE = ['aged', 'idle', 'checks', 'prices', 'processes'];
+/** They run after the other parts, with their own servers and the default settings. `overload` has only the burst. */
+const RECOVERY = ['recovery', 'overload'];
 /** Names that stand for several parts. */
 const SETS: Readonly<Record<string, readonly string[]>> = {
   busy: ['filled', 'cancel-all-beside', 'expiry', 'cancel', 'replacements', 'fill-all'],
@@ -255,73 +255,14 @@ function retries(bench: Bench): Promise<unknown> {
   });
 }
 
-function positiveNumber(text: string): number {
-  if (/^[1-9]\d*$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('It must be a whole number above 0.');
-}
-
-const command = new Command('npm run bench --')
-  .addArgument(
-    new Argument('[parts...]', 'what to measure')
-      .choices([...Object.keys(PARTS), ...BAD_DAY, ...NETWORK, ...Object.keys(SETS), ...SEPARATE])
-      .default(['filled', 'latency', 'overload', 'quiet', 'new']),
-  )
-  .addOption(againstOption())
-  .option('--balances', 'also fill orders of an instrument that moves balances')
-  .option('--set <NAME=VALUE...>', 'change settings in all builds')
-  .option('--profile <folder>', 'write CPU profiles of the processes to this folder')
-  .option('--rounds <number>', 'rounds of each case; 3 in "bursts" and "network"', positiveNumber, 5)
-  .option('--seconds <number>', 'length of a round', positiveNumber, 12)
-  .option(
-    '--warm-up <orders>',
-    'orders before the first round; 300 in "bursts" and "network"',
-    positiveNumber,
-    1_000,
-  )
-  .option('--rate <orders>', 'take this as the highest rate a second instead of measuring it', positiveNumber)
-  .option('--accounts <number>', 'accounts in the part "backend"', positiveNumber, 5_000)
-  .option('--minutes <number>', 'length of the part "memory"', positiveNumber, 30)
-  .option(
-    '--orders <number>',
-    'open orders in the parts of "busy" and in "plain-speed"; orders of 50 fills in "relay"; orders for each rate in "network", there 200',
-    positiveNumber,
-    1_000,
-  )
-  .option(
-    '--groups <number>',
-    'groups or accounts in "retail" and the parts of "bursts" and "network"',
-    positiveNumber,
-    200,
-  )
-  .option('--processes <number>', 'of each program in the part "processes"', positiveNumber, 8)
-  .option('--fills <number>', 'resting orders in "busy-position"', positiveNumber, 400)
-  .option('--streams <number>', 'readers in the part "price-streams", up to 1000', positiveNumber, 1_000)
-  .option('--no-idle-minute', 'after a gap, do not wait for a minute to see the machine idle')
-  .addHelpText(
-    'after',
-    `
-"aged" counts buffers with no history, a month and a year. Its defaults are --orders 300000 --seconds 30.
-"retail" compares plain orders with those of margin accounts that pay a commission.
-"checks" fills orders beside resting ones, with and without checks. Its defaults are --orders 2000 --rounds 4 --warm-up 300.
-"prices" measures the sampler before and after an hour with an open snapshot. It needs 2 GB each of disk and memory.
-"processes" measures an idle second with one and with many of each program. Its defaults are --rounds 2 --seconds 15 --warm-up 100.
-"busy" measures cancels, replacements and fills of many orders. "bursts" runs these parts:
-  plain-speed  filled orders and cancel-all, only with --against
-  gap          resting orders fill in one batch, then the entries of brackets, then their take profits
-  large-gap    the same with 1,000 brackets, once
-  twaps        slices are due in the same second, beside one plain order a second
-  burst        six callers place 300 brackets, and retry each 503
-  close-out    one price puts the margin accounts into close-out
-  closes       one close on an idle system, also of the other build; then 1,000 (--orders) clients with a stop at once
-  trailing     the market rises for 72 s; a stop's lag is the age of the price that it follows
-
-"network" delays the answers of servers. Its clients have margin accounts and pay a commission:
-  busy-account   filled orders of one account and of many, with PostgreSQL 10 ms away
-  busy-position  resting orders of one position fill at once, at 0 and 5 ms, beside one order a second of others
-  round-trips    those to PostgreSQL for which an answer and a booked fill wait
-  delays         times and rates at 0, 2, 5 and 10 ms, and with Temporal 30 ms away`,
-  )
-  .parse();
+const command = parseCommandLine([
+  ...Object.keys(PARTS),
+  ...BAD_DAY,
+  ...NETWORK,
+  ...Object.keys(SETS),
+  ...SEPARATE,
+  ...RECOVERY,
+]);
 
 const parts = (command.processedArgs as [string[]])[0].flatMap((part) => SETS[part] ?? [part]);
 const { against, profile, set = [] } = command.opts<Options>();
@@ -359,14 +300,19 @@ function useDefaults(defaults: Partial<Options>): void {
 runBenchmark(async (defer) => {
   const options = command.opts<Options>();
   if (parts.includes('idle')) return measureIdle(defer, roots, options);
-  const env = { ...SETTINGS, ...feed, ...limits, ...(parseEnv(set.join('\n')) as Env) };
+  const given = parseEnv(set.join('\n')) as Env;
+  const env = { ...SETTINGS, ...feed, ...limits, ...given };
   console.log(headline);
   if (parts.includes('aged')) return measureAged(defer, roots, { ...options, env });
   if (isNetwork) return measureNetwork(defer, parts, roots, { ...options, env });
   if (parts.includes('checks')) return measureChecks(defer, { ...options, env });
   if (parts.includes('prices')) return measurePrices(roots);
   if (parts.includes('processes')) return measureProcesses(roots, env, options);
-  return measureParts(defer, options, env);
+  if (!parts.every((part) => RECOVERY.includes(part)))
+    await withCleanup((own) => measureParts(own, options, env));
+  const triggers = parts.includes('recovery') ? options.triggers : ['burst'];
+  if (parts.some((part) => RECOVERY.includes(part)))
+    await measureRecovery(roots, { ...options, triggers, env: given });
 });
 
 async function measureParts(defer: Defer, options: Options, env: Env): Promise<void> {

@@ -70,18 +70,6 @@ export async function latenciesOf(rig: Rig, perSecond: number, sent: readonly Ti
   };
 }
 
-/** Offers three times the highest rate. The time ends with the last fill, so a backlog doesn't count as success. */
-export async function measureOverload(rig: Rig, highestRate: number, durationMs: number): Promise<Round> {
-  const startedAtMs = performance.now();
-  const accepted = acceptedIds(await sendAtRate(rig, 3 * highestRate, durationMs));
-  const rate = (accepted.length * 1_000) / (performance.now() - startedAtMs);
-  return {
-    'accepted and filled a second': rate,
-    'share of the highest rate': rate / highestRate,
-    ...(await readHistories(rig, accepted)),
-  };
-}
-
 export const FAILED_LOCALLY = 'local activities that failed';
 
 export async function readHistories(rig: Rig, ids: readonly string[]): Promise<Round> {

@@ -21,6 +21,16 @@ import type { Processes } from './processor-time';
 
 const COMMAND_TIMEOUT_MS = 900_000;
 export const ACCOUNT_ID = 'bench';
+const GENEROUS_LIMITS = {
+  // The first orders are slow, because the processes have just started. They must not be refused for that.
+  API_ANSWER_DEADLINE_MS: '30000',
+  ORDER_ACCEPT_WINDOW_MS: '60000',
+  // The simulated feed shares the busy cores.
+  QUOTE_MAX_SILENCE_MS: '8000',
+  QUOTE_MAX_SOURCE_AGE_MS: '9000',
+  API_KEY_REQUESTS_PER_SECOND: '100000',
+  API_ACCOUNT_REQUESTS_PER_SECOND: '100000',
+};
 
 /** PostgreSQL with durable commits, Temporal on that PostgreSQL, and Kafka. */
 export interface Servers {
@@ -76,6 +86,8 @@ export interface RigOptions {
   readonly isUpgrade?: boolean;
   /** Changes the configuration of the processes. */
   readonly env?: Env;
+  /** True leaves out `GENEROUS_LIMITS`. */
+  readonly hasDefaults?: boolean;
   /** The processes on the venue's side. Default: the simulated venue. */
   readonly venue?: readonly string[];
   /** The folder into which each process writes a CPU profile when it ends. */
@@ -103,7 +115,8 @@ export interface Rig extends Servers {
 
 export async function startRig(defer: Defer, servers: Servers, options: RigOptions = {}): Promise<Rig> {
   const { id = 'tekil', root = packageRoot(), venue = ['simulated-venue'], profiles } = options;
-  const env = { ...(await settingsOf(servers, id)), ...options.env };
+  const limits = options.hasDefaults === true ? {} : GENEROUS_LIMITS;
+  const env = { ...(await settingsOf(servers, id)), ...limits, ...options.env };
   const tekil = (...args: string[]): Promise<string> =>
     run(process.execPath, [join(root, 'dist', 'src', 'cli', 'main.js'), ...args], {
       env,
@@ -176,13 +189,5 @@ async function settingsOf(servers: Servers, id: string) {
     QUOTE_GATE_URL: `http://127.0.0.1:${gatePort}`,
     QUOTE_FEED_PORT: String(feedPort),
     VENUE_CONTROL_PORT: String(venuePort),
-    // The first orders are slow, because the processes have just started. They must not be refused for that.
-    API_ANSWER_DEADLINE_MS: '30000',
-    ORDER_ACCEPT_WINDOW_MS: '60000',
-    // The simulated feed shares the busy cores.
-    QUOTE_MAX_SILENCE_MS: '8000',
-    QUOTE_MAX_SOURCE_AGE_MS: '9000',
-    API_KEY_REQUESTS_PER_SECOND: '100000',
-    API_ACCOUNT_REQUESTS_PER_SECOND: '100000',
   };
 }
