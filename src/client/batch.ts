@@ -1,4 +1,4 @@
-import { repeatFor, send, type Connection } from './connection';
+import { attemptMsWithin, repeatFor, send, type Connection } from './connection';
 import type { Schemas } from './operations';
 import { Outcome, type Answer, type NoAnswer } from './outcome';
 
@@ -10,13 +10,16 @@ export async function submitTogether(
 ): Promise<readonly Outcome<Schemas['Order']>[]> {
   const all = orders.map((order) => ({ order, outcome: new Outcome<Schemas['Order']>(order.clientOrderId) }));
   let open = all;
-  await repeatFor(timeoutMs, async (leftMs) => {
+  const attempt = async (leftMs: number): Promise<number | undefined> => {
+    // The last attempts are only for the orders that are in doubt anyway.
+    if (leftMs <= attemptMsWithin(timeoutMs)) open = open.filter(({ outcome }) => !outcome.isRefused);
     const body = { orders: open.map(({ order }) => order) };
     const answer = await send(connection, { method: 'POST', path: '/v1/orders/batch', body }, leftMs);
     const waits = open.map(({ outcome }, index) => outcome.take(answerAt(index, answer)));
     open = open.filter((_, index) => waits[index] !== undefined);
     return open.length === 0 ? undefined : Math.max(...waits.map((waitMs) => waitMs ?? 0));
-  });
+  };
+  await repeatFor(timeoutMs, attempt, () => open.every(({ outcome }) => outcome.isRefused));
   return all.map(({ outcome }) => outcome);
 }
 

@@ -33,7 +33,7 @@ export async function call<T>(
   const ownsKey = idempotencyKey === '';
   if (isKeyed) outcome.idempotencyKey = ownsKey ? (unansweredKey ?? newId()) : idempotencyKey;
   else warnOfIgnoredKey(route, { idempotencyKey });
-  await repeatFor(timeoutMs, async (leftMs) => {
+  const attempt = async (leftMs: number): Promise<number | undefined> => {
     const endsAtMs = performance.now() + leftMs;
     const answer = await send(withKey(connection, outcome.idempotencyKey), message, leftMs);
     const keyId = ownsKey ? issuedKeyOf(answer) : undefined;
@@ -44,7 +44,8 @@ export async function call<T>(
     // Nobody else has sent this request, so nobody has that secret. The next attempt asks for another one.
     if (await revoke(connection, keyId, endsAtMs - performance.now())) outcome.idempotencyKey = newId();
     return outcome.take({ cause: `the answer with the secret of the API key ${keyId} was lost` });
-  });
+  };
+  await repeatFor(timeoutMs, attempt, () => outcome.isRefused && message.method !== 'GET');
   return outcome;
 }
 

@@ -5,6 +5,8 @@ import { readAnswer } from './read-answer';
 
 /** Tekil answers each request within ten seconds, so a longer silence means that the connection is lost. */
 const ATTEMPT_TIMEOUT_MS = 15_000;
+/** A busy Tekil takes up to this long to answer an order, unless `API_ANSWER_DEADLINE_MS` was changed. */
+const ANSWER_MS = 5_000;
 const FIRST_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 5_000;
 const MAX_REDIRECTS = 5;
@@ -91,21 +93,30 @@ export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
+/** The time that an attempt needs, so that it isn't cut off. A short time limit still leaves its first half for retries. */
+export function attemptMsWithin(timeoutMs: number): number {
+  return Math.min(ANSWER_MS, timeoutMs / 2);
+}
+
 /**
  * Calls `attempt` until it returns undefined or the time is over. It returns how long to wait at least before the next
  * attempt.
+ * @param isRefused true while nothing was done for certain. An attempt that is cut off would turn that into an unknown outcome
  */
 export async function repeatFor(
   timeoutMs: number,
   attempt: (leftMs: number) => Promise<number | undefined>,
+  isRefused = (): boolean => false,
 ): Promise<void> {
   const endsAtMs = performance.now() + timeoutMs;
   const pauses = new Pauses();
+  const hasTime = (leftMs: number): boolean => leftMs > (isRefused() ? attemptMsWithin(timeoutMs) : 0);
   for (let leftMs = timeoutMs; leftMs > 0;) {
     const waitMs = await attempt(leftMs);
     if (waitMs === undefined) return;
     const pauseMs = Math.max(waitMs, pauses.next());
     leftMs = endsAtMs - performance.now() - pauseMs;
-    if (leftMs > 0) await sleep(pauseMs);
+    if (!hasTime(leftMs)) return;
+    await sleep(pauseMs);
   }
 }

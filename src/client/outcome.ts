@@ -97,6 +97,11 @@ export class Outcome<T> {
     return this.#replayed;
   }
 
+  /** True if Tekil has refused each attempt so far, and did nothing. */
+  get isRefused(): boolean {
+    return this.#result?.refusal !== undefined && this.#doubt === undefined;
+  }
+
   /**
    * Takes the answer to an attempt.
    * @returns how long to wait before the same request is sent again; undefined if that would change nothing

@@ -116,6 +116,38 @@ describe('the client', () => {
     }
   });
 
+  describe('with less time left than an attempt may take', () => {
+    const lateRetry = { 'retry-after': '1' };
+    const options = { timeoutMs: 1_900 };
+
+    test('returns the refusal instead of making the outcome unknown', async () => {
+      server.steps.push(problem(503, 'OVERLOADED', lateRetry), accept);
+      expect((await tekil.submit(ORDER, options)).refusal?.code).toBe('OVERLOADED');
+      expect(server.requests).toHaveLength(1);
+    });
+
+    test('still asks about an order that is in doubt, but not about the refused ones of its batch', async () => {
+      const now = jest.spyOn(performance, 'now');
+      const results = [
+        { status: 503, headers: {}, body: { code: 'OVERLOADED' } },
+        { status: 202, headers: {}, body: PENDING },
+      ];
+      const late: Step = (response, body) => {
+        now.mockReturnValue(performance.now() + 26_000);
+        answer(200, { results })(response, body);
+      };
+      server.steps.push(
+        late,
+        answer(200, { results: [{ status: 201, headers: {}, body: { clientOrderId: 'b' } }] }),
+      );
+      const orders = ['a', 'b'].map((clientOrderId) => ({ ...ORDER, clientOrderId }));
+      const answers = await tekil.submitAll(orders).finally(() => {
+        now.mockRestore();
+      });
+      expect(answers).toMatchObject([{ refusal: { code: 'OVERLOADED' } }, { order: { clientOrderId: 'b' } }]);
+    });
+  });
+
   test('takes a server without transfers for no refusal of one whose answer was lost', async () => {
     const transfer = () => tekil.transfer(aDeposit());
     server.steps.push(cut, problem(404, 'NOT_FOUND'), problem(404, 'NOT_FOUND'));
