@@ -11,6 +11,7 @@ import type { Execution } from '../src/domain/execution';
 import { orderWorkflowId, type OrderStatus, type OrderTerms, type ReplaceRequest } from '../src/domain/order';
 import type { Dispatch } from '../src/domain/order-story/dispatch';
 import { orderTitle, otherRuns } from '../src/domain/order-story/start';
+import { priorityKeyOf } from '../src/domain/urgency';
 
 /** Delivers executions of one order, in the order in which they were consumed. Duplicates are allowed. */
 export const executionsSignal = defineSignal<[executions: readonly Execution[]]>('executions');
@@ -80,6 +81,7 @@ export type ChangingInput = Pick<OrderWorkflowInput, 'startReason' | 'command' |
 interface OrderStartOptions {
   readonly workflowId: string;
   readonly workflowTaskTimeout: number;
+  readonly priority: { readonly priorityKey: number };
   readonly args: [OrderWorkflowInput];
   readonly memo: Record<string, unknown>;
   readonly staticSummary: string;
@@ -94,6 +96,7 @@ export function orderStartOptions(settings: OrderRunSettings, input: ChangingInp
   return {
     workflowId: orderWorkflowId(request),
     workflowTaskTimeout: workflowTaskTimeoutMs,
+    priority: { priorityKey: priorityKeyOf(request) },
     args: [{ ...input, sendWindowMs, answerTimeoutMs, maxSignalsPerRun, resumesLast: true, consoleUrl }],
     memo: { acceptBy },
     staticSummary: orderTitle(request),
