@@ -8,7 +8,7 @@ import {
   type AcceptOrderDecision,
   type AcceptOrderOutcome,
 } from '../src/db/orders/accept-order';
-import { findSubmission, type Submission } from '../src/db/orders/orders';
+import { findSubmission, type Submission } from '../src/db/orders/submissions';
 import { isPlanned } from '../src/domain/order-groups/group';
 import { findCommandFault, INVALID_INPUT } from '../src/domain/order-input';
 import type { Quote } from '../src/domain/price';

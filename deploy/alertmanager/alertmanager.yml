@@ -107,7 +107,7 @@ inhibit_rules:
     target_matchers: *answers
     equal: [installation]
   - source_matchers: ['alertname="FillsWait"']
-    target_matchers: ['alertname=~"FillBridgeStuck|FillBridgeBehind"']
+    target_matchers: ['alertname=~"FillBridgeStuck|FillBridgeBehind|OrdersOverloaded"']
     equal: [installation]
 
   # There are no quotes.

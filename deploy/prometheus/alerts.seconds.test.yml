@@ -172,6 +172,31 @@ tests:
           - labels: 'ALERTS{alertname="FillsWait", alertstate="firing", severity="page"}'
             value: 1
 
+  - name: FillsWait fires if new orders are refused for a minute, also without fill-bridge
+    interval: 15s
+    input_series:
+      - series: 'tekil_backpressure'
+        values: '0 1x8'
+    promql_expr_test:
+      - expr: ALERTS{alertname="FillsWait", alertstate="firing"}
+        eval_time: 60s
+        exp_samples: []
+      - expr: ALERTS{alertname="FillsWait", alertstate="firing"}
+        eval_time: 75s
+        exp_samples:
+          - labels: 'ALERTS{alertname="FillsWait", alertstate="firing", severity="page"}'
+            value: 1
+
+  - name: FillsWait is quiet if new orders are accepted again in between
+    interval: 15s
+    input_series:
+      - series: 'tekil_backpressure'
+        values: '1 1 0 1 1 1 0 1 1'
+    promql_expr_test:
+      - expr: max_over_time(ALERTS{alertname="FillsWait"}[2m])
+        eval_time: 2m
+        exp_samples: []
+
   - name: FillsWait is quiet while the offset moves
     interval: 15s
     input_series:

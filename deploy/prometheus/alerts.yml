@@ -449,17 +449,19 @@ groups:
 
       - alert: FillsWait
         # A message that waited a minute ago is still unread. This is sooner than FillBridgeStuck, and one alert for all partitions.
+        # Or new orders have been refused for a minute because fills are late, which gives the value 0.
         expr: |
           count by (installation) (
             max by (installation, partition) (tekil_fill_bridge_lag_messages offset 1m) > 0
             and max by (installation, partition) (tekil_fill_bridge_committed_offset)
               == min by (installation, partition) (tekil_fill_bridge_committed_offset offset 1m)
           )
+          or 0 * count by (installation) (min_over_time(tekil_backpressure[45s]) == 1 and tekil_backpressure offset 45s == 1)
         for: 15s
         labels: { severity: page }
         annotations:
-          summary: 'fill-bridge has booked nothing for a minute in {{ $value }} partitions where messages wait'
-          action: Read its log, which names the server that does not answer or the order that blocks the partition; nothing is lost.
+          summary: '{{ if $value }}fill-bridge has booked nothing for a minute in {{ $value }} partitions where messages wait{{ else }}New orders have been refused for a minute, because fills are booked late{{ end }}'
+          action: Run "tekil status" and read the log of fill-bridge, which name the server that does not answer or the order that blocks a partition; nothing is lost.
           runbook: docs/operations.md#fill-bridge-is-behind
 
       - alert: FillBridgeStuck

@@ -37,6 +37,8 @@ export const apiSettings = {
   API_ANSWER_DEADLINE_MS: positiveInt.default(5_000),
   /** Maximum number of new orders that one process starts before they are answered; others get 503 OVERLOADED. */
   API_MAX_ORDERS_IN_PROGRESS: positiveInt.default(16),
+  /** Maximum number of new orders that wait while fills are booked late, in the whole installation; give all processes the same. */
+  API_MAX_ORDERS_WHILE_BEHIND: positiveInt.default(100),
   /** `on` runs an order worker inside order-api, which makes answers faster; `off` leaves all work to order-worker. */
   ORDER_API_WORKER: onOff.default(true),
 };

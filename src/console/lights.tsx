@@ -110,6 +110,7 @@ function SystemStatus(): ReactElement {
   return (
     <>
       <RecoveryStatus check={named('recovery')} />
+      <BackpressureStatus check={named('new orders')} />
       <VenueStatus check={named('venues')} />
       <ExecutionStatus check={named('fill-bridge')} />
     </>
@@ -124,6 +125,13 @@ interface CheckProps {
 function RecoveryStatus({ check }: CheckProps): ReactElement | null {
   if (check === undefined || check.isGood) return null;
   return <Status href="/system" isGood={false}>{`Recovery ${check.detail.split(':', 1).join('')}`}</Status>;
+}
+
+/** It is only there while new orders are refused because fills are booked late. */
+function BackpressureStatus({ check }: CheckProps): ReactElement | null {
+  const state = check?.detail.split(':', 1).join('');
+  if (state?.startsWith('refused') !== true) return null;
+  return <Status href="/system" isGood={false}>{`New orders ${state}`}</Status>;
 }
 
 function VenueStatus({ check }: CheckProps): ReactElement {

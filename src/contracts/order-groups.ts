@@ -241,7 +241,7 @@ export type GroupChange = GroupProgress & {
   readonly cancelRequestedAt?: string;
 };
 
-/** The header of a NEW_ORDER with what the order has beside its command. Only a recovery reads it. */
+/** The header of a NEW_ORDER with what the order has beside its command. A recovery and the adapter kit read it. */
 export const ORIGIN_HEADER = 'tekil-origin';
 
 const headerFields = Object.fromEntries(HEADER_FIELDS.map((field) => [field, orderRequestBody.shape[field]]));

@@ -13,6 +13,7 @@ import { failedAccounts } from './task-failures';
 const CONDITIONS = {
   cancels: 'exists (select from pending_cancels)',
   earlyCancels: 'exists (select from early_cancels)',
+  cancelledOrders: 'exists (select from cancelled_orders)',
   massCancels: 'exists (select from mass_cancels where ended_at is null)',
   expiries: `exists (select from orders where expire_at <= now() and cancel_requested_at is null and ${IS_OPEN})`,
   wakes: 'exists (select from group_wakes where due_at <= now())',

@@ -9,6 +9,7 @@ export type IsolatedTask =
   | 'mass_cancels'
   | 'expiries'
   | 'cancel_follow_ups'
+  | 'cancelled_orders'
   | 'group_wakes'
   | 'group_workflows'
   | 'group_markets'

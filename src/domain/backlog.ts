@@ -3,12 +3,12 @@
 /** Reports that stay unread for longer are stuck, and nothing waits for them any more. */
 export const MAX_BACKLOG_WAIT_MS = 300_000;
 
-const PAUSE_MS = { first: 2_000, most: 30_000 };
+/** Each look costs a workflow task, so shorter pauses would add work just when Tekil is behind. */
+const PAUSE_MS = 30_000;
 
-/** The pause until an overdue answer is looked for again. It doubles the time since the deadline. Undefined if the wait is over. */
+/** The pause until an overdue answer is looked for again. Undefined if the wait is over. */
 export function backlogPauseMs(lateMs: number): number | undefined {
-  if (lateMs >= MAX_BACKLOG_WAIT_MS) return undefined;
-  return Math.min(Math.max(lateMs, PAUSE_MS.first), PAUSE_MS.most);
+  return lateMs < MAX_BACKLOG_WAIT_MS ? PAUSE_MS : undefined;
 }
 
 /** The offsets of a topic at one time, by partition. */
@@ -37,12 +37,17 @@ function countUnread({ partitions }: TopicLook, look: TopicLook): number {
   }).length;
 }
 
-export const LOOKS_UNTIL_BEHIND = 4;
-
-/** True if most partitions still have messages from the first of these looks. A single one may only have a stuck order. */
-export function isTopicBehind(looks: readonly TopicLook[]): boolean {
-  const [first, last] = [looks[0], looks.at(-1)];
-  return first !== undefined && last !== undefined && 2 * countUnread(first, last) > last.partitions.length;
+/**
+ * For how long most partitions have had messages that are still unread. A single one may only have a stuck order. It is infinite if they
+ * are older than all looks.
+ * @param pauseMs the usual time between two looks, which a consumer that keeps up may lag
+ */
+export function unreadForMs(looks: readonly TopicLook[], pauseMs: number): number {
+  const last = looks.at(-1);
+  if (last === undefined) return Infinity;
+  const first = looks.findIndex((then) => 2 * countUnread(then, last) > last.partitions.length);
+  if (first === -1) return 0;
+  return Math.max(0, last.atMs - (looks[first - 1]?.atMs ?? -Infinity) - pauseMs);
 }
 
 /** Booking is behind if reports of this many accounts wait. Fewer may be stuck orders. */

@@ -1,4 +1,5 @@
 import type { Config } from '../config/config';
+import type { Pool } from '../db/pool';
 import type { DeadlineRules } from '../domain/deadlines';
 import { certificateOf, createServer, serve, type Listening } from '../platform/http-server';
 import { MAX_EAGER_STARTS } from '../temporal/interfaces';
@@ -7,6 +8,7 @@ import type { AppDeps, OrderDeps } from './dependencies';
 import { EventStreams } from './orders/event-streams';
 import { createKeyLookups } from './orders/key-lookups';
 import { OrderQueue } from './orders/order-queue';
+import { SharedReads } from './orders/shared-reads';
 import { RequestLimits } from './request-limits';
 import { QuoteStreams } from './trading/quote-streams';
 
@@ -16,7 +18,10 @@ const REQUEST_DEADLINE_SLACK_MS = 5_000;
 const MAX_TURN_WAIT_MS = 2_500;
 
 /** How orders are sent, as it was configured. */
-type OrderSettings = Pick<OrderDeps, keyof DeadlineRules | 'answerDeadlineMs' | 'orderQueue' | 'keyLookups'>;
+type OrderSettings = Pick<
+  OrderDeps,
+  keyof DeadlineRules | 'answerDeadlineMs' | 'orderQueue' | 'keyLookups' | 'reads'
+>;
 
 /** The parts that follow from the configuration. */
 type Configured =
@@ -46,7 +51,7 @@ function requestDeadlineOf(config: Config): number {
   return config.API_ANSWER_DEADLINE_MS + REQUEST_DEADLINE_SLACK_MS;
 }
 
-export function orderSettingsOf(config: Config): OrderSettings {
+export function orderSettingsOf(config: Config, pool: Pool): OrderSettings {
   // Like the wait for a connection, but it leaves the request time for its answer.
   const lookupWaitMs = Math.min(config.DATABASE_CONNECT_TIMEOUT_MS, requestDeadlineOf(config) / 2);
   return {
@@ -62,6 +67,7 @@ export function orderSettingsOf(config: Config): OrderSettings {
       acceptWindowMs: config.ORDER_ACCEPT_WINDOW_MS,
       maxWaitMs: MAX_TURN_WAIT_MS,
     }),
+    reads: new SharedReads(pool, config.API_MAX_ORDERS_WHILE_BEHIND),
     answerDeadlineMs: config.API_ANSWER_DEADLINE_MS,
   };
 }
@@ -75,7 +81,7 @@ export async function startApiServer({
   const quoteStreams = new QuoteStreams(parts.quotesOf, parts.metrics);
   const deps = {
     ...parts,
-    ...orderSettingsOf(config),
+    ...orderSettingsOf(config, parts.pool),
     trustedProxies: config.API_TRUSTED_PROXIES,
     requestLimits: requestLimitsOf(config),
     eventStreams,

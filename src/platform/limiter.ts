@@ -35,9 +35,9 @@ export function createLimiter(slots: number): Limiter {
 }
 
 /** Returns a function that runs `work`, never twice at once. All calls during a run share the next one. */
-export function coalesced(work: () => Promise<void>): () => Promise<void> {
+export function coalesced<T>(work: () => Promise<T>): () => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();
-  let next: Promise<void> | undefined;
+  let next: Promise<T> | undefined;
   return () => {
     next ??= last.then(() => {
       next = undefined;

@@ -258,6 +258,7 @@ const METRICS = {
   jumpedPrices: sampled('tekil_jumped_prices', 'Symbols whose price has recently exceeded the largest jump'),
   priceAgeSeconds: sampled('tekil_price_age_seconds', 'The age of the oldest price when it was last renewed'),
   negativeEquities: sampled('tekil_negative_equities', 'Margin accounts whose equity is negative'),
+  backpressure: sampled('tekil_backpressure', '1 while new orders are refused because fills are booked late'),
   nightWaitingSeconds: sampled(
     'tekil_night_waiting_seconds',
     'How long a swap or conversion has been due without being booked',

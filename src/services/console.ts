@@ -55,7 +55,7 @@ export async function runConsole(): Promise<void> {
     const eventStreams = new EventStreams(pool, logger, metrics);
     app = createConsole({
       ...connectOperatorParts(lifecycle, config, temporal.client, pool, logger),
-      ...orderSettingsOf(config),
+      ...orderSettingsOf(config, pool),
       answers: new AnswerBoard(),
       eventStreams,
       books,

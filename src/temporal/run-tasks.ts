@@ -91,7 +91,7 @@ const { TaskQueueType } = proto.api.enums.v1;
 /** Workers that keep up take a task within milliseconds. */
 const LONG_QUEUE_SECONDS = 2;
 
-/** True if workflow tasks or activities wait for a worker. A server that has no statistics gives false. */
+/** True if workflow tasks or activities wait in the shared queue. A server that has no statistics gives false. */
 export async function isQueueLong({
   temporal,
   taskQueue,

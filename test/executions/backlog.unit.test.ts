@@ -1,7 +1,7 @@
 import {
   backlogPauseMs,
   MAX_BACKLOG_WAIT_MS,
-  isTopicBehind,
+  unreadForMs,
   unreadLooks,
   withoutStuckOrders,
   type TopicLook,
@@ -40,12 +40,12 @@ test('a topic that was fully read is not behind as soon as its offsets are set b
     { atMs: 0, partitions: [{ partition: 0, committed: 100n, lag: 0n }] },
     { atMs: 1, partitions: [{ partition: 0, committed: 40n, lag: 60n }] },
   ];
-  expect(isTopicBehind(looks)).toBe(false);
+  expect(unreadForMs(looks, 1)).toBe(0);
 });
 
-test('the wait for an answer in the backlog doubles, and ends', () => {
+test('the wait for an answer in the backlog has one pause, and ends', () => {
   const lateMs = [0, 2_000, 4_000, 100_000, MAX_BACKLOG_WAIT_MS];
-  expect(lateMs.map(backlogPauseMs)).toEqual([2_000, 2_000, 4_000, 30_000, undefined]);
+  expect(lateMs.map(backlogPauseMs)).toEqual([30_000, 30_000, 30_000, 30_000, undefined]);
 });
 
 test.each([
@@ -58,7 +58,52 @@ test.each([
     atMs: 0,
     partitions: lags.map((lag, partition) => ({ partition, committed, lag })),
   }));
-  expect(isTopicBehind(looks)).toBe(isBehind);
+  expect(unreadForMs(looks, 0) > 0).toBe(isBehind);
+});
+
+/** A look is its second, the committed offset and the end of the only partition. */
+test.each([
+  [
+    'keeps up',
+    [
+      [0, 0, 5],
+      [1, 5, 9],
+    ],
+    0,
+  ],
+  [
+    'is two looks behind',
+    [
+      [0, 0, 5],
+      [1, 2, 9],
+      [2, 5, 14],
+      [3, 6, 20],
+    ],
+    2_000,
+  ],
+  [
+    'was frozen between two looks',
+    [
+      [0, 5, 5],
+      [20, 5, 900],
+    ],
+    19_000,
+  ],
+  [
+    'was frozen while nothing came',
+    [
+      [0, 5, 5],
+      [20, 5, 5],
+    ],
+    0,
+  ],
+  ['starts with a backlog', [[0, 5, 900]], Infinity],
+] as const)('the delay of a consumer that %s', (_, seen, delayMs) => {
+  const looks = seen.map(([second, committed, end]) => ({
+    atMs: second * 1_000,
+    partitions: [{ partition: 0, committed: BigInt(committed), lag: BigInt(end - committed) }],
+  }));
+  expect(unreadForMs(looks, 1_000)).toBe(delayMs);
 });
 
 test.each([

@@ -1,4 +1,8 @@
-import { areReportsBooked, recordHeartbeat } from '../../src/db/executions/booking-heartbeats';
+import {
+  areReportsBooked,
+  areWorkersLate,
+  recordHeartbeat,
+} from '../../src/db/executions/booking-heartbeats';
 import type { PoolClient } from '../../src/db/pool';
 import { MIN_LATE_ACCOUNTS } from '../../src/domain/backlog';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -32,15 +36,56 @@ test('each venue has its own heartbeat', async () => {
   expect(await isBooked('silent')).toBe(true);
 });
 
-test.each([
-  [MIN_LATE_ACCOUNTS - 1, true],
-  [MIN_LATE_ACCOUNTS, false],
-])('while executions of %d accounts wait, the heartbeat is renewed: %s', async (accounts, isRenewed) => {
-  await connection.query(
-    `insert into waiting_executions (source, event_type, execution_id, content_hash, account_id, client_order_id, execution)
-     select 'TEST', 'FILL', 'E' || n, sha256('x'), 'account-' || n, 'o-1', '{}' from generate_series(1, $1::integer) n`,
-    [accounts],
+async function delaySeconds(venue: string): Promise<number | undefined> {
+  const text =
+    'select extract(epoch from now() - beat_at)::float8 as delay from booking_heartbeats where venue = $1';
+  return (await connection.query<{ delay: number }>(text, [venue])).rows[0]?.delay;
+}
+
+function letWait(accounts: number, noticedSecondsAgo: number): Promise<unknown> {
+  return connection.query(
+    `insert into waiting_executions (source, event_type, execution_id, content_hash, account_id, client_order_id, execution, noticed_at)
+     select 'TEST', 'FILL', $2 || '-' || n, sha256('x'), 'account-' || n, 'o-1', '{}', now() - $2::integer * interval '1 s'
+     from generate_series(1, $1::integer) n`,
+    [accounts, noticedSecondsAgo],
   );
+}
+
+test.each([
+  ['too few accounts wait', MIN_LATE_ACCOUNTS - 1, 6, 0],
+  ['many accounts wait', MIN_LATE_ACCOUNTS, 6, 7],
+  ['their executions are stuck', MIN_LATE_ACCOUNTS, 31, 0],
+  ['the clock was put back', MIN_LATE_ACCOUNTS, -3_600, 0],
+])('the delay of the workflows if %s', async (_, accounts, noticedSecondsAgo, delay) => {
+  await letWait(accounts, noticedSecondsAgo);
   await recordHeartbeat(connection, 'silent');
-  expect(await isBooked('silent')).toBe(isRenewed);
+  expect([await delaySeconds('silent'), await areWorkersLate(connection)]).toEqual([delay, delay > 0]);
+});
+
+test('a few stuck accounts do not make the delay of the others longer', async () => {
+  await letWait(MIN_LATE_ACCOUNTS - 1, 20);
+  await letWait(MIN_LATE_ACCOUNTS, 1);
+  await recordHeartbeat(connection, 'silent');
+  expect(await delaySeconds('silent')).toBe(2);
+});
+
+test.each([
+  [3_000, 5],
+  [Infinity, 30],
+])('with reports that are unread for %d ms, the delay is %d s', async (unreadMs, delay) => {
+  await letWait(MIN_LATE_ACCOUNTS, 1);
+  await recordHeartbeat(connection, 'silent', unreadMs);
+  expect(await delaySeconds('silent')).toBe(delay);
+});
+
+test('a fill-bridge that has just started does not set the heartbeat back', async () => {
+  await recordHeartbeat(connection, 'main');
+  await recordHeartbeat(connection, 'main', Infinity);
+  expect(await delaySeconds('main')).toBe(0);
+});
+
+test('a heartbeat from before the clock was put back is replaced', async () => {
+  await connection.query(`insert into booking_heartbeats values ('main', now() + interval '1 hour')`);
+  await recordHeartbeat(connection, 'main');
+  expect(await delaySeconds('main')).toBe(0);
 });

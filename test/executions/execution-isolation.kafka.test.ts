@@ -1,4 +1,4 @@
-import { isTopicBehind, withoutStuckOrders } from '../../src/domain/backlog';
+import { unreadForMs, withoutStuckOrders } from '../../src/domain/backlog';
 import { keepAdmin } from '../../src/kafka/connections';
 import { readConsumerLag } from '../../src/kafka/consumer-lag';
 import { countOf, fillsOf, idsOf, temporalIsDown, useFillBridge } from '../support/fill-bridge';
@@ -51,7 +51,7 @@ describe('an order that fails', () => {
     const kafka = keepAdmin(topics.kafka);
     const lags = await kafka.use((admin) => readConsumerLag(admin, topics.names.executions, groupId));
     await kafka.close();
-    expect(isTopicBehind([{ atMs: 0, partitions: lags }])).toBe(true);
+    expect(unreadForMs([{ atMs: 0, partitions: lags }], 0)).toBe(Infinity);
     await waitFor('the stuck orders to be passed', () =>
       withoutStuckOrders(lags, consumer.listBypasses()).every(({ lag }) => lag === 0n),
     );

@@ -1,12 +1,8 @@
-import { scheduleRetry } from '../../src/domain/closes/admission';
+import { scheduleRetry } from '../../src/domain/retry-after';
 
 test.each([
   ['soon, if no other one is expected', [-5_000, 0, 0], { waitMs: 125, bookedMs: 125 }],
-  [
-    'after the others, at twice the pace of admissions',
-    [10_000, 50, 0],
-    { waitMs: 10_010, bookedMs: 10_010 },
-  ],
+  ['after the others, at the given pace', [10_000, 100, 0], { waitMs: 10_010, bookedMs: 10_010 }],
   [
     'after half a minute at least, if a minute is booked',
     [60_000, 0, 0],

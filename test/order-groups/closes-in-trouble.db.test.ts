@@ -72,18 +72,23 @@ describe('while reports are not being booked', () => {
   });
 
   test.each([
-    [1, 1],
-    [10, 0],
-  ])('unbooked reports of %i accounts leave %i heartbeats', async (accounts, heartbeats) => {
-    desk = await Desk.open();
-    await api.pool.query(
-      `insert into waiting_executions (source, event_type, execution_id, content_hash, account_id, client_order_id, execution, noticed_at)
-       select 'MAIN', 'FILL', n, '', n % $1, n, '{}', 'infinity' from generate_series(1, 20) n`,
-      [accounts],
-    );
-    await recordHeartbeat(api.pool, 'main');
-    expect((await api.pool.query('select from booking_heartbeats')).rowCount).toBe(heartbeats);
-  });
+    [1, true],
+    [10, false],
+  ])(
+    'beside unbooked reports of %i accounts, a close may rely on the venue: %s',
+    async (accounts, isBooked) => {
+      desk = await Desk.open();
+      await api.pool.query(
+        `insert into waiting_executions (source, event_type, execution_id, content_hash, account_id, client_order_id, execution, noticed_at)
+       select 'MAIN', 'FILL', n, '', n % $1, n, '{}', now() - interval '5 s' from generate_series(1, 20) n`,
+        [accounts],
+      );
+      await recordHeartbeat(api.pool, 'main');
+      expect(await readVenueLoads(api.pool, 'acme', ['main'])).toMatchObject([
+        { areReportsBooked: isBooked },
+      ]);
+    },
+  );
 });
 
 describe('the stop goes last', () => {

@@ -1,6 +1,6 @@
 import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { storeOrder, recordRefusal } from '../../src/db/orders/accept-order';
-import { findSubmission } from '../../src/db/orders/orders';
+import { findSubmission } from '../../src/db/orders/submissions';
 import { inTransaction } from '../../src/db/transaction';
 import { requestHash } from '../../src/domain/content-hash';
 import { anExecutionOf, anOrderCommand, keyOf } from '../support/orders';

@@ -50,3 +50,31 @@ test("an account's lookup waits for one of each other account, however many thos
   await Promise.all(sent.map((name) => inTurn(name[0]!, () => Promise.resolve(started.push(name)))));
   expect(started).toEqual(['a1', 'a2', 'b1', 'c1', 'a3', 'b2', 'a4', 'b3']);
 });
+
+test('lookups that wait share a statement, and each gets the answer to its own key', async () => {
+  const api = await startHttpApi();
+  try {
+    const client = await api.client();
+    const known = [anOrder(), anOrder({ quantity: '2' })];
+    const bodies = [];
+    for (const order of known) bodies.push((await client.submit(order)).body);
+    const ids = ['first', known[1]!.clientOrderId, 'new', known[0]!.clientOrderId, known[1]!.clientOrderId];
+    const inTurn = createKeyLookups(2, 60_000);
+    const query = jest.spyOn(api.deps.pool, 'query');
+    const found = await Promise.all(
+      ids.map((clientOrderId) =>
+        api.deps.reads.findSubmission({ accountId: client.accountId, clientOrderId }, inTurn),
+      ),
+    );
+    expect(found.map(({ answer }) => answer?.body)).toEqual([
+      undefined,
+      bodies[1],
+      undefined,
+      bodies[0],
+      bodies[1],
+    ]);
+    expect(query).toHaveBeenCalledTimes(2);
+  } finally {
+    await api.stop();
+  }
+});

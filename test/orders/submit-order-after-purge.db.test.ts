@@ -2,6 +2,7 @@ import { storeOrder } from '../../src/db/orders/accept-order';
 import type { Pool, Queryable, Statement } from '../../src/db/pool';
 import type { OrderRequest } from '../../src/domain/order';
 import { OrderQueue } from '../../src/http/orders/order-queue';
+import { SharedReads } from '../../src/http/orders/shared-reads';
 import { submitOrder, type SubmitOutcome } from '../../src/http/orders/submit-order';
 import { age, DAY_MS } from '../support/dedup-rows';
 import { FakeOrderWorkflows } from '../support/fake-order-workflows';
@@ -32,6 +33,7 @@ describe('a retry of an order', () => {
         keyLookups: (_account, lookUp) => lookUp(),
         orderQueue: new OrderQueue({ maxOrders: 2, acceptWindowMs: 1, maxWaitMs: 1_000 }),
         ...DEADLINE_RULES,
+        reads: new SharedReads(database.pool, 100),
         answerDeadlineMs: 25_000,
       },
       request,

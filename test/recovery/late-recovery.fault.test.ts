@@ -8,7 +8,8 @@ import { quarantineMalformed } from '../../src/db/executions/malformed-messages'
 import { decide } from '../../src/db/executions/operator-decisions';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { storeOrder } from '../../src/db/orders/accept-order';
-import { findOrder, findSubmission } from '../../src/db/orders/orders';
+import { findOrder } from '../../src/db/orders/orders';
+import { findSubmission } from '../../src/db/orders/submissions';
 import { findReplacement, storeReplacement } from '../../src/db/orders/replacements';
 import { findResumableOrder } from '../../src/db/orders/resumable-orders';
 import { recordCancelRequest, recordGivenUp } from '../../src/db/orders/venue-commands';

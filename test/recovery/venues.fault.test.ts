@@ -1,7 +1,7 @@
 import type { ActivityDependencies } from '../../activities';
 import { sendToVenue } from '../../activities/order-lifecycle';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
-import { findSubmission } from '../../src/db/orders/orders';
+import { findSubmission } from '../../src/db/orders/submissions';
 import { findResumableOrder } from '../../src/db/orders/resumable-orders';
 import { applyRuleChange, listTradingRules } from '../../src/db/trading/trading-rules';
 import { registerVenues } from '../../src/db/venues/register-venues';

@@ -1,6 +1,6 @@
 import { storeOrder, earlierOutcome } from '../../src/db/orders/accept-order';
 import { DuplicateLog, listDuplicates } from '../../src/db/orders/duplicates';
-import { findSubmission } from '../../src/db/orders/orders';
+import { findSubmission } from '../../src/db/orders/submissions';
 import type { OrderStatus } from '../../src/domain/order';
 import { silentLogger } from '../../src/platform/logger';
 import { age, DAY_MS, WINDOW_MS } from '../support/dedup-rows';

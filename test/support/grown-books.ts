@@ -4,7 +4,7 @@ import { applyAcknowledgements } from '../../src/db/executions/acknowledgements'
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';
 import { storeOrder } from '../../src/db/orders/accept-order';
-import { findSubmission } from '../../src/db/orders/orders';
+import { findSubmission } from '../../src/db/orders/submissions';
 import { createPool, type Pool } from '../../src/db/pool';
 import { hashExecution } from '../../src/domain/content-hash';
 import { silentLogger } from '../../src/platform/logger';

@@ -10,6 +10,7 @@ import type { AppDeps } from '../../src/http/dependencies';
 import { EventStreams } from '../../src/http/orders/event-streams';
 import { createKeyLookups } from '../../src/http/orders/key-lookups';
 import { OrderQueue } from '../../src/http/orders/order-queue';
+import { SharedReads } from '../../src/http/orders/shared-reads';
 import { CloseQueue } from '../../src/http/positions/close-queue';
 import { RequestLimits, type RequestLimitRules } from '../../src/http/request-limits';
 import { QuoteStreams } from '../../src/http/trading/quote-streams';
@@ -90,6 +91,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
       acceptWindowMs: DEADLINE_RULES.acceptWindowMs,
       maxWaitMs: 100,
     }),
+    reads: new SharedReads(pool, 100),
     duplicates: new DuplicateLog(pool, logger),
     executions: { deliver: () => Promise.resolve('order') },
     cancelPool,

@@ -128,7 +128,15 @@ create table booking_heartbeats (
   beat_at timestamp with time zone not null,
   constraint booking_heartbeats_pkey PRIMARY KEY (venue)
 );
-comment on table booking_heartbeats is 'When fill-bridge last found that a report of the venue would be booked promptly';
+comment on table booking_heartbeats is 'Up to when fill-bridge has found the reports of a venue booked';
+
+create table cancelled_orders (
+  order_id bigint not null,
+  tell_at timestamp with time zone not null default now(),
+  constraint cancelled_orders_pkey PRIMARY KEY (order_id)
+);
+comment on table cancelled_orders is 'Orders whose cancel was booked without their workflow, which still has to end';
+comment on column cancelled_orders.tell_at is 'When the workflow is told, or told again';
 
 create table charges (
   account_id text not null,

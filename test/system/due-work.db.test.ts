@@ -57,6 +57,8 @@ test('a resting order is no work until it expires or is cancelled', async () => 
   await pool.query('delete from pending_cancels');
   await storeOperatorsCancel(pool, {}, SENDER);
   expect(await remainingTasks()).toEqual(['mass_cancels', 'cancel_follow_ups']);
+  await pool.query('insert into cancelled_orders select id from orders');
+  expect(await remainingTasks()).toContain('cancelled_orders');
 });
 
 test('a stop loss and a close-out are work for their tasks', async () => {

@@ -12,7 +12,7 @@ import { venueOf } from '../../domain/venue';
 import { BOOKS_STATE } from '../books';
 import { exclusive, LOCKS } from '../locks';
 import { gateRefusal, type Refusal } from '../orders/accept-order';
-import { findSubmission } from '../orders/orders';
+import { findSubmission } from '../orders/submissions';
 import { firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { together } from '../transaction';
 import { planLockedGroup, type GroupParts, type Planning } from './advance-group';

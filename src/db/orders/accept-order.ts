@@ -8,7 +8,7 @@ import type { GateVerdict } from '../../domain/quote-gate';
 import type { BrokenRule, OtherQuotes } from '../../domain/trading-rules';
 import { exclusive, LOCKS } from '../locks';
 import type { PoolClient, Queryable } from '../pool';
-import { findSubmission, type Submission } from './orders';
+import { findSubmission, type Submission } from './submissions';
 import { explainClosedGate, explainRefusal, type Refusal } from './explain-refusal';
 import { insertOrder, type EarlierDecision, type InsertedOrder } from './insert-order';
 

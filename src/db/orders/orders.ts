@@ -1,8 +1,6 @@
 import type { RefusalCode } from '../../contracts/error-codes';
 import type { OrderCount } from '../../contracts/operator-views';
 import type { Replacement } from '../../contracts/order-api';
-import type { StoredAnswer } from '../../contracts/order-messages';
-import type { BooksState } from '../../contracts/system-state';
 import { assert } from '../../domain/assert';
 import type { CommissionTerms } from '../../domain/commission-terms';
 import { averagePrice, decimal, decimalText, ZERO } from '../../domain/decimal';
@@ -20,7 +18,6 @@ import { canonicalTimestamp } from '../../domain/timestamp';
 import type { Route } from '../../domain/venue';
 import { SOURCES } from '../positions/fill-list';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
-import { BOOKS_STATE } from '../books';
 import { lowerId } from '../text-search';
 import { IS_OPEN } from './open-orders';
 
@@ -72,21 +69,6 @@ interface OrderEventRow {
   readonly recordedAt: string;
 }
 
-/** What is stored under an idempotency key. Every retry reads it, so it contains only what most retries need. */
-export interface Submission {
-  /** RFC 3339 with milliseconds. `acceptBy` is measured by the database's clock. */
-  readonly databaseTime: string;
-  /** The first answer. Absent for a new key and after the key's row was purged. */
-  readonly answer?: StoredAnswer;
-  /** Absent for a new key only: orders are never deleted. */
-  readonly order?: Pick<OrderRow, 'requestHash' | 'status' | 'refusalCode' | 'route' | 'commission'>;
-  /** True if executions arrived before their order and are still parked. */
-  readonly parkedExecutions: boolean;
-  /** True if the database can't store a new order, e.g. because it is a standby. */
-  readonly isReadOnly: boolean;
-  readonly books: BooksState;
-}
-
 /** The `Route` of a row of `orders`, as SQL. */
 export const ROUTE = `case when venue is not null then json_build_object('venue', venue, 'routedBy', routed_by) end`;
 
@@ -123,51 +105,6 @@ function orderRow(raw: RawOrder): OrderRow {
   const average = filled.eq(ZERO) ? null : decimalText(averagePrice(decimal(cumulativeCost), filled));
   return { ...row, expireAt, averagePrice: average };
 }
-
-/** Looks up an idempotency key: its stored answer and its order, read in one snapshot. */
-export async function findSubmission(queryable: Queryable, key: OrderKey): Promise<Submission> {
-  const row = await firstRow<RawSubmission>(queryable, {
-    name: 'find-submission',
-    text: `
-      select to_char(clock_timestamp() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') as "databaseTime",
-             encode(k.request_hash, 'hex') as "answerHash", k.request_id as "requestId",
-             k.status_code as "statusCode", k.answer::text as "body", ${ROUTE} as "route", o.commission as "commission",
-             encode(o.request_hash, 'hex') as "requestHash", o.status as "status", o.refusal_code as "refusalCode",
-             exists (select from parked_executions p
-                     where p.account_id = o.account_id and p.client_order_id = o.client_order_id) as "parkedExecutions",
-             current_setting('transaction_read_only')::boolean as "isReadOnly",
-             (select ${BOOKS_STATE} from event_publication where only_row) as "books"
-      from (select $1::text as account_id, $2::text as client_order_id) wanted
-      left join orders o using (account_id, client_order_id)
-      left join idempotency_keys k using (account_id, client_order_id)`,
-    values: [key.accountId, key.clientOrderId],
-  });
-  assert(row !== undefined, 'the query returns one row for any key');
-  const {
-    databaseTime,
-    parkedExecutions,
-    isReadOnly,
-    books,
-    answerHash,
-    requestId,
-    statusCode,
-    body,
-    ...order
-  } = row;
-  return {
-    databaseTime,
-    parkedExecutions,
-    isReadOnly,
-    books,
-    ...(answerHash === null ? {} : { answer: { requestHash: answerHash, requestId, statusCode, body } }),
-    ...(order.requestHash === null ? {} : { order }),
-  };
-}
-
-/** The columns of a key or of an order are null together, if there is no such row. */
-type RawSubmission = Pick<Submission, 'databaseTime' | 'parkedExecutions' | 'isReadOnly' | 'books'> &
-  (NonNullable<Submission['order']> | { readonly requestHash: null }) &
-  Omit<StoredAnswer, 'requestHash'> & { readonly answerHash: string | null };
 
 export async function findOrder(queryable: Queryable, key: OrderKey): Promise<OrderRow | undefined> {
   const raw = await firstRow<RawOrder>(queryable, {

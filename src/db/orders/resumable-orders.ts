@@ -8,7 +8,8 @@ import type { Routed } from '../../domain/venue';
 import { IS_UNSENT_COMMAND } from '../books';
 import { firstRow, rfc3339, type Queryable } from '../pool';
 import { CLOSE_LINK } from './close-link';
-import { findOrder, findSubmission, type OrderRow } from './orders';
+import { findOrder, type OrderRow } from './orders';
+import { findSubmission } from './submissions';
 
 /** Finds an order, with everything that a new workflow needs to go on with it. */
 export async function findResumableOrder(

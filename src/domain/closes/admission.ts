@@ -32,22 +32,3 @@ export function judgeAdmission(loads: readonly VenueLoad[], unstored = { all: 0,
     underWay + unstored.all - stalled / 2 >= MIN_PLACES + done;
   return loads.some(isFull) ? 'full' : 'free';
 }
-
-const MIN_RETRIES_PER_SECOND = 8;
-const MAX_RETRY_AFTER_MS = 60_000;
-
-/**
- * Gives a refused request the next free time to come back, so that retries come at twice the pace of admissions. All at once, they would
- * take the time that the closes need. Once a whole minute is booked, further requests spread over its second half.
- * @param bookedMs the time until the last of the earlier retries
- * @param chance a random number from 0 to 1
- */
-export function scheduleRetry(
-  bookedMs: number,
-  admittedPerSecond: number,
-  chance: number,
-): { readonly waitMs: number; readonly bookedMs: number } {
-  const nextMs = Math.max(bookedMs, 0) + 1_000 / Math.max(2 * admittedPerSecond, MIN_RETRIES_PER_SECOND);
-  if (nextMs <= MAX_RETRY_AFTER_MS) return { waitMs: nextMs, bookedMs: nextMs };
-  return { waitMs: (MAX_RETRY_AFTER_MS * (1 + chance)) / 2, bookedMs };
-}

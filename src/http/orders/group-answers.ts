@@ -9,8 +9,8 @@ import { isGroupId, type GroupKey, type GroupRequest } from '../../domain/order-
 import { kindNameOf, kindOf } from '../../domain/order-groups/kinds';
 import type { OperatorDeps } from '../dependencies';
 import { ProblemError, type JsonResponse } from '../responses';
+import { overloaded, takeTurn, type OverloadCause } from './admission';
 import { areBooksComplete, booksUnchecked } from './checked-books';
-import { overloaded } from './order-answers';
 import { requireRequestedVenue } from './submit-order';
 
 /**
@@ -67,18 +67,20 @@ async function submitNewGroup(
 }
 
 /** Runs `work` in a turn of the queue of new orders, unless Tekil is behind. @throws {ProblemError} OVERLOADED */
-async function admit<T>(deps: OperatorDeps, key: GroupKey, work: () => Promise<T>): Promise<T> {
+async function admit<T>(deps: OperatorDeps, request: GroupRequest, work: () => Promise<T>): Promise<T> {
   const endTimer = deps.metrics.orderAnswerSeconds.startTimer({ outcome: 'overloaded' });
-  const refuse = (): never => {
+  const refuse = (cause: OverloadCause): never => {
     endTimer();
-    throw overloaded();
+    throw overloaded(deps, request.accountId, cause);
   };
-  if (!(await deps.orderQueue.begin(key))) refuse();
+  const applicant = { reducesRisk: request.twap?.reduceOnly === true, mayBeLate: true };
+  const cause = await takeTurn(deps, request, applicant);
+  if (cause !== undefined) refuse(cause);
   try {
-    if (await deps.areGroupsBehind(key)) refuse();
+    if (await deps.areGroupsBehind(request)) refuse('groups');
     return await work();
   } finally {
-    deps.orderQueue.end(key);
+    deps.orderQueue.end(request);
   }
 }
 

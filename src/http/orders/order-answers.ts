@@ -6,6 +6,7 @@ import { whenEnded } from '../../platform/request-end';
 import { senderOf } from '../authentication';
 import type { OrderDeps } from '../dependencies';
 import { contextOf, ProblemError, RETRY_AFTER_SECONDS, type JsonResponse } from '../responses';
+import { overloaded } from './admission';
 import { submitOrder, type SubmitOutcome } from './submit-order';
 
 /** The request that contains an order, alone or with others. */
@@ -43,9 +44,9 @@ export async function answerOrder(
     recordDuration('failed');
     throw error;
   });
-  if (outcome.kind !== 'pending') deps.orderQueue.end(order);
+  if (outcome.kind !== 'pending' && outcome.kind !== 'overloaded') deps.orderQueue.end(order);
   recordDuration(countOutcome(deps, order, outcome));
-  return answerOf(order.clientOrderId, outcome);
+  return answerOf(deps, order, outcome);
 }
 
 /** Counts the outcome and returns its name for the metrics. */
@@ -64,7 +65,11 @@ function countOutcome({ metrics, duplicates }: OrderDeps, order: OrderKey, outco
   return accepted ? 'accepted' : 'refused';
 }
 
-function answerOf(clientOrderId: string, outcome: SubmitOutcome): JsonResponse {
+function answerOf(
+  deps: OrderDeps,
+  { accountId, clientOrderId }: OrderKey,
+  outcome: SubmitOutcome,
+): JsonResponse {
   const headers = { Location: `/v1/orders/${encodeURIComponent(clientOrderId)}` };
   switch (outcome.kind) {
     case 'answered':
@@ -91,14 +96,10 @@ function answerOf(clientOrderId: string, outcome: SubmitOutcome): JsonResponse {
       };
     }
     case 'overloaded':
-      throw overloaded();
+      throw overloaded(deps, accountId, outcome.cause);
     case 'missing':
       throw ordersMissing();
   }
-}
-
-export function overloaded(): ProblemError {
-  return new ProblemError('OVERLOADED', 'nothing was done; send the same request again');
 }
 
 /** The answer about an order that the database may have lost. */

@@ -1,10 +1,12 @@
+import type { OrderCounts } from '../../domain/backpressure';
 import { orderWorkflowId, type OrderKey } from '../../domain/order';
 import { groupWorkflowId, type GroupKey } from '../../domain/order-groups/group';
+import { RetryTimes } from './retry-times';
 
 /** A new group takes a turn like a new order. */
-type Key = OrderKey | GroupKey;
+export type QueueKey = OrderKey | GroupKey;
 
-function idOf(key: Key): string {
+function idOf(key: QueueKey): string {
   return 'clientOrderId' in key ? orderWorkflowId(key) : groupWorkflowId(key);
 }
 
@@ -20,7 +22,8 @@ export interface OrderQueueRules {
 }
 
 interface WaitingOrder {
-  readonly key: Key;
+  readonly key: QueueKey;
+  readonly reducesRisk: boolean;
   readonly settle: (mayStart: boolean) => void;
 }
 
@@ -36,26 +39,36 @@ interface RunningOrder {
  * would start more orders than it can accept in time, and most of its work would be in vain.
  */
 export class OrderQueue {
+  readonly retries = new RetryTimes();
   readonly #rules: OrderQueueRules;
   /** By workflow id. */
   readonly #running = new Map<string, RunningOrder>();
   /** The oldest first. */
   readonly #waiting = new Set<WaitingOrder>();
   readonly #pace = new Pace();
+  /** The average time of the latest turns. */
+  #turnMs = 0;
+  #lastStartMs = 0;
   #later: NodeJS.Timeout | undefined;
 
   constructor(rules: OrderQueueRules) {
     this.#rules = rules;
   }
 
-  /** Waits for the order's turn. Returns false if that takes too long; the order must not be started then. */
-  begin(key: Key): Promise<boolean> {
+  /**
+   * Waits for the order's turn. Returns false if that takes too long, and at once if that can be foreseen. The order must not be
+   * started then.
+   * @param reducesRisk lets it pass the other waiting orders
+   */
+  begin(key: QueueKey, reducesRisk = false): Promise<boolean> {
+    const isKept = reducesRisk || this.has(key);
     return new Promise((resolve) => {
       const timer = setTimeout(() => {
         order.settle(false);
       }, this.#rules.maxWaitMs);
       const order: WaitingOrder = {
         key,
+        reducesRisk,
         settle: (mayStart) => {
           clearTimeout(timer);
           this.#waiting.delete(order);
@@ -64,24 +77,33 @@ export class OrderQueue {
       };
       this.#waiting.add(order);
       this.#startNext();
+      if (!isKept && this.#waiting.has(order) && this.#expectedWaitMs(key) > this.#rules.maxWaitMs)
+        order.settle(false);
     });
   }
 
+  /** Counts the orders that wait for their turn or have no answer yet. */
+  countByAccount(): OrderCounts {
+    return countByAccount([...this.#running.values(), ...[...this.#waiting].map(({ key }) => key)]);
+  }
+
   /** True if the order waits for its turn, or has had it and no answer yet. */
-  has(key: OrderKey): boolean {
-    const id = orderWorkflowId(key);
+  has(key: QueueKey): boolean {
+    const id = idOf(key);
     return this.#running.has(id) || [...this.#waiting].some((order) => idOf(order.key) === id);
   }
 
   /** Call this when the answer to an order is known. */
-  end(key: Key): void {
+  end(key: QueueKey): void {
     const id = idOf(key);
     const order = this.#running.get(id);
     if (order !== undefined) {
       clearTimeout(order.timer);
       this.#running.delete(id);
+      const tookMs = performance.now() - order.startedAtMs;
+      this.#turnMs += (Math.min(tookMs, this.#rules.maxWaitMs) - this.#turnMs) / AVERAGED_TURNS;
       // A group's answer takes another way, so its time says nothing about that of orders.
-      if ('clientOrderId' in key) this.#pace.recordAnswer(performance.now() - order.startedAtMs);
+      if ('clientOrderId' in key) this.#pace.recordAnswer(tookMs);
     }
     this.#startNext();
   }
@@ -99,7 +121,7 @@ export class OrderQueue {
       }, RETRY_INTERVAL_MS);
   }
 
-  #start(key: Key): void {
+  #start(key: QueueKey): void {
     const { accountId } = key;
     const timer = setTimeout(() => {
       this.end(key);
@@ -107,24 +129,41 @@ export class OrderQueue {
     const startedAtMs = performance.now();
     this.#running.set(idOf(key), { accountId, timer, startedAtMs });
     this.#pace.recordStart(accountId, startedAtMs);
+    this.retries.recordStart();
+    this.#lastStartMs = startedAtMs;
   }
 
-  /** The oldest waiting order of the account that has the fewest in progress. A retry of a running order needs no turn. */
+  /**
+   * The oldest waiting order of the account that has the fewest in progress, but one that reduces risk before any other. A retry of a
+   * running order needs no turn.
+   */
   #next(): WaitingOrder | undefined {
-    const counts = new Map<string, number>();
-    for (const { accountId } of this.#running.values()) {
-      counts.set(accountId, (counts.get(accountId) ?? 0) + 1);
-    }
-    let fewest = this.#limitOfAccounts();
+    const counts = countByAccount([...this.#running.values()]);
+    const limit = this.#limitOfAccounts();
+    let best = Infinity;
     let next: WaitingOrder | undefined;
     for (const order of this.#waiting) {
       if (this.#running.has(idOf(order.key))) return order;
       const count = counts.get(order.key.accountId) ?? 0;
-      if (count >= fewest || this.#pace.mustPause(order.key.accountId)) continue;
-      fewest = count;
+      const rank = order.reducesRisk ? count : limit + count;
+      if (count >= limit || rank >= best || this.#pace.mustPause(order.key.accountId)) continue;
+      best = rank;
       next = order;
     }
     return next;
+  }
+
+  /**
+   * Estimates how long the newest waiting order of an account will wait. The accounts take turns, so it only waits for as many orders of
+   * each other one. While a server stands still, no turn ends, and only the time since the last start shows how long they take.
+   */
+  #expectedWaitMs({ accountId }: QueueKey): number {
+    const { maxOrders, maxEagerStarts = Infinity } = this.#rules;
+    const waiting = countByAccount([...this.#waiting].map(({ key }) => key));
+    const own = waiting.get(accountId) ?? 0;
+    const ahead = [...waiting.values()].reduce((sum, count) => sum + Math.min(count, own), 0);
+    const places = Math.max(this.#running.size, Math.min(maxOrders / 2, maxEagerStarts));
+    return (ahead * Math.max(this.#turnMs, performance.now() - this.#lastStartMs)) / places;
   }
 
   /** The number of orders that each account may have in progress at present. */
@@ -137,6 +176,14 @@ export class OrderQueue {
   }
 }
 
+function countByAccount(orders: readonly { readonly accountId: string }[]): OrderCounts {
+  const counts = new Map<string, number>();
+  for (const { accountId } of orders) counts.set(accountId, (counts.get(accountId) ?? 0) + 1);
+  return counts;
+}
+
+/** About this many turns make up their average time. */
+const AVERAGED_TURNS = 16;
 /** If orders take longer than this, further ones don't wait for the worker in this process. Another one may have time. */
 const EAGER_MS = 2_000;
 /** How often the queue looks for accounts whose pause is over. */

@@ -4,7 +4,8 @@ import type { AcceptOrderCommand, Arrival, StoredAnswer } from '../../contracts/
 import type { BooksState } from '../../contracts/system-state';
 import { hasParkedExecutions } from '../../db/executions/parked-executions';
 import { recordRefusal, rememberedRefusal, type Refusal } from '../../db/orders/accept-order';
-import { findOrder, findSubmission, type OrderRow, type Submission } from '../../db/orders/orders';
+import { findOrder, type OrderRow } from '../../db/orders/orders';
+import { findSubmission, type Submission } from '../../db/orders/submissions';
 import { orderRequestOf } from '../../db/orders/resumable-orders';
 import { requireWritable, type Pool } from '../../db/pool';
 import { listVenueNames } from '../../db/venues/venues';
@@ -16,10 +17,10 @@ import { differingFields, type RequestField } from '../../domain/request-fields'
 import { settleWithin } from '../../platform/deadline';
 import type { ClosedRun, OrderWorkflows } from '../../temporal/interfaces';
 import { invalidRequest } from '../parse-request';
+import { takeTurn, type AdmissionDeps, type OverloadCause } from './admission';
 import type { AnswerBoard } from './answer-board';
 import { areBooksComplete } from './checked-books';
 import type { KeyLookups } from './key-lookups';
-import type { OrderQueue } from './order-queue';
 
 /**
  * The first wait before the answer is read from the database. It is longer if the order is accepted in this process,
@@ -30,12 +31,11 @@ const MAX_POLL_MS = 250;
 
 const DISCONNECTED = 'disconnected';
 
-export interface SubmitOrderDeps extends DeadlineRules {
+export interface SubmitOrderDeps extends DeadlineRules, AdmissionDeps {
   readonly pool: Pool;
+  readonly keyLookups: KeyLookups;
   readonly workflows: OrderWorkflows;
   readonly answers: Pick<AnswerBoard, 'expect'>;
-  readonly keyLookups: KeyLookups;
-  readonly orderQueue: OrderQueue;
   readonly books: { readonly state: BooksState };
   /** After this time the client is told that the outcome isn't known yet. */
   readonly answerDeadlineMs: number;
@@ -56,8 +56,8 @@ export type SubmitOutcome =
   | { readonly kind: 'reused'; readonly fields: readonly RequestField[] }
   /** The answer isn't known yet. The client can safely send the same request again. */
   | { readonly kind: 'pending' }
-  /** Too many new orders are in progress, so this one was not started. */
-  | { readonly kind: 'overloaded' }
+  /** Tekil has too much work, so this order was not started. */
+  | { readonly kind: 'overloaded'; readonly cause: OverloadCause }
   /** The database has lost orders, and this may be one of them. */
   | { readonly kind: 'missing' };
 
@@ -74,7 +74,7 @@ export async function submitOrder(
   { sentBy, notAfterMs }: Arrival,
 ): Promise<SubmitOutcome> {
   const deadlineMs = performance.now() + deps.answerDeadlineMs;
-  const submission = await deps.keyLookups(request.accountId, () => findSubmission(deps.pool, request));
+  const submission = await deps.reads.findSubmission(request, deps.keyLookups);
   const foundMs = performance.now();
   const attempt = { request, requestHash: requestHash(request), requestId: randomUUID() };
   const stored = await storedOutcome(deps, attempt, submission);
@@ -84,7 +84,9 @@ export async function submitOrder(
   await requireRequestedVenue(deps.pool, request);
 
   const isRetry = deps.orderQueue.has(request);
-  if (!(await deps.orderQueue.begin(request))) return { kind: 'overloaded' };
+  const applicant = { reducesRisk: request.reduceOnly === true, mayBeLate: submission.isLate };
+  const cause = await takeTurn(deps, request, applicant);
+  if (cause !== undefined) return { kind: 'overloaded', cause };
   // The time that the order has waited for its turn must not shorten its deadlines.
   const databaseTimeMs = Date.parse(submission.databaseTime) + performance.now() - foundMs;
   const command: AcceptOrderCommand = {

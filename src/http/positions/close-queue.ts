@@ -2,13 +2,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { listStopVenues, readVenueLoads } from '../../db/closes/admission';
 import type { Pool } from '../../db/pool';
 import { inTransaction } from '../../db/transaction';
-import { judgeAdmission, scheduleRetry } from '../../domain/closes/admission';
+import { judgeAdmission } from '../../domain/closes/admission';
 import type { CloseRequest } from '../../domain/closes/close';
+import { scheduleRetry } from '../../domain/retry-after';
 import { createLimiter, type Limiter } from '../../platform/limiter';
 import type { KeyLookups } from '../orders/key-lookups';
 import { ProblemError, RETRY_AFTER_SECONDS } from '../responses';
 
 const LOOK_PAUSE_MS = 100;
+/** Refused closes come back at twice the pace of admissions, so that no place stays empty. */
+const RETRIES_PER_ADMISSION = 2;
 
 export interface CloseQueueParts {
   readonly pool: Pool;
@@ -55,7 +58,7 @@ export class CloseQueue {
       isAtOwnLimit ||= turn === 'account full';
       await sleep(LOOK_PAUSE_MS);
     }
-    const perSecond = ((line.admitted - admittedBefore) * 1_000) / maxWaitMs;
+    const perSecond = (RETRIES_PER_ADMISSION * (line.admitted - admittedBefore) * 1_000) / maxWaitMs;
     const nowMs = performance.now();
     const { waitMs, bookedMs } = scheduleRetry(line.lastRetryAtMs - nowMs, perSecond, Math.random());
     // An account's own limit must not make others wait longer.

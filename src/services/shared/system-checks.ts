@@ -3,6 +3,7 @@ import type { positionsVerifyWorkflow } from '../../../workflows';
 import type { Config } from '../../config/config';
 import type { CheckBody } from '../../contracts/operator-views';
 import { listHeldRuns } from '../../db/orders/failing-runs';
+import { checkBackpressure } from '../../db/orders/late-orders';
 import { listStuckOrders } from '../../db/recovery/overdue-orders';
 import { checkTasks } from '../../db/task-failures';
 import { listVenues } from '../../db/venues/venues';
@@ -46,6 +47,7 @@ export async function checkSystem(
   const others = runChecks({
     'quote gate': () => checkQuotes(config),
     'fill-bridge': () => checkLag(config, logger),
+    'new orders': () => checkBackpressure(pool, config.API_MAX_ORDERS_WHILE_BEHIND),
     ...(config.FIX_ADAPTER_URLS.length === 0 ? {} : { 'FIX sessions': () => checkFixSessions(config) }),
     ...((config.VENUES ?? config.VENUE_HEALTH_URLS) === undefined
       ? {}

@@ -19,6 +19,7 @@ import { countLiveGroups } from '../../db/order-groups/groups';
 import { countUnprotectedGroups } from '../../db/order-groups/protection';
 import { countLateGroups } from '../../db/order-groups/wakes';
 import { countUnfinished } from '../../db/orders/failing-runs';
+import { checkBackpressure } from '../../db/orders/late-orders';
 import { countHoldersWithoutTerms } from '../../db/plans/without-terms';
 import { countStuckOrders } from '../../db/recovery/overdue-orders';
 import type { Pool } from '../../db/pool';
@@ -68,6 +69,7 @@ export function startBacklogSampling(
     marginSample(pool, metrics),
     termsSample(pool, metrics),
     nightSample(pool, metrics, config),
+    backpressureSample(pool, metrics, config),
   ];
   const shared = shareSamples(mainPool, samples, config.SAMPLE_INTERVAL_MS, logger);
   // The age of a snapshot is kept in memory.
@@ -245,5 +247,16 @@ function nightSample(pool: Pool, { nightWaitingSeconds }: Metrics, config: Confi
       nightWaitingSeconds.set(since === null ? 0 : Math.max(0, Date.now() - Date.parse(since)) / 1_000);
     },
     gauges: [nightWaitingSeconds],
+  };
+}
+
+function backpressureSample(pool: Pool, { backpressure }: Metrics, config: Config): SharedSample {
+  return {
+    name: 'backpressure',
+    take: async () => {
+      const { isGood } = await checkBackpressure(pool, config.API_MAX_ORDERS_WHILE_BEHIND);
+      backpressure.set(isGood ? 0 : 1);
+    },
+    gauges: [backpressure],
   };
 }

@@ -1,7 +1,8 @@
 import type { Kafka } from 'kafkajs';
 import { recordHeartbeat } from '../../db/executions/booking-heartbeats';
 import type { Pool } from '../../db/pool';
-import { isTopicBehind, LOOKS_UNTIL_BEHIND, withoutStuckOrders, type TopicLook } from '../../domain/backlog';
+import { unreadForMs, withoutStuckOrders, type TopicLook } from '../../domain/backlog';
+import { MAX_DELAY_MS } from '../../domain/backpressure';
 import { MAIN_VENUE } from '../../domain/venue';
 import type { FeedConsumer } from '../../fill-bridge/feed-consumer';
 import { keepAdmin } from '../../kafka/connections';
@@ -9,6 +10,10 @@ import { readConsumerLag } from '../../kafka/consumer-lag';
 import type { ExecutionFeed } from '../../kafka/topics';
 import type { Lifecycle } from '../../platform/lifecycle';
 import { startTask, type TaskParts } from './start-task';
+import { TASKS } from './task-list';
+
+const { pauseMs: PAUSE_MS } = TASKS.booking_heartbeats;
+const KEPT_LOOKS = MAX_DELAY_MS / PAUSE_MS + 1;
 
 interface HeartbeatParts extends TaskParts {
   readonly pool: Pool;
@@ -20,7 +25,7 @@ interface ReadFeed extends ExecutionFeed {
   readonly consumer: FeedConsumer;
 }
 
-/** Starts to record, for each venue, that Kafka and Temporal answer and its topics are being read. */
+/** Starts to record up to when each venue's reports are booked. Nothing is recorded while Kafka or Temporal doesn't answer. */
 export function startBookingHeartbeats(
   lifecycle: Lifecycle,
   parts: HeartbeatParts,
@@ -38,11 +43,12 @@ export function startBookingHeartbeats(
       for (const feed of own) {
         const lags = await kafka.use((admin) => readConsumerLag(admin, feed.topic, feed.groupId));
         const partitions = withoutStuckOrders(lags, feed.consumer.listBypasses());
-        feed.looks = [...feed.looks, { atMs: performance.now(), partitions }].slice(-LOOKS_UNTIL_BEHIND);
+        feed.looks = [...feed.looks, { atMs: performance.now(), partitions }].slice(-KEPT_LOOKS);
         await feed.consumer.check();
       }
       await parts.checkTemporal();
-      if (!own.some(({ looks }) => isTopicBehind(looks))) await recordHeartbeat(parts.pool, venue);
+      const unreadMs = Math.max(...own.map(({ looks }) => unreadForMs(looks, PAUSE_MS)));
+      await recordHeartbeat(parts.pool, venue, unreadMs);
     });
   }
 }

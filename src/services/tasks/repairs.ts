@@ -1,3 +1,4 @@
+import { areWorkersLate } from '../../db/executions/booking-heartbeats';
 import type { Pool } from '../../db/pool';
 import type { Lifecycle } from '../../platform/lifecycle';
 import { createFailureLog, type FailureLog } from '../../recovery/failure-log';
@@ -21,7 +22,7 @@ const CALM_AFTER_MS = 15_000;
 export interface Load {
   /** True if a task of this process's worker has timed out lately. */
   readonly hasTimedOut: () => boolean;
-  /** The same, or else asks Temporal whether tasks wait. */
+  /** The same, or else asks PostgreSQL and Temporal whether tasks wait. */
   readonly isBehind: () => Promise<boolean>;
 }
 
@@ -41,7 +42,9 @@ export function startRepairs(
     dataConverter: temporal.dataConverter,
   };
   const hasTimedOut = (): boolean => taskSlots.hasTimedOut(CALM_AFTER_MS);
-  const isBehind = async (): Promise<boolean> => hasTimedOut() || isQueueLong(parts);
+  // Temporal's statistics leave out the workers' sticky queues, where an execution waits for its first ten seconds.
+  const isBehind = async (): Promise<boolean> =>
+    hasTimedOut() || (await areWorkersLate(pool)) || isQueueLong(parts);
   const longStops = watchLongStops(
     parts,
     (runs) => replayRuns(code, runs, config.WORKFLOW_SANDBOX),

@@ -1,4 +1,5 @@
 import type { Work } from '../../db/due-work';
+import { NOTICED_AFTER_MS } from '../../db/executions/waiting-executions';
 
 /** `worker` stands for order-worker, and for order-api unless ORDER_API_WORKER is off. */
 export type TaskProcess = 'worker' | 'order-api' | 'order-worker' | 'fill-bridge';
@@ -46,6 +47,13 @@ export const TASKS = {
     pauseMs: 500,
     awaits: ['cancels', 'earlyCancels'],
     alert: 'page',
+  },
+  cancelled_orders: {
+    process: 'worker',
+    work: 'end the workflows of cancelled orders',
+    pauseMs: 200,
+    awaits: ['cancelledOrders'],
+    alert: 'ticket',
   },
 
   group_wakes: {
@@ -185,13 +193,13 @@ export const TASKS = {
   waiting_executions: {
     process: 'fill-bridge',
     work: 'record the executions that wait in workflows',
-    pauseMs: 2_000,
+    pauseMs: NOTICED_AFTER_MS,
     maxPauseMs: 8_000,
     alert: 'ticket',
   },
   booking_heartbeats: {
     process: 'fill-bridge',
-    work: 'confirm that reports are being booked',
+    work: 'record up to when reports are booked',
     pauseMs: 1_000,
     maxPauseMs: 2_000,
     alert: 'ticket',
@@ -259,6 +267,7 @@ export const SAMPLES = {
     'terms',
     'snapshots',
     'night',
+    'backpressure',
     'lost_data',
     'foreign_consumers',
     'foreign_workers',

@@ -1,0 +1,172 @@
+import { checkBackpressure } from '../../src/db/orders/late-orders';
+import { SharedReads } from '../../src/http/orders/shared-reads';
+import { api, BRACKET, OCO, setup as openAccount, TWAP } from '../order-groups/played-venues';
+import { anOrder, type HttpClient } from '../support/http-api';
+import { anAcceptedOrder } from '../support/orders';
+import { waitFor } from '../support/wait-for';
+
+const LIMIT = 6;
+const SHARE = LIMIT / 2;
+const ORDER = { symbol: 'ACME', type: 'limit', limitPrice: '100', timeInForce: 'gtc' };
+
+beforeEach(async () => {
+  Object.assign(api.deps, { reads: new SharedReads(api.deps.pool, LIMIT) });
+  await api.pool.query(`
+    delete from booking_heartbeats; delete from waiting_executions; update orders set accepted_at = now() - interval '1 day'`);
+});
+
+function setHeartbeat(secondsAgo: number, venue = 'main'): Promise<unknown> {
+  return api.pool.query(
+    `insert into booking_heartbeats values ($1, now() - $2::integer * interval '1 s')
+     on conflict (venue) do update set beat_at = excluded.beat_at`,
+    [venue, secondsAgo],
+  );
+}
+
+function letExecutionWait({ accountId }: HttpClient, secondsAgo: number): Promise<unknown> {
+  return api.pool.query(
+    `insert into waiting_executions (source, event_type, execution_id, content_hash, account_id, client_order_id, execution, noticed_at)
+     values ('TEST', 'FILL', $1, '', $1, 'o', '{}', now() - $2::integer * interval '1 s')`,
+    [accountId, secondsAgo],
+  );
+}
+
+/** Sends orders one after the other, and returns how many were accepted. */
+async function countAccepted(client: HttpClient, count: number): Promise<number> {
+  const statuses: number[] = [];
+  while (statuses.length < count) statuses.push((await client.submit(anOrder(ORDER))).status);
+  expect(statuses.filter((status) => status !== 201 && status !== 503)).toEqual([]);
+  return statuses.filter((status) => status === 201).length;
+}
+
+/** Stores one open order each for as many accounts as the limit allows. */
+async function fillBacklog(count = LIMIT): Promise<void> {
+  for (let order = 0; order < count; order += 1) await anAcceptedOrder(api.pool, { symbol: 'ACME' });
+}
+
+const state = async (): Promise<string> => (await checkBackpressure(api.pool, LIMIT)).detail;
+
+describe('while fills are booked late', () => {
+  test('a bounded number of orders is accepted, and further ones are not started', async () => {
+    await setHeartbeat(10);
+    await fillBacklog(LIMIT - 1);
+    const client = await api.client();
+    expect(await state()).toBe('accepted: fills are booked late, so at most 6 may wait');
+    expect(await countAccepted(client, 1)).toBe(1);
+    const { length: starts } = api.workflows.starts;
+    const refused = await client.submit(anOrder(ORDER));
+    expect(refused).toMatchObject({
+      status: 503,
+      headers: { 'retry-after': '1' },
+      json: { code: 'OVERLOADED' },
+    });
+    expect(refused.json['detail']).toContain('fills are booked late');
+    expect(api.workflows.starts).toHaveLength(starts);
+    expect(await checkBackpressure(api.pool, LIMIT)).toEqual({
+      isGood: false,
+      detail: 'refused: fills are booked late',
+    });
+  });
+
+  test('orders that come at once keep to the bound', async () => {
+    await setHeartbeat(10);
+    const clients = await Promise.all(Array.from({ length: 5 }, () => api.client()));
+    let release = (): void => undefined;
+    const isReleased = new Promise<void>((resolve) => (release = resolve));
+    const onStart = jest.spyOn(api.workflows, 'onStart').mockImplementation(async (command) => {
+      await isReleased;
+      return api.workflows.acceptHere(command);
+    });
+    const sent = clients.flatMap((client) => [1, 2, 3, 4].map(() => client.submit(anOrder(ORDER))));
+    let answered = 0;
+    for (const answer of sent) void answer.then(() => (answered += 1));
+    await waitFor('the refusals', () => answered >= sent.length - LIMIT).finally(release);
+    const statuses = (await Promise.all(sent)).map(({ status }) => status);
+    onStart.mockRestore();
+    expect(statuses.filter((status) => status === 201)).toHaveLength(LIMIT);
+  });
+
+  test('an order is accepted again for each one that ends', async () => {
+    await setHeartbeat(10);
+    await fillBacklog();
+    await api.pool.query(`update orders set status = 'CANCELLED' where id = (select max(id) from orders)`);
+    expect(await countAccepted(await api.client(), 2)).toBe(1);
+  });
+
+  test('retries, cancels, exits and what only reduces go on, and groups that open do not', async () => {
+    const { client, submit, post, hold } = await openAccount();
+    await hold(1_000);
+    const known = anOrder(ORDER);
+    const first = await client.submit(known);
+    await setHeartbeat(10);
+    await fillBacklog();
+    const reducing = anOrder({
+      symbol: 'ACME',
+      side: 'sell',
+      type: 'market',
+      timeInForce: 'day',
+      limitPrice: undefined,
+      reduceOnly: true,
+    });
+    const slices = { ...TWAP, groupId: 'r', side: 'sell', twap: { ...TWAP.twap, reduceOnly: true } };
+    expect({
+      order: (await client.submit(anOrder(ORDER))).status,
+      bracket: (await submit(BRACKET)).status,
+      twap: (await submit(TWAP)).status,
+      retry: (await client.submit(known)).body === first.body,
+      cancel: (await post(`/v1/orders/${known.clientOrderId}/cancel`)).status,
+      exits: (await submit({ ...OCO, groupId: 'exits' })).status,
+      reducing: (await client.submit(reducing)).status,
+      reducingTwap: (await submit(slices)).status,
+      close: (await post('/v1/positions/ACME/close', { closeId: 'c', quantity: '1' })).status,
+    }).toEqual({
+      ...{ order: 503, bracket: 503, twap: 503, retry: true, cancel: 202 },
+      ...{ exits: 201, reducing: 201, reducingTwap: 201, close: 201 },
+    });
+  });
+
+  test('one account gets half of the orders, and stops no other with more', async () => {
+    const [flood, other] = [await api.client(), await api.client()];
+    expect(await countAccepted(flood, 2 * LIMIT)).toBe(2 * LIMIT);
+    await setHeartbeat(10);
+    expect(await state()).toBe(`refused for ${flood.accountId}: fills are booked late`);
+    expect([await countAccepted(flood, 1), await countAccepted(other, LIMIT)]).toEqual([0, SHARE]);
+  });
+
+  test('only for one account, the others go on', async () => {
+    const [locked, other] = [await api.client(), await api.client()];
+    await letExecutionWait(locked, 10);
+    expect([await countAccepted(locked, LIMIT), await countAccepted(other, 2 * LIMIT)]).toEqual([
+      SHARE,
+      2 * LIMIT,
+    ]);
+    expect(await state()).toBe(`refused for ${locked.accountId}: fills are booked late`);
+  });
+});
+
+describe('many open orders stop nobody', () => {
+  test.each<[string, (client: HttpClient) => Promise<unknown>]>([
+    ['at a slow venue', () => setHeartbeat(-60)],
+    ['without any heartbeat', () => Promise.resolve()],
+    ['after the last fill-bridge was removed', () => setHeartbeat(301)],
+    ['just after another venue was retired', () => setHeartbeat(10, 'retired')],
+    ['beside a stuck execution', (client) => letExecutionWait(client, 31)],
+    ['beside an execution from before the clock was put back', (client) => letExecutionWait(client, -3_600)],
+  ])('%s', async (_, prepare) => {
+    const client = await api.client();
+    await prepare(client);
+    await fillBacklog();
+    expect(await countAccepted(client, LIMIT)).toBe(LIMIT);
+    expect((await checkBackpressure(api.pool, LIMIT)).isGood).toBe(true);
+  });
+
+  test.each([
+    ['before the delay began', `now() - interval '20 s'`],
+    ['before the clock was put back', `now() + interval '1 hour'`],
+  ])('if they were accepted %s', async (_, acceptedAt) => {
+    await fillBacklog();
+    await api.pool.query(`update orders set accepted_at = ${acceptedAt}`);
+    await setHeartbeat(10);
+    expect(await countAccepted(await api.client(), SHARE)).toBe(SHARE);
+  });
+});
