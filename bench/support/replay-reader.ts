@@ -47,6 +47,7 @@ async function startTekil(): Promise<Reader> {
       claimSources: () => Promise.reject(new Error('there is only one venue')),
       findAlreadyHandled: (executions) => findAlreadyHandled(pool, executions),
       acknowledge: never,
+      confirmCancels: never,
       deliver: never,
       recordDuplicate: (execution) => {
         duplicates.add(execution);

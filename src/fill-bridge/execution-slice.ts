@@ -5,6 +5,7 @@ import { splitIntoBatches } from '../domain/batches';
 import type { HashedExecution } from '../domain/content-hash';
 import { executionIdentityText, type Execution, type ExecutionBatch } from '../domain/execution';
 import { orderWorkflowId } from '../domain/order';
+import { confirmsPlainCancel } from '../domain/plain-cancels';
 import { MAIN_VENUE } from '../domain/venue';
 import type { Limiter } from '../platform/limiter';
 import type { Metrics } from '../platform/metrics';
@@ -29,9 +30,9 @@ export interface ExecutionPorts {
    * Applies acknowledgements of different orders without their workflows, and returns those that were applied. The others must
    * be delivered.
    */
-  readonly acknowledge: (
-    acknowledgements: readonly ConsumedExecution[],
-  ) => Promise<ReadonlySet<HashedExecution>>;
+  readonly acknowledge: BookReports;
+  /** The same for confirmations of cancels. */
+  readonly confirmCancels: BookReports;
   /** Signals the order's workflow. Resolves once Temporal has accepted the signal. */
   readonly deliver: (batch: ExecutionBatch) => Promise<'order' | 'late'>;
   readonly storeCheckAnswers: (answers: readonly CheckAnswer[]) => Promise<void>;
@@ -42,6 +43,8 @@ export interface ExecutionPorts {
   /** The server whose outage caused an error; undefined if a retry wouldn't help. */
   readonly unavailableServer: (error: unknown) => Server | undefined;
 }
+
+type BookReports = (reports: readonly ConsumedExecution[]) => Promise<ReadonlySet<HashedExecution>>;
 
 export type Server = 'postgresql' | 'temporal' | 'kafka' | 'decoder';
 
@@ -130,7 +133,7 @@ async function processExecutions(
   const { duplicates, fresh } = splitDuplicates(executions, alreadyHandled);
   dropDuplicates(slice, duplicates, ports, control.metrics);
   const deliveries = groupByOrder(fresh);
-  await deliverAll(slice, await acknowledgeOrders(slice, deliveries, ports, control), ports, control);
+  await deliverAll(slice, await bookPlainReports(slice, deliveries, ports, control), ports, control);
 }
 
 interface ParsedSlice {
@@ -214,31 +217,34 @@ function dropDuplicates(
 }
 
 /**
- * Applies the acknowledgements of orders about which the slice has nothing else to say. A signal for each would cost more than
- * everything else that happens to such an order.
+ * Books the acknowledgements and the confirmed cancels of orders about which the slice has nothing else to say. A signal for each
+ * would cost more than everything else that happens to such an order, and the fills of other orders would wait behind them.
  * @returns the deliveries that remain
  */
-async function acknowledgeOrders(
+async function bookPlainReports(
   { done, held }: Slice,
   deliveries: readonly OrderDelivery[],
   ports: ExecutionPorts,
   { metrics, mayContinue, heartbeat }: SliceControl,
 ): Promise<readonly OrderDelivery[]> {
-  const acknowledgements = deliveries.flatMap(({ key, signals: [first = [], ...others] }) => {
-    const [execution] = first;
-    const isAlone = execution?.execution.type === 'NEW' && first.length === 1 && others.length === 0;
-    return isAlone && !held.has(orderWorkflowId(key)) ? [execution] : [];
-  });
-  if (acknowledgements.length === 0 || !mayContinue()) return deliveries;
-  const applied = await ports.acknowledge(acknowledgements);
-  for (const consumed of acknowledgements) {
-    if (!applied.has(consumed)) continue;
-    done.add(consumed.offset);
-    metrics.executionsApplied.inc({ source: consumed.execution.source, type: 'NEW' });
+  const alone = deliveries.flatMap(({ key, signals: [first = [], ...others] }) =>
+    first.length === 1 && others.length === 0 && !held.has(orderWorkflowId(key)) ? first : [],
+  );
+  const kinds = [
+    [ports.acknowledge, alone.filter(({ execution }) => execution.type === 'NEW')],
+    [ports.confirmCancels, alone.filter(({ execution }) => confirmsPlainCancel(execution))],
+  ] as const;
+  for (const [book, reports] of kinds) {
+    if (reports.length === 0 || !mayContinue()) continue;
+    const applied = await book(reports);
+    for (const { offset, execution } of reports.filter((each) => applied.has(each))) {
+      done.add(offset);
+      metrics.executionsApplied.inc({ source: execution.source, type: execution.type });
+    }
+    if (applied.size > 0) metrics.fillBridgeMessages.inc({ verdict: 'applied' }, applied.size);
+    await heartbeat();
   }
-  if (applied.size > 0) metrics.fillBridgeMessages.inc({ verdict: 'applied' }, applied.size);
-  await heartbeat();
-  return deliveries.filter(({ signals: [first = []] }) => !first.some((each) => applied.has(each)));
+  return deliveries.filter(({ signals: [first = []] }) => !first.some(({ offset }) => done.has(offset)));
 }
 
 async function deliverAll(

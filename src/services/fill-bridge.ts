@@ -1,6 +1,7 @@
 import { loadConfig } from '../config/config';
 import { databaseFault } from '../db/errors';
 import { applyAcknowledgements } from '../db/executions/acknowledgements';
+import { applyCancelConfirmations } from '../db/executions/cancel-confirmations';
 import { findAlreadyHandled } from '../db/executions/dedup';
 import { quarantineMalformed } from '../db/executions/malformed-messages';
 import { takeMovements } from '../db/executions/movements';
@@ -10,6 +11,7 @@ import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import { readOffsetsOf } from '../db/recovery/read-offsets';
 import { claimSources } from '../db/venues/venue-sources';
+import type { HashedExecution } from '../domain/content-hash';
 import { KafkaUnavailableError } from '../kafka/producers';
 import { topicNames } from '../kafka/topics';
 import { createDeadLetterProducer, type DeadLetterProducer } from '../fill-bridge/dead-letter';
@@ -22,7 +24,7 @@ import { runProcess } from '../platform/lifecycle';
 import { createLogger, type Logger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
 import { connectClient } from '../temporal/connection';
-import { TemporalUnavailableError, type ExecutionDelivery } from '../temporal/interfaces';
+import { TemporalUnavailableError } from '../temporal/interfaces';
 import { awaitServers } from './shared/await-servers';
 import { findMark } from './shared/foreign-clients';
 import { awaitTopics, createKafkaClient, executionFeeds, movementFeeds } from './shared/kafka-settings';
@@ -32,7 +34,7 @@ import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startBookingHeartbeats } from './tasks/booking-heartbeats';
 import { startLagSampling } from './tasks/lag-sampling';
-import { watchDeliveries } from './tasks/waiting-executions';
+import { watchDeliveries, type WatchedDelivery } from './tasks/waiting-executions';
 
 /** A process that waits longer for Kafka opens its admin port meanwhile, so that probes find it alive and not ready. */
 const QUIET_START_MS = 30_000;
@@ -116,7 +118,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
 /** Connects the consumer to PostgreSQL, Temporal and the dead-letter topic. */
 export function connectExecutionPorts(
   pool: Pool,
-  delivery: ExecutionDelivery,
+  delivery: WatchedDelivery,
   deadLetters: DeadLetterProducer,
   duplicates: DuplicateLog,
   logger: Logger,
@@ -124,12 +126,9 @@ export function connectExecutionPorts(
   return {
     claimSources: (venue, sources) => claimSources(pool, venue, sources),
     findAlreadyHandled: (executions) => findAlreadyHandled(pool, executions),
-    acknowledge: (acknowledgements) =>
-      applyAcknowledgements(pool, acknowledgements).catch((error: unknown) => {
-        // One of them must not stop the others. Its own workflow shows why it fails.
-        if (databaseFault(error) === 'permanent') return new Set();
-        throw error;
-      }),
+    acknowledge: (reports) => applyAcknowledgements(pool, reports).catch(leaveToWorkflows),
+    confirmCancels: (reports) =>
+      applyCancelConfirmations(pool, delivery.withoutRecent(reports)).catch(leaveToWorkflows),
     deliver: (batch) => delivery.deliver(batch),
     storeCheckAnswers: (answers) =>
       storeCheckAnswers(pool, answers).catch((error: unknown) => {
@@ -150,6 +149,12 @@ export function connectExecutionPorts(
     publishDeadLetters: (letters) => deadLetters.publish(letters),
     unavailableServer,
   };
+}
+
+/** One report must not stop the others of its statement. Its own workflow shows why it fails. */
+function leaveToWorkflows(error: unknown): ReadonlySet<HashedExecution> {
+  if (databaseFault(error) === 'permanent') return new Set();
+  throw error;
 }
 
 export function connectMovementPorts(pool: Pool): MovementPorts {

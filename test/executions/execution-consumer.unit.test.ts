@@ -105,6 +105,7 @@ describe('the execution consumer', () => {
         claimSources: () => Promise.reject(new Error('there is only one venue')),
         findAlreadyHandled: () => Promise.resolve(new Set()),
         acknowledge: () => Promise.resolve(new Set()),
+        confirmCancels: () => Promise.resolve(new Set()),
         deliver: (batch) => deliver(batch),
         recordDuplicate: () => undefined,
         quarantine: () => Promise.resolve(),

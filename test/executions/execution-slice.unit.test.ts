@@ -115,6 +115,7 @@ describe('malformed messages that are too large for one request', () => {
     claimSources: () => Promise.reject(new Error('there is only one venue')),
     findAlreadyHandled: () => Promise.resolve(new Set()),
     acknowledge: () => Promise.resolve(new Set()),
+    confirmCancels: () => Promise.resolve(new Set()),
     deliver: () => Promise.resolve('order'),
     recordDuplicate: () => undefined,
     quarantine: () => Promise.resolve(),

@@ -8,6 +8,8 @@ import { aMessage, anAcknowledgement, anEvent } from '../support/execution-event
 
 const ACKNOWLEDGEMENT = anAcknowledgement({ executionId: 'N' });
 const FILL = anEvent({ executionId: 'F' });
+const UNCOUNTED_CANCEL = { ...ACKNOWLEDGEMENT, type: 'CANCELLED', executionId: 'C' } as const;
+const CANCEL = { ...UNCOUNTED_CANCEL, cumulativeQuantity: '0.00' };
 
 function setup(events: readonly ExecutionEvent[], change: Partial<ExecutionPorts> = {}) {
   const acknowledged: string[] = [];
@@ -33,6 +35,7 @@ function setup(events: readonly ExecutionEvent[], change: Partial<ExecutionPorts
       acknowledged.push(...executions.map(({ execution }) => execution.executionId));
       return Promise.resolve(new Set(executions));
     },
+    confirmCancels: (executions) => ports.acknowledge(executions),
     deliver: ({ executions }) => {
       delivered.push(...executions.map(({ executionId }) => executionId));
       return Promise.resolve('order');
@@ -61,6 +64,9 @@ function setup(events: readonly ExecutionEvent[], change: Partial<ExecutionPorts
 describe('the executions of an order in a slice', () => {
   test.each([
     ['skip the workflow if there is only an acknowledgement', [ACKNOWLEDGEMENT], ['N'], []],
+    ['skip it if there is only a cancel without fills', [CANCEL], ['C'], []],
+    ['go to it if the cancel has no total', [UNCOUNTED_CANCEL], [], ['C']],
+    ['all go to it if the cancel follows a fill', [FILL, CANCEL], [], ['F', 'C']],
     ['go to the workflow if there is only a fill', [FILL], [], ['F']],
     ['all go to the workflow if a fill follows the acknowledgement', [ACKNOWLEDGEMENT, FILL], [], ['N', 'F']],
   ])('%s', async (_, events, acknowledged, delivered) => {

@@ -11,6 +11,7 @@ import type { ExecutionPorts } from '../../src/fill-bridge/execution-slice';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics, type Metrics } from '../../src/platform/metrics';
 import { connectExecutionPorts } from '../../src/services/fill-bridge';
+import type { WatchedDelivery } from '../../src/services/tasks/waiting-executions';
 import { TemporalUnavailableError, type ExecutionDelivery } from '../../src/temporal/interfaces';
 import { anEvent } from './execution-events';
 import { createTestTopics, type TestTopics } from './kafka-topics';
@@ -87,7 +88,11 @@ export async function startFillBridge(parts: FillBridgeParts): Promise<RunningFi
     timeoutMs: 5_000,
   });
   const duplicates = new DuplicateLog(pool, silentLogger());
-  const ports = connectExecutionPorts(pool, delivery, deadLetters, duplicates, silentLogger());
+  const watched: WatchedDelivery = {
+    deliver: (batch) => delivery.deliver(batch),
+    withoutRecent: (reports) => [...reports],
+  };
+  const ports = connectExecutionPorts(pool, watched, deadLetters, duplicates, silentLogger());
   const fatal: unknown[] = [];
   const consumer = new ExecutionConsumer(
     topics.kafka,

@@ -8,6 +8,12 @@ import { takeDueCloses } from '../../src/db/closes/closes';
 import { findDueWork } from '../../src/db/due-work';
 import { applyAcknowledgements } from '../../src/db/executions/acknowledgements';
 import { recordHeartbeat } from '../../src/db/executions/booking-heartbeats';
+import {
+  applyCancelConfirmations,
+  forgetCancelledOrders,
+  takeCancelledOrders,
+} from '../../src/db/executions/cancel-confirmations';
+import { findLateOrders } from '../../src/db/orders/late-orders';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';
 import { findCopiedMovements } from '../../src/db/executions/copies';
@@ -107,7 +113,9 @@ const READ_WHOLE = / on (venues|venue_sources|venue_checks|booking_heartbeats)(_
 const SWEPT: Readonly<Record<string, RegExp>> = {
   'count-unfinished-repairs': / on order_repairs(_unfinished_idx)?$/,
   'find-copied-movements': /^Index Only Scan on movements$/,
+  'find-late-orders': / on waiting_executions\w*$/,
   'find-publication-state': /^Index Scan on order_events$| on recoveries$/,
+  'find-venue-reports': / on cancelled_orders(_pkey)?$/,
   'find-unknown-accounts': / on lost_actions$/,
   'find-unsettled-close': /^Index Only Scan on position_closes$| on position_closes_unsettled$/,
   'list-aftermath-changes': /^Index Scan on close_out_watches$/,
@@ -119,6 +127,7 @@ const SWEPT: Readonly<Record<string, RegExp>> = {
   'number-money-entries': /^Index Only Scan on money_entries$| on money_entries_unnumbered$/,
   'read-protected-positions': / on (open_brackets|position_adjustments_splits|adjustments)$/,
   'record-heartbeat': / on waiting_executions$/,
+  'take-cancelled-orders': / on (cancelled_orders|waiting_executions)\w*$/,
   'take-due-close-outs': / on (margin_levels_\w+|close_out_claims(_pkey)?)$/,
   'wake-by-funds': / on (order_groups_live|group_wakes)$/,
   'wake-by-positions':
@@ -178,6 +187,8 @@ describe('no statement of a hot path scans a table:', () => {
     await countUnfinished(pool);
     await recordHeartbeat(pool, 'main');
     await takeDueCloses(pool, 1);
+    await takeCancelledOrders(pool, 1);
+    await forgetCancelledOrders(pool, [{ orderId: '1', accountId: 'a', clientOrderId: 'o', attempt: 1 }]);
   };
 
   const runChecks = async (): Promise<void> => {
@@ -208,6 +219,10 @@ describe('no statement of a hot path scans a table:', () => {
     const acknowledgement = hashExecution(anExecutionOf(order, 'NEW'));
     await applyAcknowledgements(pool, [acknowledgement]);
     await findAlreadyHandled(pool, [acknowledgement]);
+    await applyCancelConfirmations(pool, [
+      hashExecution(anExecutionOf(order, 'CANCELLED', { cumulativeQuantity: '0' })),
+    ]);
+    await findLateOrders(pool, 1);
     await pool.query('update orders set commission = $1', [
       { perUnit: '1', percent: '0', minimum: '0', multiplier: '1', currency: 'USD', decimals: 2 },
     ]);

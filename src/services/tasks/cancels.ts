@@ -25,6 +25,7 @@ import type { Metrics } from '../../platform/metrics';
 import type { OrderWorkflows } from '../../temporal/interfaces';
 import { openPool } from '../shared/process-resources';
 import { createBatchPublisher, RETRY_MARGIN_MS, type BatchPublisher } from './batch-publisher';
+import { endCancelledOrders } from './cancelled-orders';
 import { startTask } from './start-task';
 
 /** While the books are behind, overdue cancels only wait. Each look at thousands of them would take time from the books. */
@@ -71,6 +72,9 @@ export function startCancelPublisher(lifecycle: Lifecycle, parts: CancelPublishe
         await repeatEarlyCancels(pool);
         await handToWorkflows(pool, workflows);
       });
+      startTask(lifecycle, parts, 'cancelled_orders', (stopping) =>
+        endCancelledOrders(pool, workflows, stopping),
+      );
     },
   };
 }
