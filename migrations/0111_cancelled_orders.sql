@@ -9,6 +9,8 @@ create table cancelled_orders (
   constraint cancelled_orders_pkey primary key (order_id)
 );
 
+create index cancelled_orders_tell_idx on cancelled_orders (tell_at);
+
 comment on table cancelled_orders is 'Orders whose cancel was booked without their workflow, which still has to end';
 comment on column cancelled_orders.tell_at is 'When the workflow is told, or told again';
 

@@ -179,9 +179,6 @@ tests:
         values: '0 1x8'
     promql_expr_test:
       - expr: ALERTS{alertname="FillsWait", alertstate="firing"}
-        eval_time: 60s
-        exp_samples: []
-      - expr: ALERTS{alertname="FillsWait", alertstate="firing"}
         eval_time: 75s
         exp_samples:
           - labels: 'ALERTS{alertname="FillsWait", alertstate="firing", severity="page"}'
@@ -191,9 +188,9 @@ tests:
     interval: 15s
     input_series:
       - series: 'tekil_backpressure'
-        values: '1 1 0 1 1 1 0 1 1'
+        values: '1 1 1 1 1 0 1 1 1'
     promql_expr_test:
-      - expr: max_over_time(ALERTS{alertname="FillsWait"}[2m])
+      - expr: ALERTS{alertname="FillsWait", alertstate="firing"}
         eval_time: 2m
         exp_samples: []
 

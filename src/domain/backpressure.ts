@@ -2,19 +2,22 @@
 
 /** Booking is late from this delay on. Closes allow twice as much, so new risk stops first. */
 export const LATE_AFTER_MS = 2_500;
-/** fill-bridge reports no longer delay. An execution that has waited in its workflow for longer is stuck, and left to the repairs. */
-export const MAX_DELAY_MS = 30_000;
+/** The longest delay that a running fill-bridge reports. It is below `MAX_BACKLOG_WAIT_MS`, after which a heartbeat counts no more. */
+export const MAX_DELAY_MS = 240_000;
+/** An execution is recorded when it has waited in its workflow for at least this time, and at most twice as long. */
+export const NOTICED_AFTER_MS = 1_000;
+/** One that waits for longer while others are booked is stuck, and left to the repairs. */
+export const STUCK_AFTER_MS = 30_000;
 
 /** Numbers of orders, by account. */
 export type OrderCounts = ReadonlyMap<string, number>;
 
-/** The open orders that were accepted since booking fell behind. */
 export interface LateOrders {
   /** The limit. Counts beyond it may be too low. */
   readonly maxOrders: number;
-  /** Those at a venue whose reports are booked late. */
-  readonly atVenues: OrderCounts;
-  /** Those of an account whose own executions wait in their workflows. */
+  /** The open orders that were accepted since their venue's reports are booked late. Undefined if no venue's are. */
+  readonly atVenues: OrderCounts | undefined;
+  /** The orders whose own executions are late. */
   readonly ofAccounts: OrderCounts;
 }
 
@@ -33,12 +36,10 @@ export function judgeBackpressure(
   unstored: OrderCounts = new Map(),
 ): Backpressure {
   const share = Math.ceil(maxOrders / 2);
-  const countIn = (counts: OrderCounts, accountId: string): number =>
-    Math.min(share, (counts.get(accountId) ?? 0) + (unstored.get(accountId) ?? 0));
-  const accountIds = [...new Set([...atVenues.keys(), ...ofAccounts.keys(), ...unstored.keys()])];
-  const total = accountIds.reduce((sum, accountId) => sum + countIn(atVenues, accountId), 0);
-  return {
-    refusesAll: total >= maxOrders,
-    accountIds: accountIds.filter((id) => Math.max(countIn(atVenues, id), countIn(ofAccounts, id)) >= share),
-  };
+  const waiting = new Map(atVenues);
+  for (const [id, count] of atVenues === undefined ? [] : unstored)
+    waiting.set(id, (waiting.get(id) ?? 0) + count);
+  const total = [...waiting.values()].reduce((sum, count) => sum + Math.min(count, share), 0);
+  const full = [...waiting, ...ofAccounts].flatMap(([id, count]) => (count >= share ? [id] : []));
+  return { refusesAll: total >= maxOrders, accountIds: [...new Set(full)] };
 }

@@ -1,16 +1,19 @@
 import {
   areReportsBooked,
-  areWorkersLate,
+  areWorkersBusy,
   recordHeartbeat,
 } from '../../src/db/executions/booking-heartbeats';
 import type { PoolClient } from '../../src/db/pool';
 import { MIN_LATE_ACCOUNTS } from '../../src/domain/backlog';
+import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 let database: TestDatabase;
 let connection: PoolClient;
 beforeAll(async () => {
   database = await createTestDatabase();
+  const order = await anAcceptedOrder(database.pool);
+  await applyTo(database.pool, order, anExecutionOf(order, 'FILL'));
   connection = await database.pool.connect();
 });
 afterAll(async () => {
@@ -54,12 +57,24 @@ function letWait(accounts: number, noticedSecondsAgo: number): Promise<unknown> 
 test.each([
   ['too few accounts wait', MIN_LATE_ACCOUNTS - 1, 6, 0],
   ['many accounts wait', MIN_LATE_ACCOUNTS, 6, 7],
-  ['their executions are stuck', MIN_LATE_ACCOUNTS, 31, 0],
+  ['they have waited for minutes', MIN_LATE_ACCOUNTS, 241, 0],
   ['the clock was put back', MIN_LATE_ACCOUNTS, -3_600, 0],
 ])('the delay of the workflows if %s', async (_, accounts, noticedSecondsAgo, delay) => {
   await letWait(accounts, noticedSecondsAgo);
   await recordHeartbeat(connection, 'silent');
-  expect([await delaySeconds('silent'), await areWorkersLate(connection)]).toEqual([delay, delay > 0]);
+  expect([await delaySeconds('silent'), await areWorkersBusy(connection)]).toEqual([delay, delay > 0]);
+});
+
+test.each([
+  ['count while nothing else is booked', 31, 51],
+  ['are stuck if other fills pass them', 1, 0],
+])('old executions %s', async (_, bookedSecondsAgo, delay) => {
+  await connection.query(`update fills set booked_at = now() - $1::integer * interval '1 s'`, [
+    bookedSecondsAgo,
+  ]);
+  await letWait(MIN_LATE_ACCOUNTS, 50);
+  await recordHeartbeat(connection, 'silent');
+  expect([await delaySeconds('silent'), await areWorkersBusy(connection)]).toEqual([delay, false]);
 });
 
 test('a few stuck accounts do not make the delay of the others longer', async () => {
@@ -71,11 +86,17 @@ test('a few stuck accounts do not make the delay of the others longer', async ()
 
 test.each([
   [3_000, 5],
-  [Infinity, 30],
+  [30_000, 32],
 ])('with reports that are unread for %d ms, the delay is %d s', async (unreadMs, delay) => {
   await letWait(MIN_LATE_ACCOUNTS, 1);
   await recordHeartbeat(connection, 'silent', unreadMs);
   expect(await delaySeconds('silent')).toBe(delay);
+});
+
+test('a running fill-bridge keeps a long delay from lapsing', async () => {
+  await connection.query(`update booking_heartbeats set beat_at = now() - interval '1 hour'`);
+  await recordHeartbeat(connection, 'silent', Infinity);
+  expect(await delaySeconds('silent')).toBe(240);
 });
 
 test('a fill-bridge that has just started does not set the heartbeat back', async () => {

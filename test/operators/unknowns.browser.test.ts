@@ -239,26 +239,6 @@ testWithBrowser.each([
   relays.get(server)!.turn('on');
 });
 
-testWithBrowser('the header says while new orders are refused because fills are late', async () => {
-  const { pool } = system.database;
-  const { open, page } = await desk();
-  const { accountId } = (await anAcceptedOrder(pool)).request;
-  await pool.query(`insert into booking_heartbeats values ('late', now() - interval '10 s')`);
-  for (let order = 0; order < 50; order += 1) await anAcceptedOrder(pool, { accountId });
-  await pool.query(`update orders set venue = 'late', routed_by = 'request' where account_id = $1`, [
-    accountId,
-  ]);
-  await open('/');
-  const light = page.locator('.dot.warn', { hasText: `New orders refused for ${accountId}` });
-  await light.waitFor();
-  await pool.query(
-    `update orders set venue = null, routed_by = null, status = 'CANCELLED' where account_id = $1`,
-    [accountId],
-  );
-  await pool.query(`delete from booking_heartbeats where venue = 'late'`);
-  await light.waitFor({ state: 'detached' });
-});
-
 testWithBrowser('a Temporal that is frozen is named once', async () => {
   const { page, open, see } = await desk();
   relays.get('TEMPORAL_ADDRESS')!.turn('silent');
@@ -298,4 +278,25 @@ testWithBrowser('a console that is down is named, too', async () => {
   await served.stop();
   await see(/^The console does not answer\. No update for/);
   expect(await page.getByLabel('API key').count()).toBe(0);
+});
+
+/** It comes last, because its orders change the pages. */
+testWithBrowser('the header says while new orders are refused because fills are late', async () => {
+  const { pool } = system.database;
+  const { open, page } = await desk();
+  const { accountId } = (await anAcceptedOrder(pool)).request;
+  await pool.query(`insert into booking_heartbeats values ('late', now() - interval '10 s')`);
+  for (let order = 0; order < 50; order += 1) await anAcceptedOrder(pool, { accountId });
+  await pool.query(`update orders set venue = 'late', routed_by = 'request' where account_id = $1`, [
+    accountId,
+  ]);
+  await open('/');
+  const light = page.locator('.dot.warn', { hasText: `New orders refused for ${accountId}` });
+  await light.waitFor();
+  await pool.query(
+    `update orders set venue = null, routed_by = null, status = 'CANCELLED' where account_id = $1`,
+    [accountId],
+  );
+  await pool.query(`delete from booking_heartbeats where venue = 'late'`);
+  await light.waitFor({ state: 'detached' });
 });

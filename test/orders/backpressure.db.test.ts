@@ -1,4 +1,5 @@
 import { checkBackpressure } from '../../src/db/orders/late-orders';
+import { OrderQueue } from '../../src/http/orders/order-queue';
 import { SharedReads } from '../../src/http/orders/shared-reads';
 import { api, BRACKET, OCO, setup as openAccount, TWAP } from '../order-groups/played-venues';
 import { anOrder, type HttpClient } from '../support/http-api';
@@ -10,7 +11,8 @@ const SHARE = LIMIT / 2;
 const ORDER = { symbol: 'ACME', type: 'limit', limitPrice: '100', timeInForce: 'gtc' };
 
 beforeEach(async () => {
-  Object.assign(api.deps, { reads: new SharedReads(api.deps.pool, LIMIT) });
+  const orderQueue = new OrderQueue({ maxOrders: 100, acceptWindowMs: 600_000, maxWaitMs: 25_000 });
+  Object.assign(api.deps, { orderQueue, reads: new SharedReads(api.deps.pool, LIMIT) });
   await api.pool.query(`
     delete from booking_heartbeats; delete from waiting_executions; update orders set accepted_at = now() - interval '1 day'`);
 });
@@ -23,11 +25,11 @@ function setHeartbeat(secondsAgo: number, venue = 'main'): Promise<unknown> {
   );
 }
 
-function letExecutionWait({ accountId }: HttpClient, secondsAgo: number): Promise<unknown> {
+function letExecutionsWait({ accountId }: HttpClient, orders: number, secondsAgo: number): Promise<unknown> {
   return api.pool.query(
     `insert into waiting_executions (source, event_type, execution_id, content_hash, account_id, client_order_id, execution, noticed_at)
-     values ('TEST', 'FILL', $1, '', $1, 'o', '{}', now() - $2::integer * interval '1 s')`,
-    [accountId, secondsAgo],
+     select 'TEST', 'FILL', $1 || n, '', $1, n, '{}', now() - $3::integer * interval '1 s' from generate_series(1, $2::integer) n`,
+    [accountId, orders, secondsAgo],
   );
 }
 
@@ -86,6 +88,51 @@ describe('while fills are booked late', () => {
     expect(statuses.filter((status) => status === 201)).toHaveLength(LIMIT);
   });
 
+  test('a retry is answered although its own order has just taken the last place', async () => {
+    await setHeartbeat(10);
+    await fillBacklog(LIMIT - 1);
+    const [client, order] = [await api.client(), anOrder(ORDER)];
+    const { reads, orderQueue } = api.deps;
+    const key = { accountId: client.accountId, clientOrderId: order.clientOrderId };
+    const unstored = await reads.findSubmission(key, api.deps.keyLookups);
+    const first = await client.submit(order);
+    // The retry's lookup has come just before the acceptance.
+    await orderQueue.begin(key);
+    jest.spyOn(reads, 'findSubmission').mockImplementationOnce(() => {
+      orderQueue.end(key);
+      return Promise.resolve(unstored);
+    });
+    expect(await client.submit(order)).toMatchObject({ status: 201, body: first.body });
+  });
+
+  test.each([
+    ['decided', 201, '38'],
+    ['in doubt', 202, '1'],
+  ])(
+    'beside an order of its batch that is %s, a refused one gets its wait',
+    async (_, status, retryAfter) => {
+      await setHeartbeat(10);
+      await fillBacklog(LIMIT - 1);
+      const { answerDeadlineMs, orderQueue } = api.deps;
+      const next = jest.spyOn(orderQueue.retries, 'next').mockReturnValue(38_000);
+      const onStart = jest.spyOn(api.workflows, 'onStart');
+      if (status === 202) {
+        Object.assign(api.deps, { answerDeadlineMs: 200 });
+        onStart.mockResolvedValue('elsewhere');
+      }
+      const [client, orders] = [await api.client(), [anOrder(ORDER), anOrder(ORDER)]];
+      const body = JSON.stringify({ orders });
+      const { json } = await client.call('POST', '/v1/orders/batch', {
+        headers: { 'content-type': 'application/json' },
+        body,
+      });
+      Object.assign(api.deps, { answerDeadlineMs });
+      for (const spy of [next, onStart]) spy.mockRestore();
+      const results = (json['results'] as { status: number }[]).toSorted((a, b) => a.status - b.status);
+      expect(results).toMatchObject([{ status }, { status: 503, headers: { 'Retry-After': retryAfter } }]);
+    },
+  );
+
   test('an order is accepted again for each one that ends', async () => {
     await setHeartbeat(10);
     await fillBacklog();
@@ -135,11 +182,8 @@ describe('while fills are booked late', () => {
 
   test('only for one account, the others go on', async () => {
     const [locked, other] = [await api.client(), await api.client()];
-    await letExecutionWait(locked, 10);
-    expect([await countAccepted(locked, LIMIT), await countAccepted(other, 2 * LIMIT)]).toEqual([
-      SHARE,
-      2 * LIMIT,
-    ]);
+    await letExecutionsWait(locked, SHARE, 100);
+    expect([await countAccepted(locked, 1), await countAccepted(other, 2 * LIMIT)]).toEqual([0, 2 * LIMIT]);
     expect(await state()).toBe(`refused for ${locked.accountId}: fills are booked late`);
   });
 });
@@ -150,8 +194,11 @@ describe('many open orders stop nobody', () => {
     ['without any heartbeat', () => Promise.resolve()],
     ['after the last fill-bridge was removed', () => setHeartbeat(301)],
     ['just after another venue was retired', () => setHeartbeat(10, 'retired')],
-    ['beside a stuck execution', (client) => letExecutionWait(client, 31)],
-    ['beside an execution from before the clock was put back', (client) => letExecutionWait(client, -3_600)],
+    ['beside a stuck execution', (client) => letExecutionsWait(client, 1, 10)],
+    [
+      'beside an execution from before the clock was put back',
+      (client) => letExecutionsWait(client, SHARE, -3_600),
+    ],
   ])('%s', async (_, prepare) => {
     const client = await api.client();
     await prepare(client);

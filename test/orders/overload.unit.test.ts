@@ -67,6 +67,14 @@ describe('a full queue of new orders', () => {
   });
 });
 
+test("an order that reduces risk does not wait for its account's opening orders, but a second one does", async () => {
+  const { answers, begin, end } = await setup();
+  for (const accountId of ['a', 'b', 'c', 'd']) await end(accountId);
+  for (const id of ['open-1', 'open-2', 'open-3']) await begin('acme', id);
+  for (const id of ['reduce-1', 'reduce-2']) await begin('acme', id, true);
+  expect(Object.keys(answers).slice(4)).toEqual(['open-1', 'open-2', 'reduce-1']);
+});
+
 describe('the time after which a refused order comes back', () => {
   const lastWaitMs = (times: RetryTimes, accountOf: (order: number) => string): number =>
     Array.from({ length: 80 }, (_, order) => times.next(accountOf(order))).at(-1)!;

@@ -33,7 +33,7 @@ describe('a retry of an order', () => {
         keyLookups: (_account, lookUp) => lookUp(),
         orderQueue: new OrderQueue({ maxOrders: 2, acceptWindowMs: 1, maxWaitMs: 1_000 }),
         ...DEADLINE_RULES,
-        reads: new SharedReads(database.pool, 100),
+        reads: new SharedReads(pool, 100),
         answerDeadlineMs: 25_000,
       },
       request,

@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { createPool } from '../../src/db/pool';
 import { createApp } from '../../src/http/app';
+import { SharedReads } from '../../src/http/orders/shared-reads';
 import { OrderQueue } from '../../src/http/orders/order-queue';
 import { serve } from '../../src/platform/http-server';
 import { silentLogger } from '../../src/platform/logger';
@@ -305,7 +306,7 @@ describe('submitting an order over HTTP', () => {
       },
       silentLogger(),
     );
-    const app = createApp({ ...api.deps, pool });
+    const app = createApp({ ...api.deps, pool, reads: new SharedReads(pool, 100) });
     const listening = await serve(createServer(app), { host: '127.0.0.1', port: 0 });
     try {
       const answer = await send(listening.port, 'POST', '/v1/orders', {

@@ -120,7 +120,7 @@ describe('the search', () => {
 
   test("shows a setting's meaning and default", () => {
     expect(search('DATABASE_CONNECT_TIMEOUT_MS')[0]?.text).toBe(
-      'Time limit for opening a connection. Default: 2000',
+      'Time limit for getting a connection, free or new; a login that the server has begun to answer goes on for up to five times as long. Default: 2000',
     );
   });
 

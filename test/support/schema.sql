@@ -135,6 +135,7 @@ create table cancelled_orders (
   tell_at timestamp with time zone not null default now(),
   constraint cancelled_orders_pkey PRIMARY KEY (order_id)
 );
+CREATE INDEX cancelled_orders_tell_idx ON public.cancelled_orders USING btree (tell_at);
 comment on table cancelled_orders is 'Orders whose cancel was booked without their workflow, which still has to end';
 comment on column cancelled_orders.tell_at is 'When the workflow is told, or told again';
 

@@ -115,7 +115,7 @@ const SWEPT: Readonly<Record<string, RegExp>> = {
   'find-copied-movements': /^Index Only Scan on movements$/,
   'find-late-orders': / on waiting_executions\w*$/,
   'find-publication-state': /^Index Scan on order_events$| on recoveries$/,
-  'find-venue-reports': / on cancelled_orders(_pkey)?$/,
+  'find-venue-reports': / on cancelled_orders\w*$/,
   'find-unknown-accounts': / on lost_actions$/,
   'find-unsettled-close': /^Index Only Scan on position_closes$| on position_closes_unsettled$/,
   'list-aftermath-changes': /^Index Scan on close_out_watches$/,

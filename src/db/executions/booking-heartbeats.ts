@@ -1,7 +1,6 @@
-import { MAX_BACKLOG_WAIT_MS, MIN_LATE_ACCOUNTS } from '../../domain/backlog';
-import { LATE_AFTER_MS, MAX_DELAY_MS } from '../../domain/backpressure';
+import { MAX_DELAY_MS } from '../../domain/backpressure';
+import { ARE_WORKERS_BUSY, WORKERS_LATE_SINCE } from '../orders/booking-delay';
 import { firstRow, type Queryable } from '../pool';
-import { IS_RECENTLY_NOTICED, WAITING_SINCE } from './waiting-executions';
 
 /**
  * The rows of `booking_heartbeats`. Each has the time up to which a venue's reports are booked, so its age is the delay of booking. It
@@ -17,19 +16,9 @@ export function areReportsBooked(venue: string): string {
   return `not exists (select from booking_heartbeats b where b.venue = ${venue} and b.beat_at < now() - ${CLOSES_ALLOW})`;
 }
 
-/** The venues whose reports are booked late, as SQL. A heartbeat that has stopped for good is of a retired venue or fill-bridge. */
-export const LATE_VENUES = `
-  select venue, beat_at as since from booking_heartbeats
-  where beat_at between now() - interval '${MAX_BACKLOG_WAIT_MS} ms' and now() - interval '${LATE_AFTER_MS} ms'`;
-
-/** Since when executions of many accounts wait in their workflows, as SQL. It has no row unless they do. */
-export const WORKERS_LATE_SINCE = `
-  select ${WAITING_SINCE} as since from waiting_executions where ${IS_RECENTLY_NOTICED}
-  group by account_id order by 1 offset ${MIN_LATE_ACCOUNTS - 1} limit 1`;
-
-/** Returns true if executions of many accounts have waited in their workflows for a second or more. */
-export async function areWorkersLate(queryable: Queryable): Promise<boolean> {
-  return (await firstRow(queryable, { text: WORKERS_LATE_SINCE })) !== undefined;
+/** Returns true if executions of many accounts have lately had to wait in their workflows. */
+export async function areWorkersBusy(queryable: Queryable): Promise<boolean> {
+  return (await firstRow(queryable, { text: `select where ${ARE_WORKERS_BUSY}` })) !== undefined;
 }
 
 /**

@@ -3,8 +3,8 @@ import type { OrderKey } from '../../domain/order';
 import type { VenueReports } from '../../domain/order-state';
 import { endsPlainly } from '../../domain/plain-cancels';
 import { withNamedParameters } from '../named-parameters';
+import { ARE_WORKERS_BUSY, LATE_VENUES } from '../orders/booking-delay';
 import { allRows, type Pool, type Queryable } from '../pool';
-import { LATE_VENUES, WORKERS_LATE_SINCE } from './booking-heartbeats';
 import { bookPlainReports, plainReportsSql } from './plain-reports';
 
 /** The confirmation of a cancel is booked without the order's workflow. `cancelled_orders` lists the workflows that still have to end. */
@@ -87,9 +87,9 @@ export function takeCancelledOrders(queryable: Queryable, limit: number): Promis
         update cancelled_orders set tell_at = now() + ${TELL_AGAIN_AFTER}
         where order_id = any (array(
           select order_id from cancelled_orders
-          where not exists (${LATE_VENUES}) and not exists (${WORKERS_LATE_SINCE})
+          where not exists (${LATE_VENUES}) and not ${ARE_WORKERS_BUSY}
             and (tell_at <= now() or tell_at > clock_timestamp() + ${TELL_AGAIN_AFTER})
-          order by order_id limit $1::integer for update skip locked))
+          order by tell_at limit $1::integer for update skip locked))
         returning order_id
       )
       select o.id::text as "orderId", o.account_id as "accountId", o.client_order_id as "clientOrderId", o.cancel_attempt as "attempt"

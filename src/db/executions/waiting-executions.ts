@@ -1,7 +1,7 @@
-import { MAX_DELAY_MS } from '../../domain/backpressure';
 import { hashExecution, type HashedExecution } from '../../domain/content-hash';
 import type { Execution } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
+import { IS_NOTICED } from '../orders/booking-delay';
 import { allRows, type Queryable } from '../pool';
 import { findAlreadyHandled } from './dedup';
 
@@ -11,13 +11,6 @@ import { findAlreadyHandled } from './dedup';
 export const WAITING_PER_BATCH = 1_000;
 /** Further rows are compared when those before them are gone, or their order is looked at. */
 const MAX_COMPARED_BATCHES = 20;
-
-/** An execution is recorded when it has waited for at least this time, and at most twice as long. */
-export const NOTICED_AFTER_MS = 1_000;
-/** True for a row that counts for the delay of booking, as SQL. One from the future was recorded before the clock was put back. */
-export const IS_RECENTLY_NOTICED = `noticed_at between now() - interval '${MAX_DELAY_MS} ms' and now()`;
-/** Since when the oldest of a group of rows waits, as SQL. */
-export const WAITING_SINCE = `min(noticed_at) - interval '${NOTICED_AFTER_MS} ms'`;
 
 interface WaitingExecution extends HashedExecution {
   readonly id: string;
@@ -64,7 +57,7 @@ export async function forgetHandledExecutions(queryable: Queryable): Promise<voi
 
 /** The same for the oldest rows that count for the delay of booking. Returns true if some of those may be left. */
 export async function forgetRecentlyHandled(queryable: Queryable): Promise<boolean> {
-  const listed = await listWaiting(queryable, IS_RECENTLY_NOTICED, []);
+  const listed = await listWaiting(queryable, IS_NOTICED, []);
   return (await withoutHandled(queryable, listed)).length > 0 || listed.length === WAITING_PER_BATCH;
 }
 

@@ -1,4 +1,4 @@
-import { judgeBackpressure } from '../../domain/backpressure';
+import { judgeBackpressure, type LateOrders } from '../../domain/backpressure';
 import { ProblemError, RETRY_AFTER_SECONDS } from '../responses';
 import type { OrderQueue, QueueKey } from './order-queue';
 import type { SharedReads } from './shared-reads';
@@ -16,37 +16,51 @@ const CAUSES = {
   groups: 'earlier order groups are late',
 } as const;
 
-export type OverloadCause = keyof typeof CAUSES;
+/** Why a request got no turn, and when it should come back. */
+export interface Overload {
+  readonly cause: keyof typeof CAUSES;
+  readonly retryAfterMs: number;
+}
 
 interface Applicant {
   /** It isn't refused for late fills, and gets the next free turn. */
   readonly reducesRisk: boolean;
+  /** True if the queue had this key before its lookup. That attempt may have been accepted since. */
+  readonly wasInQueue: boolean;
   /** False if booking is known to be in time, which saves a statement. */
   readonly mayBeLate: boolean;
 }
 
-/** Waits for a turn in the queue of new orders, which the caller has to end. Returns a cause instead if there is none. */
+/** Waits for a turn in the queue of new orders, which the caller has to end. Returns an overload instead if there is none. */
 export async function takeTurn(
   { reads, orderQueue }: AdmissionDeps,
   key: QueueKey,
-  { reducesRisk, mayBeLate }: Applicant,
-): Promise<OverloadCause | undefined> {
-  const late = mayBeLate && !reducesRisk ? await reads.findLateOrders() : undefined;
+  { reducesRisk, wasInQueue, mayBeLate }: Applicant,
+): Promise<Overload | undefined> {
+  const late = mayBeLate && !reducesRisk && !wasInQueue ? await reads.findLateOrders() : undefined;
   // Nothing is awaited from here to `begin`, so the next request counts this one.
-  if (late !== undefined && !orderQueue.has(key)) {
-    const { refusesAll, accountIds } = judgeBackpressure(late, orderQueue.countByAccount());
-    if (refusesAll || accountIds.includes(key.accountId)) return 'late';
-  }
-  return (await orderQueue.begin(key, reducesRisk)) ? undefined : 'busy';
+  if (isHeldBack(orderQueue, key, late))
+    return { cause: 'late', retryAfterMs: orderQueue.retries.next(key.accountId) };
+  // A retry whose order has left the queue only needs its turn to fetch the answer.
+  const goesFirst = reducesRisk || (wasInQueue && !orderQueue.has(key));
+  if (await orderQueue.begin(key, goesFirst)) return undefined;
+  return { cause: 'busy', retryAfterMs: goesFirst ? 0 : orderQueue.retries.next(key.accountId) };
 }
 
-export function overloaded(
-  { orderQueue }: Pick<AdmissionDeps, 'orderQueue'>,
-  accountId: string,
-  cause: OverloadCause,
-): ProblemError {
-  const seconds = Math.max(RETRY_AFTER_SECONDS, Math.ceil(orderQueue.retries.next(accountId) / 1_000));
-  return new ProblemError('OVERLOADED', `${CAUSES[cause]}; nothing was done; send the same request again`, {
-    headers: { 'Retry-After': String(seconds) },
-  });
+function isHeldBack(orderQueue: OrderQueue, key: QueueKey, late: LateOrders | undefined): boolean {
+  if (late === undefined || orderQueue.has(key)) return false;
+  const { refusesAll, accountIds } = judgeBackpressure(late, orderQueue.countByAccount());
+  return refusesAll || accountIds.includes(key.accountId);
+}
+
+/** Another process may be working on an earlier request with the same key, so the answer speaks only of this one. */
+export function overloaded({ cause, retryAfterMs }: Overload): ProblemError {
+  const seconds = Math.max(RETRY_AFTER_SECONDS, Math.ceil(retryAfterMs / 1_000));
+  return new ProblemError(
+    'OVERLOADED',
+    `${CAUSES[cause]}; nothing was done for this request; send the same one again`,
+    {
+      headers: { 'Retry-After': String(seconds) },
+    },
+  );
 }

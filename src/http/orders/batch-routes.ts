@@ -5,7 +5,7 @@ import { accountOf, holderOf } from '../authentication';
 import type { AppDeps } from '../dependencies';
 import { operation } from '../operation';
 import { parseValue } from '../parse-request';
-import { ProblemError, send, type JsonResponse } from '../responses';
+import { ProblemError, RETRY_AFTER_SECONDS, send, type JsonResponse } from '../responses';
 import { answerOrder, requestOf } from './order-answers';
 import { EXAMPLE_REQUEST, SUBMIT_ANSWERS } from './order-routes';
 
@@ -39,7 +39,9 @@ export const BATCH_OPERATIONS = {
       const answers = answerOrders(deps, orders, response).map((answer) =>
         answer.catch((error: unknown) => answerError(error, request, response)),
       );
-      const results = (await Promise.all(answers)).map(resultText).join(',');
+      const results = withPromptRetries(await Promise.all(answers))
+        .map(resultText)
+        .join(',');
       send(response, { status: 200, contentType: 'application/json', body: `{"results":[${results}]}` });
     },
   }),
@@ -70,6 +72,19 @@ function answerOrders(
     }
     return answerOrder(deps, { accountId, ...parseValue(orderRequestBody, order) }, submittingRequest);
   });
+}
+
+/** A client waits for the longest `Retry-After` of a batch. An order whose outcome is unknown must not wait for one that was refused. */
+function withPromptRetries(answers: readonly JsonResponse[]): readonly JsonResponse[] {
+  const isOverloaded = ({ status, body }: JsonResponse): boolean =>
+    status === 503 && (JSON.parse(body) as { readonly code: string }).code === 'OVERLOADED';
+  const isUndecided = (answer: JsonResponse): boolean =>
+    answer.status === 202 || (answer.status >= 500 && !isOverloaded(answer));
+  if (!answers.some(isUndecided)) return answers;
+  const prompt = { 'Retry-After': String(RETRY_AFTER_SECONDS) };
+  return answers.map((answer) =>
+    isOverloaded(answer) ? { ...answer, headers: { ...answer.headers, ...prompt } } : answer,
+  );
 }
 
 /** The body is inserted as it is, because a retry gets the first answer byte for byte. */

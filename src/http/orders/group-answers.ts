@@ -9,7 +9,7 @@ import { isGroupId, type GroupKey, type GroupRequest } from '../../domain/order-
 import { kindNameOf, kindOf } from '../../domain/order-groups/kinds';
 import type { OperatorDeps } from '../dependencies';
 import { ProblemError, type JsonResponse } from '../responses';
-import { overloaded, takeTurn, type OverloadCause } from './admission';
+import { overloaded, takeTurn, type Overload } from './admission';
 import { areBooksComplete, booksUnchecked } from './checked-books';
 import { requireRequestedVenue } from './submit-order';
 
@@ -25,9 +25,10 @@ export async function answerGroup(
   location?: string,
 ): Promise<JsonResponse> {
   const { groupId } = request;
+  const wasInQueue = deps.orderQueue.has(request);
   const outcome =
     (await deps.keyLookups(request.accountId, () => findGroupOutcome(deps.pool, request))) ??
-    (await submitNewGroup(deps, request, arrival));
+    (await submitNewGroup(deps, request, arrival, wasInQueue));
   switch (outcome.kind) {
     case 'answered':
       return {
@@ -55,6 +56,7 @@ async function submitNewGroup(
   deps: OperatorDeps,
   request: GroupRequest,
   arrival: Arrival,
+  wasInQueue: boolean,
 ): Promise<GroupOutcome> {
   const { pool, books, answerDeadlineMs } = deps;
   if (books.state === 'incomplete' || !(await areBooksComplete(pool, answerDeadlineMs)))
@@ -63,21 +65,26 @@ async function submitNewGroup(
   const accept = (): Promise<GroupOutcome> => acceptAndAnnounce(deps, request, arrival);
   // Exits for a position that is held are most needed when Tekil is behind.
   const onlyProtects = kindOf(request).hasExits && request.entry === undefined;
-  return onlyProtects ? accept() : admit(deps, request, accept);
+  return onlyProtects ? accept() : admit(deps, request, wasInQueue, accept);
 }
 
 /** Runs `work` in a turn of the queue of new orders, unless Tekil is behind. @throws {ProblemError} OVERLOADED */
-async function admit<T>(deps: OperatorDeps, request: GroupRequest, work: () => Promise<T>): Promise<T> {
+async function admit<T>(
+  deps: OperatorDeps,
+  request: GroupRequest,
+  wasInQueue: boolean,
+  work: () => Promise<T>,
+): Promise<T> {
   const endTimer = deps.metrics.orderAnswerSeconds.startTimer({ outcome: 'overloaded' });
-  const refuse = (cause: OverloadCause): never => {
+  const refuse = (overload: Overload): never => {
     endTimer();
-    throw overloaded(deps, request.accountId, cause);
+    throw overloaded(overload);
   };
-  const applicant = { reducesRisk: request.twap?.reduceOnly === true, mayBeLate: true };
-  const cause = await takeTurn(deps, request, applicant);
-  if (cause !== undefined) refuse(cause);
+  const applicant = { reducesRisk: request.twap?.reduceOnly === true, wasInQueue, mayBeLate: true };
+  const overload = await takeTurn(deps, request, applicant);
+  if (overload !== undefined) refuse(overload);
   try {
-    if (await deps.areGroupsBehind(request)) refuse('groups');
+    if (await deps.areGroupsBehind(request)) refuse({ cause: 'groups', retryAfterMs: 0 });
     return await work();
   } finally {
     deps.orderQueue.end(request);

@@ -46,7 +46,7 @@ export async function answerOrder(
   });
   if (outcome.kind !== 'pending' && outcome.kind !== 'overloaded') deps.orderQueue.end(order);
   recordDuration(countOutcome(deps, order, outcome));
-  return answerOf(deps, order, outcome);
+  return answerOf(order.clientOrderId, outcome);
 }
 
 /** Counts the outcome and returns its name for the metrics. */
@@ -65,11 +65,7 @@ function countOutcome({ metrics, duplicates }: OrderDeps, order: OrderKey, outco
   return accepted ? 'accepted' : 'refused';
 }
 
-function answerOf(
-  deps: OrderDeps,
-  { accountId, clientOrderId }: OrderKey,
-  outcome: SubmitOutcome,
-): JsonResponse {
+function answerOf(clientOrderId: string, outcome: SubmitOutcome): JsonResponse {
   const headers = { Location: `/v1/orders/${encodeURIComponent(clientOrderId)}` };
   switch (outcome.kind) {
     case 'answered':
@@ -96,7 +92,7 @@ function answerOf(
       };
     }
     case 'overloaded':
-      throw overloaded(deps, accountId, outcome.cause);
+      throw overloaded(outcome);
     case 'missing':
       throw ordersMissing();
   }

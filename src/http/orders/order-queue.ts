@@ -23,12 +23,13 @@ export interface OrderQueueRules {
 
 interface WaitingOrder {
   readonly key: QueueKey;
-  readonly reducesRisk: boolean;
+  readonly goesFirst: boolean;
   readonly settle: (mayStart: boolean) => void;
 }
 
 interface RunningOrder {
   readonly accountId: string;
+  readonly goesFirst: boolean;
   readonly timer: NodeJS.Timeout;
   /** Monotonic clock. */
   readonly startedAtMs: number;
@@ -58,17 +59,17 @@ export class OrderQueue {
   /**
    * Waits for the order's turn. Returns false if that takes too long, and at once if that can be foreseen. The order must not be
    * started then.
-   * @param reducesRisk lets it pass the other waiting orders
+   * @param goesFirst lets it pass the other waiting orders, as one that reduces risk does
    */
-  begin(key: QueueKey, reducesRisk = false): Promise<boolean> {
-    const isKept = reducesRisk || this.has(key);
+  begin(key: QueueKey, goesFirst = false): Promise<boolean> {
+    const isKept = goesFirst || this.has(key);
     return new Promise((resolve) => {
       const timer = setTimeout(() => {
         order.settle(false);
       }, this.#rules.maxWaitMs);
       const order: WaitingOrder = {
         key,
-        reducesRisk,
+        goesFirst,
         settle: (mayStart) => {
           clearTimeout(timer);
           this.#waiting.delete(order);
@@ -111,7 +112,7 @@ export class OrderQueue {
   #startNext(): void {
     clearTimeout(this.#later);
     for (let order = this.#next(); order !== undefined; order = this.#next()) {
-      if (!this.#running.has(idOf(order.key))) this.#start(order.key);
+      if (!this.#running.has(idOf(order.key))) this.#start(order);
       order.settle(true);
     }
     // Some accounts may only have to wait for their pause to end.
@@ -121,20 +122,20 @@ export class OrderQueue {
       }, RETRY_INTERVAL_MS);
   }
 
-  #start(key: QueueKey): void {
+  #start({ key, goesFirst }: WaitingOrder): void {
     const { accountId } = key;
     const timer = setTimeout(() => {
       this.end(key);
     }, this.#rules.acceptWindowMs).unref();
     const startedAtMs = performance.now();
-    this.#running.set(idOf(key), { accountId, timer, startedAtMs });
+    this.#running.set(idOf(key), { accountId, goesFirst, timer, startedAtMs });
     this.#pace.recordStart(accountId, startedAtMs);
     this.retries.recordStart();
     this.#lastStartMs = startedAtMs;
   }
 
   /**
-   * The oldest waiting order of the account that has the fewest in progress, but one that reduces risk before any other. A retry of a
+   * The oldest waiting order of the account that has the fewest in progress, but one that goes first before any other. A retry of a
    * running order needs no turn.
    */
   #next(): WaitingOrder | undefined {
@@ -145,12 +146,19 @@ export class OrderQueue {
     for (const order of this.#waiting) {
       if (this.#running.has(idOf(order.key))) return order;
       const count = counts.get(order.key.accountId) ?? 0;
-      const rank = order.reducesRisk ? count : limit + count;
-      if (count >= limit || rank >= best || this.#pace.mustPause(order.key.accountId)) continue;
+      const rank = order.goesFirst ? count : this.#rules.maxOrders + count;
+      const isInShare = count < limit && !this.#pace.mustPause(order.key.accountId);
+      if (rank >= best || !(isInShare || this.#hasExtraTurn(order))) continue;
       best = rank;
       next = order;
     }
     return next;
+  }
+
+  /** An order that goes first doesn't wait for its own account's other orders. One at a time, so that no flood can use this. */
+  #hasExtraTurn({ key, goesFirst }: WaitingOrder): boolean {
+    if (!goesFirst || this.#running.size >= this.#rules.maxOrders) return false;
+    return ![...this.#running.values()].some((order) => order.goesFirst && order.accountId === key.accountId);
   }
 
   /**

@@ -20,8 +20,7 @@ interface Lookup {
  * them, and a lookup that never runs leaves its client in doubt.
  */
 export class SharedReads {
-  /** Returns undefined if booking isn't late. */
-  readonly findLateOrders: () => Promise<LateOrders | undefined>;
+  readonly findLateOrders: () => Promise<LateOrders>;
   readonly #pool: Pool;
   /** The oldest first. */
   readonly #waiting = new Set<Lookup>();

@@ -17,7 +17,7 @@ import { differingFields, type RequestField } from '../../domain/request-fields'
 import { settleWithin } from '../../platform/deadline';
 import type { ClosedRun, OrderWorkflows } from '../../temporal/interfaces';
 import { invalidRequest } from '../parse-request';
-import { takeTurn, type AdmissionDeps, type OverloadCause } from './admission';
+import { takeTurn, type AdmissionDeps, type Overload } from './admission';
 import type { AnswerBoard } from './answer-board';
 import { areBooksComplete } from './checked-books';
 import type { KeyLookups } from './key-lookups';
@@ -57,7 +57,7 @@ export type SubmitOutcome =
   /** The answer isn't known yet. The client can safely send the same request again. */
   | { readonly kind: 'pending' }
   /** Tekil has too much work, so this order was not started. */
-  | { readonly kind: 'overloaded'; readonly cause: OverloadCause }
+  | ({ readonly kind: 'overloaded' } & Overload)
   /** The database has lost orders, and this may be one of them. */
   | { readonly kind: 'missing' };
 
@@ -74,6 +74,7 @@ export async function submitOrder(
   { sentBy, notAfterMs }: Arrival,
 ): Promise<SubmitOutcome> {
   const deadlineMs = performance.now() + deps.answerDeadlineMs;
+  const wasInQueue = deps.orderQueue.has(request);
   const submission = await deps.reads.findSubmission(request, deps.keyLookups);
   const foundMs = performance.now();
   const attempt = { request, requestHash: requestHash(request), requestId: randomUUID() };
@@ -84,9 +85,9 @@ export async function submitOrder(
   await requireRequestedVenue(deps.pool, request);
 
   const isRetry = deps.orderQueue.has(request);
-  const applicant = { reducesRisk: request.reduceOnly === true, mayBeLate: submission.isLate };
-  const cause = await takeTurn(deps, request, applicant);
-  if (cause !== undefined) return { kind: 'overloaded', cause };
+  const applicant = { reducesRisk: request.reduceOnly === true, wasInQueue, mayBeLate: submission.isLate };
+  const overload = await takeTurn(deps, request, applicant);
+  if (overload !== undefined) return { kind: 'overloaded', ...overload };
   // The time that the order has waited for its turn must not shorten its deadlines.
   const databaseTimeMs = Date.parse(submission.databaseTime) + performance.now() - foundMs;
   const command: AcceptOrderCommand = {

@@ -2,7 +2,6 @@ import type { Kafka } from 'kafkajs';
 import { recordHeartbeat } from '../../db/executions/booking-heartbeats';
 import type { Pool } from '../../db/pool';
 import { unreadForMs, withoutStuckOrders, type TopicLook } from '../../domain/backlog';
-import { MAX_DELAY_MS } from '../../domain/backpressure';
 import { MAIN_VENUE } from '../../domain/venue';
 import type { FeedConsumer } from '../../fill-bridge/feed-consumer';
 import { keepAdmin } from '../../kafka/connections';
@@ -13,7 +12,8 @@ import { startTask, type TaskParts } from './start-task';
 import { TASKS } from './task-list';
 
 const { pauseMs: PAUSE_MS } = TASKS.booking_heartbeats;
-const KEPT_LOOKS = MAX_DELAY_MS / PAUSE_MS + 1;
+/** With an older backlog, the heartbeat stands still until fill-bridge is this close again. */
+const KEPT_LOOKS = 30;
 
 interface HeartbeatParts extends TaskParts {
   readonly pool: Pool;

@@ -1,4 +1,4 @@
-import { areWorkersLate } from '../../db/executions/booking-heartbeats';
+import { areWorkersBusy } from '../../db/executions/booking-heartbeats';
 import type { Pool } from '../../db/pool';
 import type { Lifecycle } from '../../platform/lifecycle';
 import { createFailureLog, type FailureLog } from '../../recovery/failure-log';
@@ -44,7 +44,7 @@ export function startRepairs(
   const hasTimedOut = (): boolean => taskSlots.hasTimedOut(CALM_AFTER_MS);
   // Temporal's statistics leave out the workers' sticky queues, where an execution waits for its first ten seconds.
   const isBehind = async (): Promise<boolean> =>
-    hasTimedOut() || (await areWorkersLate(pool)) || isQueueLong(parts);
+    hasTimedOut() || (await areWorkersBusy(pool)) || isQueueLong(parts);
   const longStops = watchLongStops(
     parts,
     (runs) => replayRuns(code, runs, config.WORKFLOW_SANDBOX),

@@ -1,5 +1,5 @@
 import type { Work } from '../../db/due-work';
-import { NOTICED_AFTER_MS } from '../../db/executions/waiting-executions';
+import { NOTICED_AFTER_MS } from '../../domain/backpressure';
 
 /** `worker` stands for order-worker, and for order-api unless ORDER_API_WORKER is off. */
 export type TaskProcess = 'worker' | 'order-api' | 'order-worker' | 'fill-bridge';
