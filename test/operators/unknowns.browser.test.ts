@@ -273,14 +273,7 @@ testWithBrowser('a database that is down is named on every page, and nobody is s
   await see('Total realised P&L');
 });
 
-testWithBrowser('a console that is down is named, too', async () => {
-  const { page, see } = await desk();
-  await served.stop();
-  await see(/^The console does not answer\. No update for/);
-  expect(await page.getByLabel('API key').count()).toBe(0);
-});
-
-/** It comes last, because its orders change the pages. */
+/** It comes late, because its orders change the pages. */
 testWithBrowser('the header says while new orders are refused because fills are late', async () => {
   const { pool } = system.database;
   const { open, page } = await desk();
@@ -299,4 +292,11 @@ testWithBrowser('the header says while new orders are refused because fills are 
   );
   await pool.query(`delete from booking_heartbeats where venue = 'late'`);
   await light.waitFor({ state: 'detached' });
+});
+
+testWithBrowser('a console that is down is named, too', async () => {
+  const { page, see } = await desk();
+  await served.stop();
+  await see(/^The console does not answer\. No update for/);
+  expect(await page.getByLabel('API key').count()).toBe(0);
 });
