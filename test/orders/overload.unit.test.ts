@@ -81,7 +81,7 @@ describe('the time after which a refused order comes back', () => {
 
   test.each([
     [0, 10_000],
-    [100, 4_000],
+    [400, 4_000],
   ])('follows the pace of %i starts in five seconds', (starts, waitMs) => {
     const times = new RetryTimes();
     for (let start = 0; start < starts; start += 1) times.recordStart();

@@ -1,10 +1,12 @@
 import { MIN_RETRIES_PER_SECOND, scheduleRetry } from '../../domain/retry-after';
 
-/** The pace is that of the starts within this time. An overload is over when nothing was refused for as long. */
+/** The pace follows the starts within this time. An overload is over when nothing was refused for as long. */
 const WINDOW_MS = 5_000;
 const SECOND_MS = 1_000;
+/** Retries come on top of the fresh orders. At the full pace of the starts, they would keep Tekil overloaded until the last is back. */
+const STARTS_PER_RETRY = 4;
 
-/** Spreads the retries of refused orders at the pace at which orders start. So old retries thin out, and a fresh order has a chance. */
+/** Spreads the retries of refused orders over time. So old retries thin out, and a fresh order has a chance. */
 export class RetryTimes {
   /** Monotonic clock, the oldest first. */
   readonly #startedAtMs: number[] = [];
@@ -29,7 +31,8 @@ export class RetryTimes {
       this.#booked.clear();
       this.#countedSinceMs = nowMs;
     }
-    const perSecond = Math.max((this.#startedAtMs.length * SECOND_MS) / WINDOW_MS, MIN_RETRIES_PER_SECOND);
+    const startsPerSecond = (this.#startedAtMs.length * SECOND_MS) / WINDOW_MS;
+    const perSecond = Math.max(startsPerSecond / STARTS_PER_RETRY, MIN_RETRIES_PER_SECOND);
     const { waitMs, bookedMs } = scheduleRetry(this.#lastRetryAtMs - nowMs, perSecond, Math.random());
     const count = this.#booked.get(accountId) ?? 0;
     if (2 * count < perSecond) {
