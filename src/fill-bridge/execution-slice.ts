@@ -133,7 +133,7 @@ async function processExecutions(
   const { duplicates, fresh } = splitDuplicates(executions, alreadyHandled);
   dropDuplicates(slice, duplicates, ports, control.metrics);
   const deliveries = groupByOrder(fresh);
-  await deliverAll(slice, await bookPlainReports(slice, deliveries, ports, control), ports, control);
+  await deliverAll(slice, await bookWithoutWorkflows(slice, deliveries, ports, control), ports, control);
 }
 
 interface ParsedSlice {
@@ -221,7 +221,7 @@ function dropDuplicates(
  * would cost more than everything else that happens to such an order, and the fills of other orders would wait behind them.
  * @returns the deliveries that remain
  */
-async function bookPlainReports(
+async function bookWithoutWorkflows(
   { done, held }: Slice,
   deliveries: readonly OrderDelivery[],
   ports: ExecutionPorts,

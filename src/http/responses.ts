@@ -85,6 +85,11 @@ export function sendJson(
 /** The value of `Retry-After` in answers that ask the client to send the request again. */
 export const RETRY_AFTER_SECONDS = 1;
 
+/** The header that asks a client to wait this long, in whole seconds and for at least `RETRY_AFTER_SECONDS`. */
+export function retryAfterHeader(waitMs: number): Readonly<Record<string, string>> {
+  return { 'Retry-After': String(Math.max(RETRY_AFTER_SECONDS, Math.ceil(waitMs / 1_000))) };
+}
+
 export interface ProblemOptions extends ErrorOptions {
   /** Further members of the problem document. */
   readonly facts?: Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
 import { judgeBackpressure, type LateOrders } from '../../domain/backpressure';
-import { ProblemError, RETRY_AFTER_SECONDS } from '../responses';
+import { ProblemError, retryAfterHeader } from '../responses';
 import type { OrderQueue, QueueKey } from './order-queue';
 import type { SharedReads } from './shared-reads';
 
@@ -55,12 +55,6 @@ function isHeldBack(orderQueue: OrderQueue, key: QueueKey, late: LateOrders | un
 
 /** Another process may be working on an earlier request with the same key, so the answer speaks only of this one. */
 export function overloaded({ cause, retryAfterMs }: Overload): ProblemError {
-  const seconds = Math.max(RETRY_AFTER_SECONDS, Math.ceil(retryAfterMs / 1_000));
-  return new ProblemError(
-    'OVERLOADED',
-    `${CAUSES[cause]}; nothing was done for this request; send the same one again`,
-    {
-      headers: { 'Retry-After': String(seconds) },
-    },
-  );
+  const detail = `${CAUSES[cause]}; nothing was done for this request; send the same one again`;
+  return new ProblemError('OVERLOADED', detail, { headers: retryAfterHeader(retryAfterMs) });
 }

@@ -5,7 +5,7 @@ import { accountOf, holderOf } from '../authentication';
 import type { AppDeps } from '../dependencies';
 import { operation } from '../operation';
 import { parseValue } from '../parse-request';
-import { ProblemError, RETRY_AFTER_SECONDS, send, type JsonResponse } from '../responses';
+import { ProblemError, retryAfterHeader, send, type JsonResponse } from '../responses';
 import { answerOrder, requestOf } from './order-answers';
 import { EXAMPLE_REQUEST, SUBMIT_ANSWERS } from './order-routes';
 
@@ -81,7 +81,7 @@ function withPromptRetries(answers: readonly JsonResponse[]): readonly JsonRespo
   const isUndecided = (answer: JsonResponse): boolean =>
     answer.status === 202 || (answer.status >= 500 && !isOverloaded(answer));
   if (!answers.some(isUndecided)) return answers;
-  const prompt = { 'Retry-After': String(RETRY_AFTER_SECONDS) };
+  const prompt = retryAfterHeader(0);
   return answers.map((answer) =>
     isOverloaded(answer) ? { ...answer, headers: { ...answer.headers, ...prompt } } : answer,
   );

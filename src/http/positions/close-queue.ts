@@ -7,7 +7,7 @@ import type { CloseRequest } from '../../domain/closes/close';
 import { scheduleRetry } from '../../domain/retry-after';
 import { createLimiter, type Limiter } from '../../platform/limiter';
 import type { KeyLookups } from '../orders/key-lookups';
-import { ProblemError, RETRY_AFTER_SECONDS } from '../responses';
+import { ProblemError, retryAfterHeader } from '../responses';
 
 const LOOK_PAUSE_MS = 100;
 /** Refused closes come back at twice the pace of admissions, so that no place stays empty. */
@@ -109,8 +109,7 @@ export class CloseQueue {
 }
 
 function refusal(cause: string, waitMs = 0): ProblemError {
-  const seconds = Math.max(RETRY_AFTER_SECONDS, Math.ceil(waitMs / 1_000));
   return new ProblemError('OVERLOADED', `${cause}, so the stop stays; send the same request again`, {
-    headers: { 'Retry-After': String(seconds) },
+    headers: retryAfterHeader(waitMs),
   });
 }
