@@ -48,10 +48,12 @@ export const CLOSE_OUT_REASONS = {
   unprotected: 'the venue has not finished the order that closes the position, which has no stop meanwhile',
 } as const;
 
-/** The reasons that the checks of open orders give and clear. Metrics count both as `fills_missing`. */
+/** The reasons that the checks of open orders give and clear. Metrics count them as `fills_missing`. */
 export const CHECK_REASONS = {
   differs: 'the venue states a fill or an end of the order that is not booked',
+  surplus: 'more is booked than the venue states as filled',
   unknown: 'the venue does not know the open order',
+  replaced: 'the venue calls the replaced order cancelled, but may mean its predecessor',
 } as const;
 
 const SURPRISE = 'arrived when the order was';

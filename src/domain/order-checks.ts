@@ -7,14 +7,17 @@ import type { ReportedStatus } from './execution';
 export interface StatedOrder {
   /** Undefined if it proves nothing. */
   readonly status: ReportedStatus | 'UNKNOWN' | undefined;
-  /** The filled total, as decimal text. */
+  /** The filled total, as decimal text. It is 0 if the answer has none. */
   readonly total: string;
+  readonly hasTotal?: boolean;
 }
 
 /** An answer that the books don't show. It is stored. */
 export interface Difference {
   readonly stated: StatedOrder;
   readonly sinceMs: number;
+  /** True if more is booked than the venue states. */
+  readonly isSurplus?: boolean;
   readonly requestedAtMs?: number;
   /** True once nothing further follows from it. */
   readonly isConcluded?: boolean;
@@ -35,13 +38,14 @@ export interface CheckedOrder {
   /** True if a cancel or a replacement may have crossed the check. Some venues replace an order by cancelling it. */
   readonly isCrossed: boolean;
   readonly isReplacing: boolean;
+  readonly wasReplaced: boolean;
   /** True if the check was outside the trading hours, when venues may not know a resting order. */
   readonly wasMarketClosed: boolean;
 }
 
 export interface Verdict {
   readonly difference: Difference | null;
-  /** True if the venue works the order, and has filled no more than is booked. */
+  /** True if the venue works the order, and has filled exactly what is booked. */
   readonly isConfirmed?: boolean;
   readonly needsRequest?: boolean;
   /** True if the difference has just been concluded. Its reason counts even if an operator has seen the same one before. */
@@ -61,8 +65,8 @@ export const WAITS = {
   reports: 0.5,
   /** For the answer to the status request, and its booking. */
   request: 2.5,
-  /** Between two checks that the venue answers with "unknown order". */
-  unknown: 2,
+  /** Between two checks that the venue answers with "unknown order", or with the same lower total. */
+  secondLook: 2,
   /** For a replacement that holds up the status request. */
   replacement: 6,
 } as const;
@@ -70,25 +74,42 @@ export const WAITS = {
 export function judgeCheck(order: CheckedOrder, turn: CheckTurn): Verdict {
   const stated = reliablePart(order);
   if (confirms(stated, order)) return { difference: null, isConfirmed: true };
-  const difference = differenceOf(stated, order, turn.nowMs);
-  if (difference === null) return { difference };
-  if (difference.isConcluded === true)
-    return { difference, isConfirmed: stated.status === 'LIVE' && difference.reason === undefined };
-  return lacksReports(difference.stated, order)
-    ? pursueReports(difference, order, turn)
-    : pursueUnknown(difference, order, turn);
+  const difference = differenceOf(stated, order, turn.nowMs) ?? surplusOf(stated, order, turn.nowMs);
+  if (difference === null || isOver(difference, order)) return { difference };
+  if (lacksReports(difference.stated, order)) return pursueReports(difference, order, turn);
+  // One answer may be older than the last fill, or just wrong.
+  if (order.askedAtMs < difference.sinceMs + WAITS.secondLook * turn.intervalMs) return { difference };
+  return isSurplus(difference) ? pursueSurplus(difference, order, turn) : pursueUnknown(difference, order);
+}
+
+/** An open order's difference ends with a person. */
+function isOver({ isConcluded, reason }: Difference, { isOpen }: CheckedOrder): boolean {
+  return isConcluded === true && (reason !== undefined || !isOpen);
 }
 
 /** A lower total doesn't take back an earlier one, unless a booked bust or correction explains it. */
-function confirms({ status, total }: StatedOrder, { filled, everFilled, difference }: CheckedOrder): boolean {
+function confirms(stated: StatedOrder, { filled, everFilled, difference }: CheckedOrder): boolean {
+  const { status, total, hasTotal } = stated;
   const earlier = difference?.stated.total ?? '0';
-  return status === 'LIVE' && decimal(total).lte(filled) && decimal(earlier).lte(everFilled);
+  const isEqual =
+    hasTotal === true ? decimal(total).eq(filled) : decimal(total).lte(filled) && !isSurplus(difference);
+  return status === 'LIVE' && isEqual && decimal(earlier).lte(everFilled);
 }
 
-function reliablePart({ answer, isCrossed, wasMarketClosed }: CheckedOrder): StatedOrder {
-  const { status, total } = answer;
+function isSurplus(difference: Difference | null): boolean {
+  return difference?.isSurplus === true;
+}
+
+function reliablePart(order: CheckedOrder): StatedOrder {
+  const { answer, isCrossed, wasMarketClosed } = order;
+  const status = mayMeanPredecessor(order) ? 'UNKNOWN' : answer.status;
   const isVoid = status !== 'LIVE' && (isCrossed || (status === 'UNKNOWN' && wasMarketClosed));
-  return { status: isVoid ? undefined : status, total };
+  return { ...answer, status: isVoid ? undefined : status };
+}
+
+/** Some venues replace an order by cancelling it. The answer may be about that half, however long ago it was cancelled. */
+function mayMeanPredecessor({ answer, isOpen, wasReplaced }: CheckedOrder): boolean {
+  return answer.status === 'CANCELLED' && isOpen && wasReplaced;
 }
 
 /** True if the venue has stated a trade or an end that isn't booked. */
@@ -109,14 +130,38 @@ function differs(stated: StatedOrder, order: CheckedOrder): boolean {
 
 /** A difference lasts until the books show it, whatever the venue forgets. Once it is concluded, news gets a request of its own. */
 function differenceOf(stated: StatedOrder, order: CheckedOrder, nowMs: number): Difference | null {
-  const { difference: known } = order;
-  if (known === null || !differs(known.stated, order))
-    return differs(stated, order) ? { stated, sinceMs: nowMs } : null;
+  const known = lastingDifference(stated, order);
+  if (known === null) return differs(stated, order) ? { stated, sinceMs: nowMs } : null;
   const isPursued = known.isConcluded !== true && lacksReports(known.stated, order);
   const merged = mergeStated(known.stated, stated);
   const isNews = merged.status !== known.stated.status || merged.total !== known.stated.total;
   if (isPursued || !isNews || !differs(stated, order)) return known;
   return { stated: merged, sinceMs: nowMs, reason: known.reason };
+}
+
+/** A live order is known to the venue, so that answer ends "unknown order". */
+function lastingDifference(stated: StatedOrder, order: CheckedOrder): Difference | null {
+  const { difference: known } = order;
+  if (known === null || isSurplus(known)) return null;
+  const lasts = stated.status === 'LIVE' ? lacksReports(known.stated, order) : differs(known.stated, order);
+  return lasts ? known : null;
+}
+
+function statesLiveTotal({ status, hasTotal }: StatedOrder): boolean {
+  return status === 'LIVE' && hasTotal === true;
+}
+
+/** The wait begins anew while the order goes on filling, because each answer may then be older than the last fill. */
+function surplusOf(stated: StatedOrder, order: CheckedOrder, nowMs: number): Difference | null {
+  const known = isSurplus(order.difference) ? order.difference : null;
+  const latest = statesLiveTotal(stated) ? stated : known?.stated;
+  if (latest === undefined || decimal(latest.total).gte(order.filled)) return null;
+  if (known !== null && isSameSurplus(known, latest, order)) return known;
+  return order.isOpen ? { stated: latest, sinceMs: nowMs, isSurplus: true } : null;
+}
+
+function isSameSurplus(known: Difference, { total }: StatedOrder, { isOpen }: CheckedOrder): boolean {
+  return known.requestedAtMs !== undefined || (isOpen && known.stated.total === total);
 }
 
 function mergeStated(earlier: StatedOrder, later: StatedOrder): StatedOrder {
@@ -132,31 +177,41 @@ function rankOf(status: StatedOrder['status']): number {
 }
 
 function pursueReports(difference: Difference, order: CheckedOrder, turn: CheckTurn): Verdict {
-  const { stated, sinceMs, requestedAtMs } = difference;
+  const { sinceMs, requestedAtMs } = difference;
   const { nowMs, intervalMs, mayRequest } = turn;
-  const isOver = (wait: keyof typeof WAITS, fromMs: number): boolean =>
+  const hasWaited = (wait: keyof typeof WAITS, fromMs: number): boolean =>
     nowMs >= fromMs + WAITS[wait] * intervalMs;
-  // The answer to a status request would settle an open replacement.
-  if (requestedAtMs === undefined && !order.isReplacing) {
-    if (!mayRequest || !isOver('reports', sinceMs)) return { difference };
+  // The answer to a status request would settle an open replacement, or end an order whose successor is live.
+  if (requestedAtMs === undefined && !order.isReplacing && !mayMeanPredecessor(order)) {
+    if (!mayRequest || !hasWaited('reports', sinceMs)) return { difference };
     return { difference: { ...difference, requestedAtMs: nowMs }, needsRequest: true };
   }
   const isOverdue =
-    requestedAtMs === undefined ? isOver('replacement', sinceMs) : isOver('request', requestedAtMs);
+    requestedAtMs === undefined ? hasWaited('replacement', sinceMs) : hasWaited('request', requestedAtMs);
   if (!isOverdue) return { difference };
-  const isUnexplained = differs(stated, { ...order, filled: order.everFilled });
-  const reason = isUnexplained ? CHECK_REASONS.differs : undefined;
   const isConcluded = requestedAtMs !== undefined;
-  return { difference: { ...difference, isConcluded, reason }, isNews: isConcluded };
+  return {
+    difference: { ...difference, isConcluded, reason: reasonOf(difference, order) },
+    isNews: isConcluded,
+  };
+}
+
+function pursueSurplus(difference: Difference, order: CheckedOrder, turn: CheckTurn): Verdict {
+  const isRepeated = difference.requestedAtMs !== undefined || statesLiveTotal(order.answer);
+  return isRepeated ? pursueReports(difference, order, turn) : { difference };
+}
+
+/** An ended order isn't checked again, so its last answer may just be older than a bust or correction. */
+function reasonOf(difference: Difference, { isOpen, everFilled }: CheckedOrder): string | undefined {
+  if (isSurplus(difference)) return CHECK_REASONS.surplus;
+  return isOpen || decimal(difference.stated.total).gt(everFilled) ? CHECK_REASONS.differs : undefined;
 }
 
 /** A status request would only get the same answer, and an adapter may end the order for it. */
-function pursueUnknown(difference: Difference, order: CheckedOrder, { intervalMs }: CheckTurn): Verdict {
-  const isRepeated =
-    reliablePart(order).status === 'UNKNOWN' &&
-    order.askedAtMs >= difference.sinceMs + WAITS.unknown * intervalMs;
-  if (!isRepeated) return { difference };
-  return { difference: { ...difference, isConcluded: true, reason: CHECK_REASONS.unknown } };
+function pursueUnknown(difference: Difference, order: CheckedOrder): Verdict {
+  if (reliablePart(order).status !== 'UNKNOWN') return { difference };
+  const reason = mayMeanPredecessor(order) ? CHECK_REASONS.replaced : CHECK_REASONS.unknown;
+  return { difference: { ...difference, isConcluded: true, reason } };
 }
 
 /** Exits and the entries of brackets get all turns but one in this many. */

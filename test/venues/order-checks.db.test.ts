@@ -186,9 +186,9 @@ test.each<[string, object]>([
 });
 
 test.each(['40', '30'])(
-  'a total that the bust of a fill of %s may explain is asked about once, and calls nobody',
+  'a total that the bust of a fill of %s may explain is asked about once, and is never confirmed',
   async (quantity) => {
-    const { book, answer, outcome } = await setup();
+    const { book, answer, outcome, confirmedAt } = await setup();
     await book('FILL', { quantity, executionId: `busted-${quantity}` });
     const named = { refExecutionId: `busted-${quantity}` };
     if (quantity !== '40') await book('CORRECT', { ...named, quantity: '40', price: '1' });
@@ -197,7 +197,67 @@ test.each(['40', '30'])(
       await answer('LIVE', '40');
       await pass(3);
     }
+    expect([await confirmedAt(), ...(await outcome())]).toEqual([null, 1, CHECK_REASONS.differs]);
+    await answer('LIVE', '0');
     expect(await outcome()).toEqual([1]);
+  },
+);
+
+test('a lost bust gets one request after a minute, and then attention until it is booked', async () => {
+  const { book, answer, outcome, confirmedAt } = await setup();
+  await book('FILL', { quantity: '40', executionId: 'lost bust' });
+  for (const requests of [0, 0, 1]) {
+    await answer('LIVE', '0');
+    expect(await outcome()).toEqual([requests]);
+    await pass(1.1);
+  }
+  await book('FILL', { quantity: '10' });
+  await answer('LIVE', '10');
+  await pass(2);
+  await answer('LIVE', '0', { cumulativeQuantity: undefined });
+  expect([await confirmedAt(), ...(await outcome())]).toEqual([null, 1, CHECK_REASONS.surplus]);
+  expect(await countAttention(service)).toEqual(new Map([['fills_missing', 1]]));
+  await book('BUST', { refExecutionId: 'lost bust' });
+  await pass(1);
+  await answer('LIVE', '10');
+  expect([await confirmedAt(), ...(await outcome())]).toEqual([expect.any(String), 1]);
+});
+
+test('an order that fills faster than the venue answers causes no request', async () => {
+  const { book, answer, outcome, confirmedAt } = await setup();
+  for (let total = 0; total < 6; total += 1) {
+    await book('FILL', { quantity: '1' });
+    await answer('LIVE', String(total));
+    await pass(1.1);
+  }
+  expect([await confirmedAt(), ...(await outcome())]).toEqual([null, 0]);
+});
+
+test('an answer without a total is no lower total', async () => {
+  const { book, answer, confirmedAt } = await setup();
+  await book('FILL', { quantity: '40' });
+  await answer('LIVE', '0', { cumulativeQuantity: undefined });
+  expect(await confirmedAt()).not.toBeNull();
+});
+
+test.each([
+  ['0', CHECK_REASONS.replaced],
+  ['40', CHECK_REASONS.differs],
+])(
+  'a replaced order that is called cancelled with %s gets no request, but attention',
+  async (total, reason) => {
+    const { key, replace, book, answer, outcome } = await setup();
+    await replace('REPLACED');
+    for (let round = 0; round < 8; round += 1) {
+      await pass(1.1);
+      await answer('CANCELLED', total);
+    }
+    expect(await outcome()).toEqual([0, reason]);
+    expect(await findOrder(service, key)).toMatchObject({ status: 'NEW' });
+    if (total !== '0') await book('FILL', { quantity: total });
+    await pass(1);
+    await answer('LIVE', total);
+    expect(await outcome()).toEqual([0]);
   },
 );
 
@@ -258,7 +318,6 @@ test('an end across a cancel is ignored', async () => {
 test.each([
   ['is ignored while a replacement has no answer', 'UNANSWERED', 1, 0],
   ['is ignored if a replacement was confirmed after the check', 'REPLACED', 0, 0],
-  ['counts if a replacement was confirmed before the check', 'REPLACED', 1, 1],
   ['counts if a replacement was rejected after the check', 'REJECTED', 0, 1],
 ])('an end %s', async (_name, status, intervals, requests) => {
   const { replace, answer, outcome } = await setup();
@@ -278,7 +337,8 @@ test('the request for a fill waits for an open replacement, but not in silence',
   await pass(1);
   expect(await outcome()).toEqual([0, CHECK_REASONS.differs]);
   await book('REPLACED');
-  await turn();
+  await pass(1);
+  await answer('LIVE', '40');
   expect(await outcome()).toEqual([1, CHECK_REASONS.differs]);
 });
 

@@ -43,12 +43,13 @@ function run({ fills, end, silence, pause, replacement, repeatsReports }: Story)
   const answerAt = (now: number, isReplacing: boolean): StatedOrder => ({
     status: isReplacing || (end !== null && end.at <= now) ? 'CANCELLED' : 'LIVE',
     total: String(fills.filter(({ at }) => at <= now).length),
+    hasTotal: true,
   });
   const judge = (now: number): void => {
     if (latest === undefined) return;
     const isReplacing = isIn(replacement, now);
     const verdict = judgeCheck(
-      { ...latest, ...booksAt(now), difference, isReplacing, wasMarketClosed: false },
+      { ...latest, ...booksAt(now), difference, isReplacing, wasReplaced: false, wasMarketClosed: false },
       { nowMs: now * 1_000, intervalMs: INTERVAL_S * 1_000, mayRequest: true },
     );
     difference = verdict.difference;
@@ -87,5 +88,73 @@ test('an order has attention exactly if it still lacks a lost report, after at m
       expect([reason !== undefined, hasAskedAcross]).toEqual([lacksReport, false]);
       expect(requests).toBeLessThanOrEqual(story.fills.length + 1);
     }),
+  );
+});
+
+/** An order that stays live. Its venue fills it, busts trades, and replaces it by cancelling. Any bust may be lost, and answers lag. */
+const liveStories = fc.record({
+  fills: fc.array(fc.record({ at: second, bustAfter: fc.option(fc.nat(60)), isBustLost: fc.boolean() }), {
+    maxLength: 4,
+  }),
+  replacement: fc.option(period),
+  silence: period,
+  pause: period,
+  repeatsReports: fc.boolean(),
+});
+
+type LiveStory = typeof liveStories extends fc.Arbitrary<infer T> ? T : never;
+
+function runLive({ fills, replacement, silence, pause, repeatsReports }: LiveStory) {
+  const seen = { requests: 0, mayHaveEnded: false, isWronglyConfirmed: false };
+  let latest: { answer: StatedOrder; askedAtMs: number } | undefined;
+  let difference: Difference | null = null;
+  let repeatedAt = -1;
+  const totalAt = (now: number, knows: (bustAt: number, isLost: boolean) => boolean) =>
+    String(
+      fills.filter(
+        ({ at, bustAfter, isBustLost }) =>
+          at <= now && !(bustAfter !== null && knows(at + bustAfter, isBustLost)),
+      ).length,
+    );
+  const venueAt = (now: number) => totalAt(now, (bustAt) => bustAt <= now);
+  const booksAt = (now: number) => totalAt(now, (bustAt, isLost) => bustAt <= (isLost ? repeatedAt : now));
+  const isLagging = (now: number) => replacement !== null && isIn(replacement, now);
+  const answerAt = (now: number): StatedOrder =>
+    isLagging(now)
+      ? { status: 'CANCELLED', total: venueAt(replacement!.from), hasTotal: true }
+      : { status: 'LIVE', total: venueAt(now), hasTotal: true };
+  const judge = (now: number, answer: NonNullable<typeof latest>): void => {
+    const books = { isOpen: true, filled: booksAt(now), everFilled: totalAt(now, () => false), difference };
+    const wasReplaced = replacement !== null && replacement.from <= now;
+    const verdict = judgeCheck(
+      { ...answer, ...books, wasReplaced, isCrossed: false, isReplacing: false, wasMarketClosed: false },
+      { nowMs: now * 1_000, intervalMs: INTERVAL_S * 1_000, mayRequest: true },
+    );
+    difference = verdict.difference;
+    seen.isWronglyConfirmed ||= verdict.isConfirmed === true && answer.answer.total !== books.filled;
+    if (verdict.difference === null) latest = undefined;
+    if (verdict.needsRequest !== true) return;
+    seen.requests += 1;
+    seen.mayHaveEnded ||= answer.answer.status === 'CANCELLED';
+    if (repeatsReports && !isIn(silence, now) && !isLagging(now)) repeatedAt = now;
+  };
+  for (let now = 0; now <= 2 * END_S; now += STEP_S) {
+    if (isIn(pause, now)) continue;
+    if (now % INTERVAL_S === 0 && !isIn(silence, now))
+      latest = { answer: answerAt(now), askedAtMs: now * 1_000 };
+    if (latest !== undefined) judge(now, latest);
+  }
+  const hasAttention = (difference as Difference | null)?.reason !== undefined;
+  return { ...seen, hasAttention, differs: booksAt(END_S) !== venueAt(END_S) };
+}
+
+test('a live order is never asked about while it is called cancelled, and has attention exactly if a bust stays lost', () => {
+  fc.assert(
+    fc.property(liveStories, (story) => {
+      const { mayHaveEnded, isWronglyConfirmed, hasAttention, differs, requests } = runLive(story);
+      expect([mayHaveEnded, isWronglyConfirmed, hasAttention]).toEqual([false, false, differs]);
+      expect(requests).toBeLessThanOrEqual(story.fills.length + 1);
+    }),
+    { numRuns: 1_000 },
   );
 });

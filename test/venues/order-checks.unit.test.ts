@@ -15,7 +15,7 @@ const DENIED: Difference = { stated: stated('UNKNOWN'), sinceMs: 0 };
 /** The verdict on an open order without fills. */
 function judge(answer: StatedOrder, change: Partial<CheckedOrder>, turn = TURN) {
   const books = { isOpen: true, filled: '0', everFilled: '0', difference: null };
-  const circumstances = { isCrossed: false, isReplacing: false, wasMarketClosed: false };
+  const circumstances = { isCrossed: false, isReplacing: false, wasReplaced: false, wasMarketClosed: false };
   return judgeCheck({ answer, askedAtMs: turn.nowMs, ...books, ...circumstances, ...change }, turn);
 }
 
@@ -23,16 +23,14 @@ test('a live order is confirmed across a cancel or a replacement', () => {
   expect(judge(stated('LIVE'), { isCrossed: true })).toEqual({ difference: null, isConfirmed: true });
 });
 
-test.each([
-  ['LIVE', true],
-  ['UNKNOWN', false],
-] as const)(
-  'with a total that a bust explains, %s across a cancel confirms the order: %s',
-  (status, isConfirmed) => {
-    const order = { difference: CONCLUDED, everFilled: '40', isCrossed: true };
-    expect(judge(stated(status, '40'), order)).toEqual({ difference: CONCLUDED, isConfirmed });
-  },
-);
+test('a total that a bust explains confirms nothing, and calls a person while the order is open', () => {
+  const order = { difference: CONCLUDED, everFilled: '40' };
+  expect(judge(stated('LIVE', '40'), order)).toEqual({
+    difference: { ...CONCLUDED, reason: CHECK_REASONS.differs },
+    isNews: true,
+  });
+  expect(judge(stated('LIVE', '40'), { ...order, isOpen: false })).toEqual({ difference: CONCLUDED });
+});
 
 test("a status request waits for room in the venue's rate", () => {
   const order = { difference: LOST_FILL };

@@ -34,7 +34,8 @@ export async function storeCheckAnswers(
           for update skip locked) c
       )
       update order_checks c
-      set answer = jsonb_build_object('status', a."orderStatus", 'total', coalesce(a."cumulativeQuantity", '0')),
+      set answer = jsonb_build_object(
+            'status', a."orderStatus", 'total', coalesce(a."cumulativeQuantity", '0'), 'hasTotal', a."cumulativeQuantity" is not null),
           from_records = a."fromRecords" is true, asked_at = sent_at, awaited_at = sent_at, judge_at = least(judge_at, now())
       from answered a where c.order_id = any (array(select order_id from answered)) and c.order_id = a.order_id`,
     values: [JSON.stringify(answers)],
@@ -107,13 +108,14 @@ function lockAnswered(connection: PoolClient, venue: string): Promise<AnsweredOr
              o.${IS_OPEN} as "isOpen", o.cumulative_quantity::text as "filled",
              (o.cumulative_quantity + coalesce(f.taken, 0))::text as "everFilled",
              o.cancel_requested_at is not null or r.is_open is true or r.is_recent is true as "isCrossed",
-             o.${IS_OPEN} and r.is_open is true as "isReplacing", ${isMarketClosed('c.asked_at')} as "wasMarketClosed"
+             o.${IS_OPEN} and r.is_open is true as "isReplacing", r.is_confirmed is true as "wasReplaced",
+             ${isMarketClosed('c.asked_at')} as "wasMarketClosed"
       from ${WITH_ORDER},
            lateral (select sum(greatest(quantity, corrected) - effective_quantity) as taken
                     from fills, lateral (select max(a.quantity) as corrected from fill_amendments a
                                          where a.source = fills.source and a.root_execution_id = fills.execution_id and ${ofOrder}) a
                     where c.difference is not null and ${ofOrder}) f,
-           lateral (select bool_or(status in ('PENDING', 'UNANSWERED')) as is_open,
+           lateral (select bool_or(status in ('PENDING', 'UNANSWERED')) as is_open, bool_or(status = 'REPLACED') as is_confirmed,
                            bool_or(status = 'REPLACED' and updated_at >= c.asked_at) as is_recent
                     from order_replacements where ${ofOrder}) r
       where c.venue = $1::text and c.judge_at <= now()

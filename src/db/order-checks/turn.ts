@@ -63,7 +63,7 @@ function lockRate(connection: PoolClient, venue: string): Promise<Rate | undefin
 
 /** An order with a new difference is asked about again before its round is over, so that a passing error calls nobody. */
 const NEEDS_SECOND_LOOK = `
-  ${IS_PURSUED} and c.sent_at < to_timestamp(((c.difference ->> 'sinceMs')::float8 + ${WAITS.unknown} * $2::integer) / 1000)`;
+  ${IS_PURSUED} and c.sent_at < to_timestamp(((c.difference ->> 'sinceMs')::float8 + ${WAITS.secondLook} * $2::integer) / 1000)`;
 
 async function chooseOrders(
   connection: PoolClient,
