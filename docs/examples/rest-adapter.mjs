@@ -64,7 +64,10 @@ function reportOf(event) {
   };
 }
 
-/** Returns the order's events, and then its status. */
+/**
+ * Returns the order's events, and then its status. ACME keeps `orderId` through a replacement. If your venue enters a new order
+ * instead, ask by the id of the last replacement that it has confirmed.
+ */
 async function askAbout({ id, orderId }) {
   const askedAtMs = Date.now();
   const { ok, answer } = await call('GET', `/orders/${orderId}`, { expectedError: 'UNKNOWN_ORDER' });

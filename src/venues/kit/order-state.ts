@@ -47,6 +47,12 @@ export function openReplacements({ commands, executions }: OrderHistory): Identi
   return commands.filter(({ command, attempt }) => command === 'REPLACE' && !isAnswered(attempt));
 }
 
+/** The latest replacement that the venue has carried out, or may have. */
+export function latestReplacement(order: OrderHistory): IdentifiedCommand | undefined {
+  const latest = openReplacements(order).at(-1) ?? orderStateOf(order).terms;
+  return latest?.command === 'REPLACE' ? latest : undefined;
+}
+
 /** The end of an order that the venue has stated but never reported; undefined if there is none. */
 export function unreportedEnd(
   status: ReportedStatus | undefined,

@@ -15,6 +15,7 @@ import {
   repeatsTrade,
 } from './held-fills';
 import type { OrderChange, OrderRecord } from './journal';
+import { checkListedFill } from './listed-fills';
 import { orderStateOf, unreportedEnd } from './order-state';
 import { doubtIfOutdated } from './outdated-answers';
 import { checkTerms, hasRoom, statementOf } from './report-checks';
@@ -67,14 +68,22 @@ export class ReportBatch {
     });
   }
 
-  /** @param order is updated; undefined if the report matches none */
-  add(report: VenueReport, order: OrderRecord | undefined, receivedAt: string): void {
+  /**
+   * @param order is updated; undefined if the report matches none
+   * @param call the reports that the adapter has handed over together with this one
+   */
+  add(
+    report: VenueReport,
+    order: OrderRecord | undefined,
+    receivedAt: string,
+    call: readonly VenueReport[] = [],
+  ): void {
     const origin = { source: this.#declared.source, receivedAt };
     if (order === undefined) {
       this.reports.push(unclaimedReport(report, origin));
       return;
     }
-    const fault = report.fault ?? checkTerms(report, order) ?? checkType(report) ?? checkStatus(report);
+    const fault = faultOf(report, order) ?? checkListedFill(report, call, order);
     if (fault !== undefined) this.reports.push(setAside(report, fault, order, origin.source));
     else if (isInconclusive(report, order)) {
       this.reports.push({ orderId: order.orderId, raw: report.raw ?? JSON.stringify(report) });
@@ -87,7 +96,9 @@ export class ReportBatch {
   /** Applies a report, and books the held fills that it proves. Tekil must get them before an answer that counts them. */
   #take(given: VenueReport, order: OrderRecord, origin: ReportOrigin): void {
     const { takesStatusRequests } = this.#declared;
-    const report = takesStatusRequests ? doubtIfOutdated(given, order, origin.receivedAt) : given;
+    const report = takesStatusRequests
+      ? doubtIfOutdated(given, order, origin.receivedAt, this.#declared)
+      : given;
     const bookNeeded = (total?: string): void => {
       for (const fill of neededFills(order, origin, total)) this.#apply(fill.report, order, origin, true);
     };
@@ -210,6 +221,10 @@ function unclaimedReport(report: VenueReport, { source, receivedAt }: ReportOrig
       : `no command has the id ${JSON.stringify(id)}`;
   const fault = report.fault === undefined ? unmatched : `${unmatched}; ${report.fault}`;
   return { ...setAside(report, fault, undefined, source), unclaimed: { ...report, executedAt } };
+}
+
+function faultOf(report: VenueReport, order: OrderRecord): string | undefined {
+  return report.fault ?? checkTerms(report, order) ?? checkType(report) ?? checkStatus(report);
 }
 
 /** A report without a type is only stored, which must not happen to a trade. */

@@ -42,6 +42,8 @@ interface Entry {
   readonly report: VenueReport | undefined;
   readonly movement?: StoredReport;
   readonly receivedAt: string;
+  /** The reports that were handed over with it, if a STATUS is among them. */
+  readonly call?: readonly VenueReport[] | undefined;
   readonly position?: string | undefined;
   readonly onStored?: () => void;
   /** The check that the report answers. It is kept for another try. */
@@ -91,9 +93,9 @@ export class ReportWriter {
       // An adapter in JavaScript may pass on something that isn't a list, such as the venue's error message.
       const readable = [reports].flat().map((report) => ({ ...readReport(report), ...unread }));
       this.#hasReportsWithoutId ||= readable.some(({ id }) => id === '');
-      const last = readable.pop();
-      for (const report of readable) this.#waiting.push({ report, receivedAt });
-      this.#waiting.push({ report: last, receivedAt, position, onStored });
+      const call = readable.some(({ type }) => type === 'STATUS') ? readable : undefined;
+      for (const report of readable.slice(0, -1)) this.#waiting.push({ report, receivedAt, call });
+      this.#waiting.push({ report: readable.at(-1), receivedAt, call, position, onStored });
       this.#running ??= this.#run();
     });
   }
@@ -206,7 +208,7 @@ export class ReportWriter {
         if (!orders.has(id)) await load([id]);
       }
       const answer = this.#readCheckAnswer(entry, orders.get(id));
-      if (answer === undefined) batch.add(report, orders.get(id), receivedAt);
+      if (answer === undefined) batch.add(report, orders.get(id), receivedAt, entry.call);
       else answers.push(...answer);
     }
     await this.#commit(batch, entries.findLast(({ position }) => position !== undefined)?.position);

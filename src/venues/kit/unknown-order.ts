@@ -4,7 +4,7 @@ import { followsCheck } from '../../domain/venue-command';
 import type { Declarations } from './adapter-options';
 import type { OrderRecord } from './journal';
 import type { IdentifiedCommand } from './journal-commands';
-import { openReplacements, orderStateOf } from './order-state';
+import { latestReplacement, openReplacements, orderStateOf } from './order-state';
 
 /** An answer without the time of its question is taken to be this old. */
 export const MAX_ANSWER_AGE_MS = 60_000;
@@ -45,7 +45,7 @@ export function concludeFromUnknown(
   const isAtVenue = wasAtVenue(record);
   if (order !== undefined && !isAtVenue && mayResend(order, answer, venue))
     return { resend: { ...answer, order } };
-  return isFinal(order, answer, venue) ? { status: isAtVenue ? 'CANCELLED' : 'EXPIRED' } : {};
+  return isFinal(record, answer, venue) ? { status: isAtVenue ? 'CANCELLED' : 'EXPIRED' } : {};
 }
 
 /** The venue has stated a fill or an end of such an order, which a guessed end would hide. */
@@ -91,12 +91,16 @@ function mayResend(
   return isProven || (venue.refusesRepeatedIds && askedAtMs < Date.parse(sendBy));
 }
 
-/** True if the venue would know the order by now, had it ever received it. */
-function isFinal(
-  order: IdentifiedCommand | undefined,
-  { askedAtMs, sentAtMs }: UnknownAnswer,
-  venue: Declarations,
-): boolean {
-  const sendByMs = order === undefined ? -Infinity : Date.parse(order.sendBy);
-  return venue.remembersEndedOrders && askedAtMs > Math.max(sendByMs, sentAtMs) + venue.maxEntryDelayMs;
+/** True if the venue would know the order by now, had it ever received it. A replacement may enter a new order, too. */
+function isFinal(record: OrderRecord, { askedAtMs, sentAtMs }: UnknownAnswer, venue: Declarations): boolean {
+  const command = latestReplacement(record) ?? record.commands.find((each) => each.command === 'NEW_ORDER');
+  const isLate = askedAtMs > sentAtMs + venue.maxEntryDelayMs;
+  return (
+    venue.remembersEndedOrders && isLate && (command === undefined || isEntered(command, askedAtMs, venue))
+  );
+}
+
+/** True if the time is over in which an order or a replacement can still appear at the venue. */
+export function isEntered({ sendBy }: IdentifiedCommand, atMs: number, venue: Declarations): boolean {
+  return atMs > Date.parse(sendBy) + venue.maxEntryDelayMs;
 }

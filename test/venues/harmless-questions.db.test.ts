@@ -1,0 +1,134 @@
+import { storeCommands } from '../../src/venues/kit/journal-commands';
+import { anIdentifiedCommand } from '../support/venue-commands';
+import {
+  bust,
+  containing,
+  faults,
+  fill,
+  filled,
+  id,
+  isOpen,
+  journal,
+  NEW,
+  outgoing,
+  setup,
+  status,
+  type Situation,
+} from './report-journal';
+
+/** The adapter kit's answers to the questions that Tekil asks by itself. */
+
+const answers = async () => (await outgoing('STATUS')).map(({ orderStatus }) => orderStatus);
+
+describe('a replaced order', () => {
+  const REPLACED_AT = '2026-03-14T10:00:05Z';
+  const replacement = anIdentifiedCommand({ command: 'REPLACE', sendBy: '2026-03-14T10:00:10Z' });
+  const soon = { askedAtMs: Date.parse('2026-03-14T10:01:10Z') };
+  const later = { askedAtMs: soon.askedAtMs + 1 };
+
+  async function replaced(situation: Situation = {}, isConfirmed = true) {
+    const journalled = await setup(situation);
+    await storeCommands(journal.lock, [{ command: replacement, state: 'doubtful', isForeign: false }]);
+    await journalled.report(NEW);
+    if (isConfirmed)
+      await journalled.report({ id: replacement.id, type: 'REPLACED', executedAt: REPLACED_AT });
+    return journalled;
+  }
+
+  test.each([
+    ['is dated before the confirmation', { ...later, executedAt: '2026-03-14T10:00:04Z' }, true],
+    ['comes while the new order may still be entered', soon, true],
+    ['comes before the confirmation', soon, false],
+    ['states fills that are missing', { ...soon, cumulativeQuantity: '4' }, true],
+  ])('stays open if CANCELLED %s, and a person is told', async (_, change, isConfirmed) => {
+    const { report, pass, passGrace, ask } = await replaced({}, isConfirmed);
+    await report({ ...status('CANCELLED'), ...change });
+    await pass(2);
+    expect(ask).toHaveBeenCalledTimes(1);
+    await report({ ...status('CANCELLED'), ...change });
+    await passGrace();
+    expect([await answers(), await outgoing('CANCELLED'), await isOpen()]).toEqual([[], [], true]);
+    expect(await faults()).toHaveLength(1);
+  });
+
+  test('calls nobody if the next answer shows the new order', async () => {
+    const { report, pass, passGrace } = await replaced();
+    await report({ ...status('CANCELLED'), ...soon });
+    await pass(2);
+    await report({ ...status('LIVE'), ...soon });
+    await passGrace();
+    expect([await answers(), await faults()]).toEqual([['LIVE'], []]);
+  });
+
+  test("is not ended by the answer to the kit's own question", async () => {
+    const { report, pass } = await replaced();
+    await report({ ...status('LIVE'), ...soon }, { id, doubt: 'a gap' });
+    await pass(2);
+    await report({ ...status('CANCELLED'), ...soon });
+    expect([await outgoing('CANCELLED'), await isOpen()]).toEqual([[], true]);
+  });
+
+  test.each([
+    ['a later answer', [{ ...status('CANCELLED'), ...later, executedAt: '2026-03-14T10:00:06Z' }]],
+    ['an answer about the id of its replacement', [{ ...status('CANCELLED'), ...soon, id: replacement.id }]],
+    [
+      'a report of its end',
+      [
+        { id, type: 'CANCELLED' },
+        { ...status('CANCELLED'), ...soon },
+      ],
+    ],
+    [
+      "the adapter's own question",
+      [
+        { ...status('LIVE'), ...soon },
+        { ...status('CANCELLED'), ...soon },
+      ],
+    ],
+  ])('is ended by %s', async (_, reports) => {
+    const { report, passGrace } = await replaced();
+    await report(...reports);
+    await passGrace();
+    expect([await isOpen(), await faults()]).toEqual([false, []]);
+  });
+
+  test('is not taken for ended while the venue may still enter it', async () => {
+    const { report } = await replaced({ remembersEndedOrders: true });
+    await report({ ...status('UNKNOWN'), ...soon });
+    expect(await answers()).toEqual([]);
+    await report({ ...status('UNKNOWN'), ...later });
+    expect(await answers()).toEqual(['CANCELLED']);
+  });
+});
+
+describe('a status answer that lists fills without totals', () => {
+  const listed = (executionId: string) => fill(executionId, '4');
+
+  test.each([
+    ['under another id', [listed('L1'), status('LIVE', '4')], '4'],
+    ['under another id, before a lost one', [listed('L1'), listed('L2'), status('LIVE', '8')], '8'],
+  ])('books none twice %s, and a person is told once', async (_, answer, total) => {
+    const { report } = await setup();
+    await report(NEW, listed('T1'));
+    await report(...answer);
+    await report(...answer);
+    expect([await filled(), await faults()]).toEqual([total, [containing('with another id')]]);
+  });
+
+  test.each([
+    ['beside the known one', [listed('T1'), listed('T2'), status('LIVE', '4')], '8'],
+    ['alone', [listed('T2'), status('LIVE', '8')], '8'],
+    ['at another price', [{ ...listed('T2'), price: '1.07' }, status('LIVE', '4')], '8'],
+    ['before the bust of the known one', [listed('T2'), bust('T1'), status('LIVE', '4')], '4'],
+    [
+      'if the known one has overtaken the answer',
+      [listed('T2'), { ...status('LIVE', '4'), askedAtMs: 1 }],
+      '8',
+    ],
+  ])('books a new one %s', async (_, answer, total) => {
+    const { report } = await setup();
+    await report(NEW, listed('T1'));
+    await report(...answer);
+    expect(await filled()).toBe(total);
+  });
+});
