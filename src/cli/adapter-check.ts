@@ -5,7 +5,7 @@ import { TIMES_IN_FORCE, type TimeInForce } from '../domain/order';
 import { addressOf, explainPin, PinError, refusalOf, type Servers } from '../platform/pin';
 import { findPin, withDatabase } from '../platform/stored-pin';
 import { kafkaServers } from '../services/shared/kafka-settings';
-import { checkAdapter, type AdapterCheckOptions } from '../venues/kit';
+import { checkAdapter, type AdapterCheckOptions, type DutyResult } from '../venues/kit';
 import { jsonOption, printOne, printProgress, type OutputOptions } from './output';
 import { accountOption } from './shared';
 
@@ -77,6 +77,11 @@ async function refuseOriginalTopics(servers: Servers): Promise<void> {
     throw new PinError(explainPin(pin, addressOf(url), 'name its own topics with --topic-prefix'));
 }
 
+function lineOf({ duty, fault, warning }: DutyResult): string {
+  if (fault !== undefined) return `✗ ${duty}: ${fault}`;
+  return warning === undefined ? `✓ ${duty}` : `! ${duty}: ${warning}`;
+}
+
 async function check(options: CheckOptions): Promise<void> {
   const config = loadKafkaConfig({
     ...(options.brokers === undefined ? {} : { KAFKA_BROKERS: options.brokers }),
@@ -101,15 +106,17 @@ async function check(options: CheckOptions): Promise<void> {
     console.error('stopping after this duty, to cancel the test orders');
     interrupted.abort(new Error('the check was interrupted'));
   });
-  const duties: { duty: string; fault: string | null }[] = [];
-  for await (const { duty, fault = null } of results) {
-    duties.push({ duty, fault });
-    printProgress(options, fault === null ? `✓ ${duty}` : `✗ ${duty}: ${fault}`);
+  const duties: { duty: string; fault: string | null; warning?: string }[] = [];
+  for await (const result of results) {
+    duties.push({ ...result, fault: result.fault ?? null });
+    printProgress(options, lineOf(result));
     interrupted.signal.throwIfAborted();
   }
   const broken = duties.filter(({ fault }) => fault !== null).length;
+  const warnings = duties.filter(({ warning }) => warning !== undefined).length;
+  const verdict = broken === 0 ? 'the venue adapter fulfils all duties' : `duties broken: ${broken}`;
   printOne(options, { duties, broken }, () =>
-    broken === 0 ? 'the venue adapter fulfils all duties' : `duties broken: ${broken}`,
+    warnings === 0 ? verdict : `warnings: ${warnings}\n${verdict}`,
   );
   if (broken > 0) process.exitCode = 1;
 }

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import type { Execution } from '../../src/domain/execution';
+import { adapterAdvice } from '../../src/venues/kit/adapter-advice';
 import { adapterDuties, cancelOrders, type AdapterProbe } from '../../src/venues/kit/adapter-duties';
 import { aCommand } from '../support/venue-commands';
 
@@ -15,6 +16,9 @@ interface Faults {
   readonly ignoresReplacements?: boolean;
   readonly dropsTimeInForce?: boolean;
   readonly dropsStopPrice?: boolean;
+  /** The venue replaces by cancelling, and the adapter asks by this id. */
+  readonly asksBy?: 'first' | 'last';
+  readonly listsOtherIds?: boolean;
   /** Not a fault. */
   readonly rejectsIocAndStops?: boolean;
   /** Not a fault either: the manual and the kit of 0.5.0 answer like this. */
@@ -24,6 +28,8 @@ interface Faults {
 /** A venue adapter without a venue: market orders are filled at once, limit orders rest. */
 function createModel(faults: Faults): AdapterProbe {
   const published: Execution[] = [];
+  /** What is published only after the STATUS. */
+  const late: Execution[] = [];
   const histories = new Map<string, Execution[]>();
   const seen = new Set<string>();
   let ids = 0;
@@ -75,8 +81,23 @@ function createModel(faults: Faults): AdapterProbe {
     const known = histories.get(command.clientOrderId);
     if (known === undefined && !faults.forgetsUnknownOrders) histories.set(command.clientOrderId, []);
     const ofUnknown = faults.rejectsUnknownOrders ? 'REJECTED' : 'EXPIRED';
-    const orderStatus = known === undefined ? ofUnknown : 'LIVE';
-    publish([...(known ?? []), event(command, 'STATUS', { attempt, orderStatus })]);
+    publish([
+      ...(known ?? []),
+      event(command, 'STATUS', { attempt, orderStatus: known ? statusOf(known) : ofUnknown }),
+    ]);
+    if (faults.listsOtherIds) listAgain(known);
+  };
+  const listAgain = (known: readonly Execution[] = []) =>
+    late.push(
+      ...known.filter(({ type }) => type === 'FILL').map((fill) => ({ ...fill, executionId: 'listed' })),
+    );
+  const statusOf = (known: readonly Execution[]) =>
+    faults.asksBy === 'first' && known.some(({ type }) => type === 'REPLACED') ? 'CANCELLED' : 'LIVE';
+  const replace = (command: VenueCommand): void => {
+    happen(
+      command,
+      event(command, faults.asksBy ? 'REPLACED' : 'REPLACE_REJECTED', { attempt: command.attempt }),
+    );
   };
   const receive = (command: VenueCommand): void => {
     const identity = `${command.command} ${command.attempt} ${command.clientOrderId}`;
@@ -85,8 +106,7 @@ function createModel(faults: Faults): AdapterProbe {
     if (command.command === 'NEW_ORDER') open(command);
     if (command.command === 'STATUS_REQUEST') answerStatus(command);
     if (command.command === 'CANCEL' && !faults.ignoresCancels) happen(command, event(command, 'CANCELLED'));
-    if (command.command === 'REPLACE' && !faults.ignoresReplacements)
-      happen(command, event(command, 'REPLACE_REJECTED', { attempt: command.attempt }));
+    if (command.command === 'REPLACE' && !faults.ignoresReplacements) replace(command);
   };
 
   let orders = 0;
@@ -103,7 +123,10 @@ function createModel(faults: Faults): AdapterProbe {
     },
     executionsOf: ({ clientOrderId }) => published.filter((each) => each.clientOrderId === clientOrderId),
     waitFor: (check) => Promise.resolve(check()),
-    waitForSilence: () => sleep(0),
+    waitForSilence: async () => {
+      await sleep(0);
+      publish(late.splice(0));
+    },
   };
 }
 
@@ -157,3 +180,19 @@ test.each([
     expect(cancels).toEqual(attempts.map((attempt) => ({ ...resting, command: 'CANCEL', attempt })));
   },
 );
+
+test.each<[Faults, string[]]>([
+  [{}, []],
+  [{ asksBy: 'last' }, []],
+  [{ asksBy: 'first' }, ['the STATUS of a live order is CANCELLED after its replacement']],
+  [{ listsOtherIds: true }, ['and the answer as listed; it would be booked twice']],
+])('an adapter with %j breaks no duty, and gets the warnings %j', async (faults, expected) => {
+  const model = createModel(faults);
+  const sent = [model.newOrder()];
+  await model.send(...sent);
+  const warnings: (string | undefined)[] = [];
+  for (const check of Object.values(adapterAdvice))
+    warnings.push(await check({ ...model, sent, faultsOf: () => [] }));
+  expect(warnings.filter(Boolean)).toEqual(expected.map((text) => expect.stringContaining(text) as string));
+  expect(await brokenDuties(faults)).toEqual([]);
+});

@@ -52,8 +52,8 @@ async function setup(args: readonly string[], through = (url: string) => Promise
 
 async function faultsOf(options: AdapterCheckOptions): Promise<string[]> {
   const results = [];
-  for await (const { fault } of checkAdapter(options)) results.push(fault);
-  expect(results).toHaveLength(10);
+  for await (const { fault, warning } of checkAdapter(options)) results.push(fault ?? warning);
+  expect(results).toHaveLength(12);
   return results.filter((fault) => fault !== undefined);
 }
 

@@ -9,6 +9,7 @@ import { keepConsumer, withAdmin } from '../../kafka/connections';
 import { parseExecution } from '../../kafka/parse-execution';
 import { silentLogger } from '../../platform/logger';
 import { pollUntil } from '../../platform/repeat';
+import { adapterAdvice, type AdvisingProbe } from './adapter-advice';
 import { adapterDuties, cancelOrders, type AdapterProbe } from './adapter-duties';
 import { connectToKafka, type AdapterKafka } from './adapter-kafka';
 
@@ -34,6 +35,8 @@ export interface DutyResult {
   readonly duty: string;
   /** The mistake of the venue adapter; undefined if it fulfils the duty. */
   readonly fault: string | undefined;
+  /** A mistake that doesn't fail the check; absent if there is none. */
+  readonly warning?: string;
 }
 
 /** A probe that is connected to a venue adapter through Kafka. */
@@ -53,17 +56,25 @@ const SEND_WINDOW_MS = 60_000;
  * Yields the result of each duty as soon as it is known, and cancels its orders at the end.
  */
 export async function* checkAdapter(options: AdapterCheckOptions): AsyncGenerator<DutyResult> {
-  const probe = await connectProbe(options);
+  const probe = await connectAdvisingProbe(options);
   try {
     for (const [duty, check] of Object.entries(adapterDuties)) yield { duty, fault: await check(probe) };
     yield { duty: 'publishes valid messages under the key of their order', fault: probe.faults[0] };
+    for (const [duty, check] of Object.entries(adapterAdvice)) {
+      const warning = await check(probe);
+      yield { duty, fault: undefined, ...(warning === undefined ? {} : { warning }) };
+    }
   } finally {
     await probe.stop();
   }
 }
 
 /** Connects to a venue adapter, for the functions in `adapterDuties`. */
-export async function connectProbe({
+export function connectProbe(options: AdapterCheckOptions): Promise<ConnectedProbe> {
+  return connectAdvisingProbe(options);
+}
+
+async function connectAdvisingProbe({
   kafka: servers,
   accountId = `check-${randomUUID().slice(0, 8)}`,
   symbol = 'EURUSD',
@@ -73,7 +84,7 @@ export async function connectProbe({
   timeoutMs = 10_000,
   silenceMs = 1_000,
   onLeftOpen = warnAbout,
-}: AdapterCheckOptions): Promise<ConnectedProbe> {
+}: AdapterCheckOptions): Promise<ConnectedProbe & AdvisingProbe> {
   const { kafka, producer, commandTopic, executionTopic } = connectToKafka(
     servers,
     'tekil-adapter-check',
@@ -92,7 +103,10 @@ export async function connectProbe({
   const probe = createProbe(orders, reader.executions, publish);
   return {
     ...probe,
+    sent,
     faults: reader.faults,
+    faultsOf: ({ clientOrderId }) =>
+      reader.faults.filter((_, index) => reader.faultyOrders[index] === clientOrderId),
     stop: async () => {
       try {
         for (const order of await cancelOrders(probe, sent)) onLeftOpen(order);
@@ -155,6 +169,7 @@ function createProbe(
 async function readExecutions(kafka: Kafka, topic: string, accountId: string) {
   const executions: Execution[] = [];
   const faults: string[] = [];
+  const faultyOrders: (string | undefined)[] = [];
   const offsets = await withAdmin(kafka, (admin) => admin.fetchTopicOffsets(topic));
   const reader = keepConsumer(kafka, {
     groupId: `tekil-adapter-check-${randomUUID()}`,
@@ -167,7 +182,9 @@ async function readExecutions(kafka: Kafka, topic: string, accountId: string) {
       eachMessage: ({ message }) => {
         const parsed = parseExecution(message);
         if (parsed.kind === 'malformed') {
-          if (parsed.fields.accountId === accountId) faults.push(parsed.fault);
+          if (parsed.fields.accountId !== accountId) return Promise.resolve();
+          faults.push(parsed.fault);
+          faultyOrders.push(parsed.fields.clientOrderId);
         } else if (parsed.kind === 'execution' && parsed.execution.accountId === accountId)
           executions.push(parsed.execution);
         return Promise.resolve();
@@ -175,5 +192,5 @@ async function readExecutions(kafka: Kafka, topic: string, accountId: string) {
     });
     for (const { partition, high } of offsets) consumer.seek({ topic, partition, offset: high });
   });
-  return { executions, faults, stop: reader.close };
+  return { executions, faults, faultyOrders, stop: reader.close };
 }

@@ -186,7 +186,7 @@ function filledOf(probe: AdapterProbe, order: VenueCommand): Decimal {
   return fills.reduce((sum, { quantity = '0' }) => sum.plus(quantity), ZERO);
 }
 
-function find(
+export function find(
   probe: AdapterProbe,
   order: VenueCommand,
   type: ExecutionType,
@@ -199,7 +199,7 @@ function find(
   );
 }
 
-function findWhere(
+export function findWhere(
   probe: AdapterProbe,
   order: VenueCommand,
   isWanted: (execution: Execution) => boolean,
