@@ -1,5 +1,6 @@
 import { idAtVenue } from './checker/judge';
 import {
+  checkConfirmations,
   checkCoverage,
   checkHarm,
   checkLosses,
@@ -38,7 +39,7 @@ function aRun(samples: Sample[], losses: Loss[] = [], change: Partial<LedgerOrde
     id: idAtVenue(order),
     terms,
     status: 'FILLED',
-    trades: [],
+    trades: [{ id: 'T1', quantity: change.traded ?? '10', price: '1', fee: '0' }],
     traded: '10',
     cancelsReceived: 0,
     isCancelRefused: false,
@@ -130,9 +131,18 @@ test('a take profit may not outlive its filled stop', () => {
 test.each([
   [{}, []],
   [{ answered: 19 }, ['answered: 19 of 20']],
+  [{ laggingAnswers: 1 }, ['laggingAnswers: 1 of 2']],
   [{ sent: 100 }, ['answered: 20 of 50']],
   [{ cancels: 0, replacements: 1 }, ['cancels: 0 of 20', 'replacements: 1 of 20']],
 ])('a run needs enough answers, cancels and replacements: %j', (change, details) => {
-  const counts = { sent: 20, answered: 20, cancels: 20, replacements: 20, ...change };
+  const counts = { sent: 20, answered: 20, cancels: 20, replacements: 20, laggingAnswers: 2, ...change };
   expect(checkCoverage(pace, counts).map(({ detail }) => detail)).toEqual(details);
+});
+
+test.each([
+  ['before the loss', { confirmedAtMs: 0 }, 0],
+  ['after the lost report is booked', { ...FILLED, confirmedAtMs: 9_000 }, 0],
+  ['although a report is missing', { confirmedAtMs: 9_000 }, 1],
+])('an order is confirmed %s', (_, booked, count) => {
+  expect(checkConfirmations(aRun([at(10, booked)], [aLoss()]))).toHaveLength(count);
 });

@@ -31,6 +31,7 @@ export interface RunningVenue {
       | ['backdate', id: string, latestMs: number]
       | ['bust', id: string]
       | ['harmless']
+      | ['lag', ms: number]
       | ['silence', id: string, silence: Silence]
       | ['act', id: string, act: Act]
   ) => Promise<boolean>;

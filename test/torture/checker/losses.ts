@@ -21,7 +21,10 @@ export interface Loss {
   readonly isDropped: boolean;
 }
 
-export type Booked = Readonly<Record<'status' | 'quantity' | 'cumulative' | 'attention', string>>;
+export interface Booked extends Readonly<Record<'status' | 'quantity' | 'cumulative' | 'attention', string>> {
+  /** The time of the last check that has confirmed it. */
+  readonly confirmedAtMs?: number | null;
+}
 
 export interface Sample {
   readonly atMs: number;
@@ -45,6 +48,8 @@ export interface LossRun {
 
 /** The promised times in intervals, whose default is 30 s: a minute after a round, and two more until the alert is pending. */
 const BOOKING_INTERVALS = 2;
+/** A lower total needs a second answer a minute later. */
+const BUST_INTERVALS = 4;
 const PAGE_INTERVALS = 6;
 /** OrdersUnresolved is pending for five minutes. */
 const PENDING_INTERVALS = 10;
@@ -54,6 +59,7 @@ const GAP_MS = 120_000;
 /** As much as ten orders that are checked for a minute. */
 const MIN_CHECKED_MS = 600_000;
 const MIN_CHANGES = 20;
+const MIN_LAGGING = 2;
 
 /** These rules of `check` can't hold for an order whose report is gone for good. */
 const EXCUSED_BY_PAGE = new Set([
@@ -76,7 +82,8 @@ function entryOf({ orders }: Ledger, order: string): LedgerOrder | undefined {
 function agrees(booked: Booked | undefined, entry: LedgerOrder | undefined): boolean {
   if (booked === undefined || entry === undefined) return false;
   const status = OPEN.has(booked.status) ? 'LIVE' : booked.status;
-  return status === entry.status && unitsOf(booked.cumulative) === unitsOf(entry.traded);
+  const filled = entry.trades.reduce((sum, { quantity }) => sum + unitsOf(quantity), 0n);
+  return status === entry.status && unitsOf(booked.cumulative) === filled;
 }
 
 const lastOrders = (samples: readonly Sample[]): Sample['orders'] => samples.at(-1)?.orders ?? {};
@@ -87,7 +94,7 @@ function heldSince(samples: readonly Sample[], holds: (sample: Sample) => boolea
   return samples[samples.findLastIndex((sample) => !holds(sample)) + 1]?.atMs;
 }
 
-function limitsOf(hop: Hop, { pace, samples }: LossRun): Record<'booked' | 'paged', number> {
+function limitsOf({ hop, act }: Loss, { pace, samples }: LossRun): Record<'booked' | 'paged', number> {
   if (hop === 'offsets') return { booked: READ_AGAIN_MS, paged: READ_AGAIN_MS };
   if (hop === 'retention') return { booked: GAP_MS, paged: GAP_MS };
   const open = samples.map(
@@ -95,17 +102,18 @@ function limitsOf(hop: Hop, { pace, samples }: LossRun): Record<'booked' | 'page
   );
   const roundMs = Math.max(pace.intervalMs, (Math.max(...open) * 60_000) / pace.perMinute);
   return {
-    booked: roundMs + BOOKING_INTERVALS * pace.intervalMs,
+    booked: roundMs + (act === 'bust' ? BUST_INTERVALS : BOOKING_INTERVALS) * pace.intervalMs,
     paged: roundMs + PAGE_INTERVALS * pace.intervalMs,
   };
 }
 
 /** Deleted messages must page even if a check books this one, because nobody knows what else was among them. */
-export function outcomeOf({ order, hop, atMs }: Loss, run: LossRun): Outcome {
+export function outcomeOf(loss: Loss, run: LossRun): Outcome {
+  const { order, hop, atMs } = loss;
   const samples = run.samples.filter((sample) => sample.atMs >= atMs);
   const entry = entryOf(run.ledger, order);
   const isGap = hop === 'retention';
-  const limits = limitsOf(hop, run);
+  const limits = limitsOf(loss, run);
   const bookedMs = isGap ? undefined : heldSince(samples, ({ orders }) => agrees(orders[order], entry));
   if (bookedMs !== undefined) return { result: 'booked', afterMs: bookedMs - atMs, limitMs: limits.booked };
   const pagedMs = heldSince(samples, (sample) =>
@@ -161,6 +169,22 @@ export function checkLosses(run: LossRun): Violation[] {
   if (counted < paged)
     violations.push({ rule: 'the alert counts each unresolved order', detail: `${counted} of ${paged}` });
   return violations;
+}
+
+/** The venue has acted by this time after a loss has begun. */
+const ACTED_AFTER_MS = 2_000;
+
+export function checkConfirmations({ losses, samples, ledger }: LossRun): Violation[] {
+  return losses.flatMap(({ order, atMs }) => {
+    const wrong = samples
+      .flatMap(({ orders }) => orders[order] ?? [])
+      .find(
+        (booked) =>
+          (booked.confirmedAtMs ?? 0) > atMs + ACTED_AFTER_MS && !agrees(booked, entryOf(ledger, order)),
+      );
+    const rule = 'no wrong total is confirmed';
+    return wrong === undefined ? [] : [{ rule, detail: `${wrong.status} with ${wrong.cumulative}`, order }];
+  });
 }
 
 /** Finds what checks have made worse. @param cancelled the orders that Tekil has a reason to cancel */
@@ -225,11 +249,11 @@ export function checkTakeProfits({ samples, ledger }: LossRun): Violation[] {
 /** A run with fewer of these proves nothing. */
 export function checkCoverage(
   { intervalMs }: Pace,
-  counts: Readonly<Record<'sent' | 'answered' | 'cancels' | 'replacements', number>>,
+  counts: Readonly<Record<'sent' | 'answered' | 'cancels' | 'replacements' | 'laggingAnswers', number>>,
 ): Violation[] {
   const answered = Math.ceil(Math.max(MIN_CHECKED_MS / intervalMs, counts.sent / 2));
-  const least = { answered, cancels: MIN_CHANGES, replacements: MIN_CHANGES };
-  return (['answered', 'cancels', 'replacements'] as const)
+  const least = { answered, cancels: MIN_CHANGES, replacements: MIN_CHANGES, laggingAnswers: MIN_LAGGING };
+  return (['answered', 'cancels', 'replacements', 'laggingAnswers'] as const)
     .filter((kind) => counts[kind] < least[kind])
     .map((kind) => ({
       rule: 'checks are answered beside cancels and replacements',

@@ -39,6 +39,13 @@ export class Clients {
     return this.#place(await this.#system.client(accountId), 'o');
   }
 
+  /** The same, and replaces it once. */
+  async restReplaced(accountId: string): Promise<void> {
+    const client = await this.#system.client(accountId);
+    await this.#place(client, 'o');
+    await this.#post(client, 'o', '/v1/orders/o/replace', { replaceId: 'r', quantity: '12' });
+  }
+
   /** Places a bracket, and returns its stop when that covers the whole position. */
   async restStop(accountId: string): Promise<string> {
     await this.#post(await this.#system.client(accountId), '', '/v1/order-groups', BRACKET);

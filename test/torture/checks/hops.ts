@@ -21,7 +21,7 @@ export function planTargets(seed: number, protocol: Protocol): PlannedTarget[] {
   const { forgetsEndedOrders } = traitsOf(seed, protocol);
   const plan = (hop: Hop, act: Target['act'], variant?: 'for-good' | 'stop'): PlannedTarget => {
     const isForGood = variant === 'for-good';
-    const isRemembered = !forgetsEndedOrders || act === 'partial-fill';
+    const isRemembered = !forgetsEndedOrders || act === 'partial-fill' || act === 'bust';
     // A FIX status has no trades.
     const isRepeated = isRemembered && (protocol === 'rest' || act === 'end');
     const canBeHad = {
@@ -48,6 +48,9 @@ export function planTargets(seed: number, protocol: Protocol): PlannedTarget[] {
       plan(hop, 'partial-fill', 'for-good'),
     ]),
     plan('stream', 'fill', 'stop'),
+    plan('stream', 'bust'),
+    plan('topic', 'bust'),
+    plan('topic', 'bust', 'for-good'),
   ];
 }
 
@@ -67,12 +70,26 @@ export async function prepareDrops({ database: { pool } }: TestSystem): Promise<
     begin
       update losses.drops set count = count + 1
       where name = (new.event ->> 'accountId') || '/' || (new.event ->> 'clientOrderId') and hop = tg_argv[0]
-        and new.event ->> 'type' in ('FILL', 'CANCELLED') and (is_for_good or count = 0);
+        and new.event ->> 'type' in ('FILL', 'CANCELLED', 'BUST') and (new.event ->> 'type' = 'BUST') = (name like '%-bust%')
+        and (is_for_good or count = 0);
       if found then return null; end if;
       return new;
     end $$;
     create trigger lose before insert on ${schema}.reports for each row execute function losses.drop_report('journal');
     create trigger lose before insert on ${schema}.outgoing for each row execute function losses.drop_report('topic')`);
+}
+
+/** Gives each order whose trade will be busted that trade, and waits until it is booked. */
+export async function prepareBusts(
+  { database: { pool } }: TestSystem,
+  venue: RunningVenue,
+  targets: readonly Target[],
+): Promise<void> {
+  for (const target of targets.filter((each) => each.act === 'bust')) {
+    await act(venue, { ...target, act: 'partial-fill' });
+    const booked = `select from orders where account_id || '/' || client_order_id = $1 and cumulative_quantity > 0`;
+    await waitFor('the trade', async () => (await pool.query(booked, [target.order])).rowCount === 1);
+  }
 }
 
 export async function act(venue: RunningVenue, target: Target): Promise<void> {

@@ -5,6 +5,7 @@ import { seeded } from '../../support/seeded';
 import { check, type Violation } from '../checker/check';
 import { collectEvidence } from '../checker/evidence';
 import {
+  checkConfirmations,
   checkCoverage,
   checkHarm,
   checkLosses,
@@ -20,7 +21,7 @@ import type { LogLine } from '../log';
 import { runUntil } from '../run-until';
 import { addressesOf, readDocumentedErrors } from '../torture';
 import { Clients } from './clients';
-import { act, loseInPassing, loseUnread, planTargets, prepareDrops, type Target } from './hops';
+import { act, loseInPassing, loseUnread, planTargets, prepareBusts, prepareDrops, type Target } from './hops';
 import { SAMPLE_MS, startStage, type Stage, type StageOptions } from './stage';
 
 /**
@@ -82,6 +83,8 @@ async function play(scene: Scene): Promise<CheckResult> {
       ...planned,
       order: await (isStop ? clients.restStop(accountId) : clients.rest(accountId)),
     });
+  await prepareBusts(scene.system, venue, targets);
+  await clients.restReplaced('replaced');
   const finishing = new AbortController();
   const actBesideTraders = async (): Promise<void> => {
     await Promise.all([actInPassing(scene, targets), sleep(MIN_TRADING_MS, undefined, { signal })]);
@@ -180,12 +183,14 @@ async function judge(scene: Scene, differences: readonly Violation[]): Promise<C
   const counts = {
     ...(await scene.countChecks()),
     cancels: orders.filter(({ cancelsReceived }) => cancelsReceived > 0).length,
+    laggingAnswers: run.ledger.habits['answers with the cancelled half of a replaced order'] ?? 0,
     replacements: orders.filter(({ quantity, terms }) => quantity !== terms.quantity).length,
   };
   return {
     violations: [
       ...(scene.mode === 'losses' ? checkLosses(run) : []),
       ...checkHarm(run, scene.clients.cancelled),
+      ...checkConfirmations(run),
       ...checkTakeProfits(run),
       ...checkCoverage(run.pace, counts),
       ...differences,
@@ -194,7 +199,7 @@ async function judge(scene: Scene, differences: readonly Violation[]): Promise<C
     summary: [
       ...run.losses.map((loss) => `${loss.order}: ${describeOutcome(outcomeOf(loss, run))}`).toSorted(),
       `checks: ${counts.sent} sent, ${counts.answered} answered, ${counts.requested} followed by a status request`,
-      `${orders.length} orders, ${counts.replacements} replaced, ${counts.cancels} cancelled`,
+      `${orders.length} orders, ${counts.replacements} replaced, ${counts.cancels} cancelled, ${counts.laggingAnswers} lagging answers`,
     ],
     log: scene.log.lines,
   };

@@ -31,6 +31,8 @@ export interface Stage {
 }
 
 export const SAMPLE_MS = 1_000;
+/** Longer than a check and its status request take. */
+const LAG_INTERVALS = 4;
 const UNRESOLVED =
   /^tekil_attention_orders\{.*reason="(?:silent|fills_missing|set_aside|misdated|uncovered)".* (\d+)$/gm;
 const LOST_DATA = /^tekil_lost_data\{.* (\d+)$/gm;
@@ -102,6 +104,7 @@ async function startBothSides(
   const venue = await startVenue(options);
   lifecycle.started('venue', venue.stop);
   await venue.instruct('harmless');
+  await venue.instruct('lag', LAG_INTERVALS * pace.intervalMs);
   const env = {
     VENUE_CHECKS: `main=${pace.perMinute}`,
     VENUE_CHECK_INTERVAL_MS: String(pace.intervalMs),
@@ -121,7 +124,8 @@ async function takeSample({ database }: TestSystem, { adminPort }: ServiceProces
     [...metrics.matchAll(lines)].reduce((sum, [, value]) => sum + Number(value), 0);
   const { rows } = await database.pool.query<Booked & { name: string }>(
     `select account_id || '/' || client_order_id as name, status, quantity::text, cumulative_quantity::text as cumulative,
-            coalesce(attention, '') as attention
+            coalesce(attention, '') as attention,
+            (select 1000 * extract(epoch from confirmed_at) from order_checks where order_id = id)::float8 as "confirmedAtMs"
      from orders`,
   );
   return {

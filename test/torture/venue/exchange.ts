@@ -54,10 +54,14 @@ export class Exchange {
   readonly habits: Habits;
   readonly traits: Traits;
   onReport: (report: Report) => void = () => undefined;
+  /** How long the answers about a replaced order lag. */
+  lagMs = 3_000;
   readonly #orders: Order[] = [];
   readonly #byId = new Map<string, Order>();
   /** The report that has cancelled an order in order to replace it, by the order's id until then. */
   readonly #replaced = new Map<string, Report>();
+  /** The cancelled half of each order whose answers lag, and until when. */
+  readonly #lagging = new Map<Order, { readonly half: Report; readonly untilMs: number }>();
   /** The latest time of execution of an order's trades, by its id. */
   readonly #latestMs = new Map<string, number>();
   /** Busts the last trade of a filled order, by its id. */
@@ -109,6 +113,16 @@ export class Exchange {
     return this.traits.forgetsEndedOrders ? undefined : { ...replaced, type: 'STATUS', at: this.#now() };
   }
 
+  /** The answer to a status request, which may be older than `status`. */
+  answer(id: string): Report | undefined {
+    const order = this.#find(id);
+    const lag = order?.status === 'LIVE' ? this.#lagging.get(order) : undefined;
+    const isLagging = lag !== undefined && Date.now() < lag.untilMs;
+    return isLagging && this.habits.shows('answers with the cancelled half of a replaced order')
+      ? lag.half
+      : this.status(id);
+  }
+
   cancel(id: string, requestId: string): Outcome {
     const named = this.#byId.get(id);
     if (named !== undefined) named.cancelsReceived += 1;
@@ -142,6 +156,8 @@ export class Exchange {
       order.uncounted = order.traded;
       if (!isMarketable(order.terms)) this.#fill(order, MAX_PIECES);
     }
+    const half = this.#reportOf({ ...order, status: 'CANCELLED' }, 'STATUS');
+    this.#lagging.set(order, { half, untilMs: Date.now() + this.lagMs });
     const isRenewed = this.showsQuirk('replaces by a cancel and a new order');
     if (isRenewed) {
       const cancelled = this.#reportOf({ ...order, status: 'CANCELLED' }, 'CANCELLED');
@@ -165,13 +181,14 @@ export class Exchange {
     return this.#busts.delete(id);
   }
 
-  /** Fills or cancels a resting order. Returns false if it isn't live. */
+  /** Fills or cancels a resting order, or busts its last trade. Returns false if it isn't live. */
   act(id: string, act: Act): boolean {
     const order = this.#byId.get(id);
     if (order?.status !== 'LIVE') return false;
     this.#reportedOnce.add(id);
     const rest = Big(order.quantity).minus(order.traded);
     if (act === 'end') this.#end(order, 'CANCELLED');
+    else if (act === 'bust') this.#bust(order, order.trades.at(-1)!);
     else this.#trade(order, (act === 'fill' ? rest : rest.times(PARTIAL_SHARE)).toFixed());
     return true;
   }
@@ -273,13 +290,17 @@ export class Exchange {
     return fill;
   }
 
+  /** Venues use the id of a fill again for its bust. */
+  #bust(order: Order, trade: LedgerTrade): void {
+    trade.quantity = '0';
+    this.#tell({ ...this.#reportOf(order, 'BUST'), executionId: trade.id, refExecutionId: trade.id });
+  }
+
   /** The order stays filled: the venue doesn't work a busted quantity again. */
   #amend(order: Order, trade: LedgerTrade, fill: Report): void {
-    // Venues use the id of a fill again for its bust.
     const ids = { executionId: trade.id, refExecutionId: trade.id };
     const bust = (): void => {
-      trade.quantity = '0';
-      this.#tell({ ...this.#reportOf(order, 'BUST'), ...ids });
+      this.#bust(order, trade);
     };
     this.later(AMEND_AFTER_MS, () => {
       const change = {

@@ -59,7 +59,7 @@ export class FixGateway {
     if (type === 'F') this.#answer(message, this.#exchange.cancel(original, id));
     if (type === 'G') this.#answer(message, this.#exchange.replace(original, id, quantity));
     if (type !== 'H' || !this.#exchange.answersAbout(id)) return;
-    const status = this.#exchange.status(id);
+    const status = this.#exchange.answer(id);
     const unknown = { 6: '0', 11: id, 14: '0', 17: '0', 37: 'NONE', 39: '8', 103: '5', 150: 'I', 151: '0' };
     const asked = { 54: message[54], 55: message[55], 790: message[790] };
     this.#session.send('8', { ...asked, ...(status === undefined ? unknown : fieldsOf(status)) });

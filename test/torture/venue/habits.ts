@@ -22,6 +22,7 @@ const PERIODS = {
   'skips a fill': 3,
   'counts from 0 again': 1,
   'replaces by a cancel and a new order': 1,
+  'answers with the cancelled half of a replaced order': 1,
 } as const;
 
 export type Habit = keyof typeof PERIODS;
@@ -33,6 +34,7 @@ const HARMLESS: ReadonlySet<Habit> = new Set([
   'misses a cancel',
   'repeats a report in other words',
   'replaces by a cancel and a new order',
+  'answers with the cancelled half of a replaced order',
 ]);
 
 /** The traits that a venue has for a whole run. 16 consecutive seeds cover all combinations. */

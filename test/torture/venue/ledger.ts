@@ -45,7 +45,7 @@ export interface LedgerOrder {
 export type Silence = 'stream' | 'answers';
 
 /** What a run can make the venue do with a resting order. */
-export type Act = 'fill' | 'partial-fill' | 'end';
+export type Act = 'fill' | 'partial-fill' | 'end' | 'bust';
 
 /** The record of what really happened at the venue, whatever it has told the adapter. */
 export interface Ledger extends Traits {

@@ -8,7 +8,8 @@ import { RestGateway } from './rest-gateway';
 
 /**
  * The process of the test venue: `main.ts PROTOCOL SEED PORT CONTROL-PORT`. It imports nothing from the product. The control
- * port answers with the ledger, and a POST to it ends the venue's bad habits. `PUT /harmless` leaves the harmless ones.
+ * port answers with the ledger, and a POST to it ends the venue's bad habits. `PUT /harmless` leaves the harmless ones,
+ * and `PUT /lag/MS` sets how long the answers about a replaced order lag.
  * `PUT /METHOD/ID/VALUE` calls the exchange's `backdate`, `bust`, `silence` or `act` for one order.
  */
 
@@ -22,6 +23,7 @@ function instruct(action: string | undefined, id: string, value: string | undefi
   if (action === 'backdate') exchange.backdate(id, Number(value));
   if (action === 'silence') exchange.silence(id, value as Silence);
   if (action === 'harmless') exchange.habits.isHarmless = true;
+  if (action === 'lag') exchange.lagMs = Number(id);
   return true;
 }
 

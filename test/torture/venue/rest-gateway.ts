@@ -77,7 +77,7 @@ export class RestGateway {
 
   async #status(id: string): Promise<Answer> {
     if (!this.#exchange.answersAbout(id)) return TIMEOUT;
-    const report = this.#exchange.status(id);
+    const report = this.#exchange.answer(id);
     if (report === undefined) return ANSWERS.unknown;
     const { order, filled, at } = report;
     const events = this.#histories.get(order.venueOrderId) ?? [];
