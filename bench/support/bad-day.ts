@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { AT_VENUE, IN_BOOKS, measureCancelAll } from './busy-moments';
 import { printRounds, RATE, runRounds, steadyRound, type Case, type Round } from './cases';
 import { CLOSE_OUT, measureCloseOut } from './close-outs';
-import { CLOSES, measureCloses, measureSingleCloses } from './closes';
+import { CLOSES, measureCloses, measureSingleCloses, measureSlowCloses, SLOW_ANSWER_MS } from './closes';
 import {
   measureBurst,
   measureGap,
@@ -54,6 +54,7 @@ const ORDERS_PER_WARM_BRACKET = 10;
 const LAG_NOISE_SECONDS = 2;
 /** A new price counts after at most this time. */
 const CONFIRMING_SECONDS = 2;
+const SLOW_CLOSES = `closes at a venue of ${SLOW_ANSWER_MS / 1_000} s`;
 
 /** In the order in which they run. Those that leave open orders behind come last. */
 const PARTS: Readonly<Record<string, (day: Day) => Promise<Aim[]>>> = {
@@ -307,20 +308,43 @@ async function closes(day: Day): Promise<Aim[]> {
   const singles = eachBuild(day, measureSingleCloses);
   await runRounds('one close on an idle system, until the position is flat', singles, rounds);
   const title = `${orders} clients with a stop close at once`;
-  // The aftermath of a build without admission would slow the next round.
-  const measured = await inPhases({ ...day, other: undefined }, title, () => measureCloses(rig, orders));
-  const valuesOf = (key: string): number[] => ofPhase(measured, 'closes', key);
-  const untilFlat = valuesOf('seconds').map((seconds, round) =>
-    valuesOf(CLOSES.flat)[round] === orders ? seconds : Infinity,
-  );
+  const ofOther: Phases[] = [];
+  const measured = await inPhases(day, title, async (each) => {
+    const phases = await measureCloses(each, orders);
+    if (each === rig) return { ...phases, [SLOW_CLOSES]: await measureSlowCloses(rig, orders) };
+    ofOther.push(phases);
+    return phases;
+  });
+  const untilFlat = (phase: string): number[] =>
+    measured.map(
+      ({ [phase]: round = {} }) => (round[CLOSES.flat] === orders ? round['seconds'] : undefined) ?? Infinity,
+    );
+  const ofBoth = (key: string): number[] =>
+    ['closes', SLOW_CLOSES].flatMap((phase) => ofPhase(measured, phase, key));
+  const gaps = ofOther.length === 0 ? [] : [CLOSES.medianGap, CLOSES.longestGap];
+  if (ofOther.length > 0) printPhases(`${title}, with the other build`, ofOther);
   return [
-    always(orders, `${title}: ${CLOSES.flat}`, valuesOf(CLOSES.flat)),
-    always(0, `${title}: ${CLOSES.inVain}`, valuesOf(CLOSES.inVain)),
-    atMost(5, `${title}: ${CLOSES.longestGap}`, [Math.max(...valuesOf(CLOSES.longestGap))]),
+    always(orders, `${title}: ${CLOSES.flat}`, ofBoth(CLOSES.flat)),
+    always(0, `${title}: ${CLOSES.inVain}`, ofBoth(CLOSES.inVain)),
+    atMost(5, `${title}: ${CLOSES.longestGap}`, [
+      Math.max(...ofPhase(measured, 'closes', CLOSES.longestGap)),
+    ]),
     atMost(
       3,
       `${title}: until the last is flat, divided by plain sells`,
-      divide(untilFlat, ofPhase(measured, 'plain sells')),
+      divide(untilFlat('closes'), ofPhase(measured, 'plain sells')),
+    ),
+    atMost(
+      1.5,
+      `${title}: ${SLOW_CLOSES}, divided by those at a quick one`,
+      divide(untilFlat(SLOW_CLOSES), untilFlat('closes')),
+    ),
+    ...gaps.map((key) =>
+      atMost(
+        1,
+        `${title}: ${key}, divided by the other build's`,
+        divide(ofPhase(measured, 'closes', key), ofPhase(ofOther, 'closes', key)),
+      ),
     ),
   ];
 }

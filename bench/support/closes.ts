@@ -18,10 +18,12 @@ const CALLERS = 12;
 const SINGLES = 9;
 /** Background tasks rest again after this time. */
 const IDLE_PAUSE_MS = 1_500;
+export const SLOW_ANSWER_MS = 2_000;
 
 export const CLOSES = {
   flat: 'flat positions',
   inVain: 'stops cancelled in vain',
+  medianGap: 'median time without stop and closing order, s',
   longestGap: 'longest time without stop and closing order, s',
 } as const;
 
@@ -111,7 +113,7 @@ async function judge({ pool, env }: CalibratedRig, clients: readonly Client[]): 
     [CLOSES.flat]: flat.rows.length,
     'cancelled stops': rows.length,
     [CLOSES.inVain]: rows.filter(({ isSold }) => !isSold).length,
-    'median time without stop and closing order, s': percentile(gaps, 0.5),
+    [CLOSES.medianGap]: percentile(gaps, 0.5),
     [CLOSES.longestGap]: Math.max(...gaps),
   };
 }
@@ -129,6 +131,16 @@ export async function measureCloses(rig: CalibratedRig, count: number): Promise<
     'plain sells': sells,
     [`plain buys of ${CALLERS} callers`]: buys,
   };
+}
+
+/** The venue takes `SLOW_ANSWER_MS` for each cancel and for each order. */
+export async function measureSlowCloses(rig: CalibratedRig, count: number): Promise<Round> {
+  const clients = await openAccounts(rig, count);
+  await openBrackets(rig, clients, false);
+  const delays = { changeAfterMs: SLOW_ANSWER_MS, acknowledgeAfterMs: SLOW_ANSWER_MS, fillAfterMs: 0 };
+  await rig.setVenueBehaviour({ order: 'fill', ...delays });
+  const closes = await withCost(rig, count, async () => ({ seconds: await closeAll(rig, clients) }));
+  return { ...closes, ...(await judge(rig, clients)) };
 }
 
 /** The median time from the request until the position is flat, on an idle system. */

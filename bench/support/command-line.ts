@@ -16,7 +16,7 @@ const HELP = `
   twaps        slices are due in the same second, beside one plain order a second
   burst        six callers place 300 brackets, and retry each 503
   close-out    one price puts the margin accounts into close-out
-  closes       one close on an idle system, also of the other build; then 1,000 (--orders) clients with a stop at once
+  closes       one close on an idle system; then 1,000 (--orders) clients with a stop at once, at a quick and at a slow venue
   trailing     the market rises for 72 s; a stop's lag is the age of the price that it follows
 
 "network" delays the answers of servers. Its clients have margin accounts and pay a commission:

@@ -121,3 +121,8 @@ export interface ExecutionIdentity {
 export function executionIdentityText(identity: ExecutionIdentity): string {
   return JSON.stringify([identity.source, identity.type, identity.executionId]);
 }
+
+/** The confirmation of a cancel, or with an attempt that of a replacement, and when it reached Kafka. */
+export interface TimedAnswer extends Pick<Execution, 'accountId' | 'clientOrderId' | 'attempt'> {
+  readonly arrivedAtMs: number;
+}

@@ -3,7 +3,12 @@ import type { MalformedMessage } from '../contracts/malformed-message';
 import type { CheckAnswer } from '../contracts/order-check';
 import { splitIntoBatches } from '../domain/batches';
 import type { HashedExecution } from '../domain/content-hash';
-import { executionIdentityText, type Execution, type ExecutionBatch } from '../domain/execution';
+import {
+  executionIdentityText,
+  type Execution,
+  type ExecutionBatch,
+  type TimedAnswer,
+} from '../domain/execution';
 import { orderWorkflowId } from '../domain/order';
 import { confirmsPlainCancel } from '../domain/plain-cancels';
 import { MAIN_VENUE } from '../domain/venue';
@@ -36,6 +41,8 @@ export interface ExecutionPorts {
   /** Signals the order's workflow. Resolves once Temporal has accepted the signal. */
   readonly deliver: (batch: ExecutionBatch) => Promise<'order' | 'late'>;
   readonly storeCheckAnswers: (answers: readonly CheckAnswer[]) => Promise<void>;
+  /** Remembers when a venue has confirmed a cancel or a replacement. */
+  readonly noteAnswer?: (venue: string, answer: TimedAnswer) => void;
   /** Shows a duplicate to operators. */
   readonly recordDuplicate: (execution: Execution) => void;
   readonly quarantine: (messages: readonly MalformedMessage[]) => Promise<void>;
@@ -132,8 +139,24 @@ async function processExecutions(
   await control.heartbeat();
   const { duplicates, fresh } = splitDuplicates(executions, alreadyHandled);
   dropDuplicates(slice, duplicates, ports, control.metrics);
+  noteAnswers(slice, fresh, ports);
   const deliveries = groupByOrder(fresh);
   await deliverAll(slice, await bookWithoutWorkflows(slice, deliveries, ports, control), ports, control);
+}
+
+function noteAnswers(
+  { messages, venue = MAIN_VENUE }: Slice,
+  executions: readonly ConsumedExecution[],
+  { noteAnswer }: ExecutionPorts,
+): void {
+  const answers = executions.filter(({ execution: { type } }) => type === 'CANCELLED' || type === 'REPLACED');
+  if (answers.length === 0) return;
+  const times = new Map(messages.map(({ offset, timestamp }) => [offset, Number(timestamp)]));
+  for (const { offset, execution } of answers) {
+    const { accountId, clientOrderId, attempt } = execution;
+    const arrivedAtMs = Math.min(times.get(offset) ?? 0, Date.now());
+    noteAnswer?.(venue, { accountId, clientOrderId, arrivedAtMs, ...(attempt !== undefined && { attempt }) });
+  }
 }
 
 interface ParsedSlice {

@@ -32,6 +32,7 @@ import { connectExecutionDelivery } from './shared/order-workflows';
 import { databaseCheck, openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
 import { temporalCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
+import { watchAnswerTimes } from './tasks/answer-times';
 import { startBookingHeartbeats } from './tasks/booking-heartbeats';
 import { startLagSampling } from './tasks/lag-sampling';
 import { watchDeliveries, type WatchedDelivery } from './tasks/waiting-executions';
@@ -70,7 +71,8 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
     });
     lifecycle.started('dead letter producer', () => deadLetters.close());
     const duplicates = openDuplicateLog(lifecycle, pool, logger);
-    const ports = connectExecutionPorts(pool, delivery, deadLetters, duplicates, logger);
+    const noteAnswer = watchAnswerTimes(lifecycle, { pool, metrics, logger });
+    const ports = { ...connectExecutionPorts(pool, delivery, deadLetters, duplicates, logger), noteAnswer };
     const options = {
       parallelOrders: config.FILL_BRIDGE_PARALLEL_ORDERS,
       maxBackoffMs: config.FILL_BRIDGE_MAX_BACKOFF_MS,

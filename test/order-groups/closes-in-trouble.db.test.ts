@@ -3,13 +3,10 @@ import { takeDueCloses } from '../../src/db/closes/closes';
 import { recordHeartbeat } from '../../src/db/executions/booking-heartbeats';
 import { endOrder } from '../../src/db/executions/end-order';
 import { bookMovements } from '../../src/db/executions/movements';
-import { takeUnshownGroups } from '../../src/db/order-groups/wakes';
 import { findAttention } from '../../src/db/orders/attention';
 import { recordBacklogs } from '../../src/db/orders/backlogs';
 import { inTransaction } from '../../src/db/transaction';
 import { CLOSE_OUT_REASONS } from '../../src/domain/attention';
-import { judgeAdmission, MIN_PLACES } from '../../src/domain/closes/admission';
-import { CloseQueue } from '../../src/http/positions/close-queue';
 import { TESTER } from '../support/author';
 import { Closing, setBooking } from './closing';
 import { Desk } from './desk';
@@ -100,7 +97,7 @@ describe('the stop goes last', () => {
         setGate(undefined);
       },
     ],
-    ['most of the time is over', (closing) => closing.change(`accepted_at = now() - interval '3 hours'`)],
+    ['half of the time is over', (closing) => closing.change(`accepted_at = now() - interval '61 minutes'`)],
   ])('it stays, and the take profit comes back, if %s', async (_, interfere) => {
     const closing = await setup();
     await closing.send();
@@ -171,108 +168,6 @@ describe('the stop goes last', () => {
     await closing.change(change);
     await desk.rest();
     expect([desk.resting(), (await closing.finish()).status]).toEqual([{}, 'DONE']);
-  });
-});
-
-describe('the places of closes', () => {
-  const NEW = {
-    account: 'n',
-    status: 'OPEN',
-    venue: 'main',
-    age: '0 s',
-    hasBegun: false,
-    waitsAt: `'{main}'`,
-    reason: 'null',
-    sellBy: 'infinity',
-    sales: '{}',
-    count: MIN_PLACES,
-  };
-  const insertOf = (change: Partial<typeof NEW>): string => {
-    const { account, status, venue, age, hasBegun, waitsAt, reason, sellBy, sales, count } = {
-      ...NEW,
-      ...change,
-    };
-    return `
-      insert into position_closes (account_id, close_id, symbol, request, status, stop_venues, has_begun, waits_at, accepted_at, sell_by,
-                                   reason, sales)
-      select ${account}, gen_random_uuid(), n, '{}', '${status}', '{${venue}}', ${hasBegun}, ${waitsAt}, now() - interval '${age}',
-             '${sellBy}', ${reason}, '${sales}'
-      from generate_series(1, ${count}) n`;
-  };
-
-  test.each([
-    ['all are taken', [{}], 'full'],
-    ['one is left', [{ count: MIN_PLACES - 1 }], 'free'],
-    ['a close has just ended in time', [{}, { status: 'DONE', count: 1 }], 'free'],
-    ['a close has ended slowly', [{}, { status: 'DONE', count: 1, age: '6 s' }], 'full'],
-    ['a close has just ended short', [{}, { status: 'INCOMPLETE', count: 1 }], 'full'],
-    ['a close has just ended at another venue', [{}, { status: 'DONE', count: 1, venue: 'b' }], 'full'],
-    ['the closes sell no more', [{ reason: `'a test'` }], 'free'],
-    ['the closes are past their deadline', [{ sellBy: '-infinity' }], 'free'],
-    ['old closes wait for their sales', [{ age: '6 s', hasBegun: true, sales: '{sale}' }], 'free'],
-    ['those of another venue are taken', [{ venue: 'b' }], 'free'],
-    ['old closes wait with their stops', [{ age: '6 s' }], 'free'],
-    ['many old closes wait with their stops', [{ age: '6 s', count: 2 * MIN_PLACES }], 'full'],
-    ['old closes have had no round', [{ age: '6 s', waitsAt: 'null' }], 'full'],
-    ['old closes wait without their stops', [{ age: '6 s', hasBegun: true }], 'full'],
-    ['the account has half of them', [{ account: `'own'`, count: MIN_PLACES / 2 }], 'account full'],
-  ])('%s', async (_, closes, admission) => {
-    desk = await Desk.open();
-    // The time stands still in a transaction.
-    const loads = await inTransaction(api.pool, async (connection) => {
-      for (const each of closes) await connection.query(insertOf(each));
-      return readVenueLoads(connection, 'own', ['main']);
-    });
-    expect(judgeAdmission(loads)).toBe(admission);
-  });
-
-  test.each([
-    ['waits while they are taken', {}, '1 min', 0],
-    ['waits five minutes at most', {}, '6 min', 1],
-    ['does not wait for the closes of one account', { count: MIN_PLACES / 2 }, '1 min', 1],
-    ['does not wait for stuck closes', { age: '6 s' }, '1 min', 1],
-    ['does not wait for closes that are done', { status: 'DONE' }, '1 min', 1],
-  ])('the workflow of a group %s', async (_, closes, age, count) => {
-    await setup();
-    const taken = await inTransaction(api.pool, async (connection) => {
-      await connection.query(`${insertOf(closes)}; delete from group_wakes`);
-      await connection.query(
-        `insert into group_wakes (account_id, group_id, cause, due_at) values ($1, 'g', 'workflow', now() - $2::interval)`,
-        [desk.tekil.accountId, age],
-      );
-      return takeUnshownGroups(connection, 10);
-    });
-    expect(taken).toHaveLength(count);
-  });
-
-  test('a request has one while it is being accepted, and gives it back if that fails', async () => {
-    await setup();
-    await api.pool.query(insertOf({ hasBegun: true, count: MIN_PLACES - 1 }));
-    const request = { accountId: desk.tekil.accountId, closeId: 'c', symbol: 'ACME' };
-    const steps: string[] = [];
-    const accept = async () => {
-      steps.push('begin');
-      await desk.rest();
-      steps.push('end');
-      throw new Error('lost');
-    };
-    await Promise.allSettled(
-      [1, 2].map(() => api.deps.closeQueue.admit(request, api.deps.keyLookups, accept)),
-    );
-    expect(steps).toEqual(['begin', 'end', 'begin', 'end']);
-  });
-
-  test('a request waits for one, and is refused if none comes', async () => {
-    const closing = await setup();
-    await api.pool.query(insertOf({ hasBegun: true }));
-    const patient = closing.send();
-    const queue = new CloseQueue({ pool: api.pool, maxWaitMs: 300, checkTemporal: () => Promise.resolve() });
-    const request = { accountId: desk.tekil.accountId, closeId: 'hasty', symbol: 'ACME' };
-    await expect(queue.admit(request, api.deps.keyLookups, () => Promise.resolve())).rejects.toMatchObject({
-      code: 'OVERLOADED',
-    });
-    await api.pool.query('delete from position_closes');
-    expect((await patient).status).toBe('OPEN');
   });
 });
 

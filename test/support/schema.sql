@@ -126,9 +126,12 @@ comment on column balances.commissions is 'The part of the fees that the firm ha
 create table booking_heartbeats (
   venue text not null,
   beat_at timestamp with time zone not null,
+  answer_ms integer,
+  answer_measured_at timestamp with time zone,
   constraint booking_heartbeats_pkey PRIMARY KEY (venue)
 );
 comment on table booking_heartbeats is 'Up to when fill-bridge has found the reports of a venue booked';
+comment on column booking_heartbeats.answer_ms is 'The median time from a cancel or replacement in Kafka to its confirmation there';
 
 create table cancelled_orders (
   order_id bigint not null,
@@ -1274,6 +1277,7 @@ create table pending_cancels (
   publish_at timestamp with time zone default clock_timestamp(),
   answer_by timestamp with time zone,
   tell_at timestamp with time zone not null,
+  published_at timestamp with time zone,
   constraint pending_cancels_pkey PRIMARY KEY (order_id),
   constraint pending_cancels_published_check CHECK (((publish_at IS NULL) = (answer_by IS NOT NULL)))
 );
@@ -1283,6 +1287,7 @@ comment on table pending_cancels is 'Cancel attempts that wait for their publica
 comment on column pending_cancels.publish_at is 'When a process may publish the attempt, or try again. Null once Kafka has it';
 comment on column pending_cancels.answer_by is 'When the answer of the venue is overdue. Null until Kafka has the attempt';
 comment on column pending_cancels.tell_at is 'When the workflow of the order is told to pursue the attempt';
+comment on column pending_cancels.published_at is 'When Kafka had the attempt. Null if a workflow has published it';
 
 create table person_sessions (
   id_hash bytea not null,

@@ -1,8 +1,9 @@
-import { PACE_WINDOW_MS, type VenueLoad } from '../../domain/closes/admission';
+import { paceWindowMs, type VenueLoad } from '../../domain/closes/admission';
 import type { CloseRequest } from '../../domain/closes/close';
 import { areReportsBooked } from '../executions/booking-heartbeats';
 import { IS_LIVE } from '../order-groups/groups';
 import { allRows, type Queryable } from '../pool';
+import { findAnswerTimes } from './answer-times';
 
 /**
  * True if the stops of a position `k` are all of brackets, and fit into what stays. Plain orders and younger brackets give way first.
@@ -38,28 +39,29 @@ export async function listStopVenues(queryable: Queryable, request: CloseRequest
   return rows.map(({ venue }) => venue);
 }
 
-const IS_RECENT = `c.accepted_at between now() - interval '${PACE_WINDOW_MS} ms' and clock_timestamp()`;
+const IS_RECENT = `c.accepted_at between now() - v.window_ms * interval '1 ms' and clock_timestamp()`;
 
 const IS_UNDER_WAY = `c.status = 'OPEN' and v.name = any (c.stop_venues) and c.reason is null and now() < c.sell_by`;
 
 /** See `VenueLoad.stalled`. A close that has had no round only waits for Tekil. */
 const IS_STALLED = `not (${IS_RECENT}) and c.waits_at is not null and (c.sales <> '{}' or v.name = any (waiting_venues(c)))`;
 
-export function readVenueLoads(
+export async function readVenueLoads(
   queryable: Queryable,
   accountId: string,
   venues: readonly string[],
 ): Promise<VenueLoad[]> {
+  const windowsMs = (await findAnswerTimes(queryable, venues)).map(paceWindowMs);
   return allRows<VenueLoad>(queryable, {
     // Not prepared: a plan that was made for a small table could read all ended closes, too.
     text: `
       select ${areReportsBooked('v.name')} as "areReportsBooked", taken.*, (
         select count(*)::integer from position_closes c
         where c.stop_venues <> '{}' and ${IS_RECENT} and v.name = any (c.stop_venues) and c.status = 'DONE') as "done"
-      from unnest($2::text[]) v (name), lateral (
+      from unnest($2::text[], $3::integer[]) v (name, window_ms), lateral (
         select count(*)::integer as "underWay", count(*) filter (where c.account_id = $1::text)::integer as "own",
                count(*) filter (where ${IS_STALLED})::integer as "stalled"
         from position_closes c where ${IS_UNDER_WAY}) taken`,
-    values: [accountId, venues],
+    values: [accountId, venues, windowsMs],
   });
 }

@@ -3,6 +3,7 @@ import type { CloseFacts } from '../../domain/closes/acceptance';
 import type { CloseKey, CloseRequest } from '../../domain/closes/close';
 import { findLargeExits, type VenueExits } from '../../domain/closes/large-exits';
 import type { CloseSituation } from '../../domain/closes/round';
+import { isDue, reminderSince } from '../../domain/reminder';
 import { MAIN_VENUE } from '../../domain/venue';
 import { THIS_DATABASE } from '../books';
 import { areReportsBooked } from '../executions/booking-heartbeats';
@@ -128,29 +129,34 @@ const HOLDINGS = `
   select h.*, trim_scale(unsold_quantity(c.whole_row, h.venue))::text as "unsold"
   from jsonb_to_recordset(c.holdings) h (venue text, quantity text, stays text)`;
 
-/** The pause between status requests doubles. */
-const ASK_PAUSE = `least(greatest(c.asked_at - c.accepted_at, interval '2 s'), interval '1 hour')`;
-
 export interface StoredSituation extends CloseSituation {
   readonly mayAsk: boolean;
 }
 
+interface SituationRow extends Omit<CloseSituation, 'largeExits'> {
+  readonly venueExits: readonly VenueExits[];
+  readonly acceptedAtMs: number;
+  readonly askedAtMs: number | null;
+}
+
 /** Reads what a round depends on. Lock the close first. */
 export async function readCloseSituation(queryable: Queryable, key: CloseKey): Promise<StoredSituation> {
-  const row = await firstRow<Omit<StoredSituation, 'largeExits'> & { venueExits: VenueExits[] }>(queryable, {
+  const row = await firstRow<SituationRow>(queryable, {
     name: 'read-close-situation',
     text: `
       with c as materialized (select c.*, c as whole_row from position_closes c where ${BY_KEY}), ${COMMITTED}
       select ${listOf(HOLDINGS)} as "holdings", ${listOf(`select ${SEEN_ORDER} from ${SALES} order by o.id`)} as "sales",
              ${listOf(ENDED)} as "ended", c.reason as "reason", ${millisecondsOf('clock_timestamp()')} as "nowMs",
              waiting_venues(c.whole_row) as "waitsAt", ${listOf(VENUE_EXITS)} as "venueExits",
-             clock_timestamp() >= c.sell_by - (c.sell_by - c.accepted_at) / 3 as "isLateForStops",
+             clock_timestamp() >= c.sell_by - (c.sell_by - c.accepted_at) / 2 as "isLateForStops",
              clock_timestamp() >= c.sell_by as "isLate", now() >= c.lapses_at as "hasLapsed",
              (r.count <> c.redefinitions) is true as "isOutdated", c.stored_in is distinct from ${THIS_DATABASE} as "isRestarted",
-             (now() < c.asked_at + ${ASK_PAUSE}) is not true as "mayAsk", ${POSITION}`,
+             ${millisecondsOf('c.accepted_at')} as "acceptedAtMs", ${millisecondsOf('c.asked_at')} as "askedAtMs",
+             ${POSITION}`,
     values: [key.accountId, key.closeId],
   });
   assert(row !== undefined, 'closes are never deleted');
-  const { venueExits, ...facts } = row;
-  return { ...facts, largeExits: venueExits.flatMap(findLargeExits) };
+  const { venueExits, acceptedAtMs, askedAtMs, ...facts } = row;
+  const mayAsk = isDue(reminderSince(acceptedAtMs, askedAtMs, facts.nowMs), facts.nowMs);
+  return { ...facts, mayAsk, largeExits: venueExits.flatMap(findLargeExits) };
 }

@@ -36,6 +36,10 @@ export const FOLLOWS_COMMAND = `exists (
 const NEXT_ATTEMPT = `greatest(o.cancel_attempt + 1, (
   select extract(epoch from now() - o.accepted_at)::integer from event_publication where ${BOOKS_STATE} <> 'complete'))`;
 
+const TAKES_NEW_ATTEMPT = `
+  set attempt = excluded.attempt, publish_at = excluded.publish_at, published_at = null, answer_by = null, tell_at = excluded.tell_at
+  where pending_cancels.attempt <> excluded.attempt`;
+
 export interface RecordedCancel {
   readonly orderId: string;
   readonly attempt: number;
@@ -106,9 +110,7 @@ export function recordCancels(
         select id, cancel_attempt,
                clock_timestamp() + case when ${IS_ACKNOWLEDGED} then ${TELL_AFTER} when ${IS_OPEN} then '0' else ${MAX_TELL_PAUSE} end
         from pending
-        on conflict (order_id) do update
-        set attempt = excluded.attempt, publish_at = excluded.publish_at, answer_by = null, tell_at = excluded.tell_at
-        where pending_cancels.attempt <> excluded.attempt
+        on conflict (order_id) do update ${TAKES_NEW_ATTEMPT}
       ), early as (
         insert into early_cancels (order_id, attempt, sent_by)
         select l.id, coalesce(b.cancel_attempt, l.cancel_attempt - l.unanswered_cancels), $2::jsonb
@@ -119,6 +121,17 @@ export function recordCancels(
       )
       select id::text as "orderId", cancel_attempt as "attempt" from pending`,
     values: [orderIds, sentBy ?? {}, repeats],
+  });
+}
+
+/** Stores a cancel that the order's workflow has recorded. If that doesn't publish it at once, it is pursued like any other. */
+export async function queueCancel(queryable: Queryable, { orderId, attempt }: RecordedCancel): Promise<void> {
+  await queryable.query({
+    text: `
+      insert into pending_cancels (order_id, attempt, publish_at, tell_at)
+      values ($1::bigint, $2::integer, now() + interval '1 s', now() + ${TELL_AFTER})
+      on conflict (order_id) do update ${TAKES_NEW_ATTEMPT}`,
+    values: [orderId, attempt],
   });
 }
 
@@ -293,7 +306,7 @@ export async function markCancelsPublished(
 ): Promise<void> {
   await queryable.query({
     text: `
-      update pending_cancels set publish_at = null, answer_by = due.at, tell_at = due.at
+      update pending_cancels set publish_at = null, published_at = now(), answer_by = due.at, tell_at = due.at
       from (select now() + $3::integer * interval '1 ms') due (at)
       where ${IS_AMONG_GIVEN}`,
     values: [...keyValues(cancels), answerTimeoutMs],

@@ -3,8 +3,28 @@
  * then settles where a close takes a little over half of the window, on a machine of any speed.
  */
 
-export const PACE_WINDOW_MS = 5_000;
 export const MIN_PLACES = 8;
+
+/** Half of it is the time that a close may spend in Tekil. */
+export const PACE_WINDOW_MS = 5_000;
+/** Half of it leaves a close the other half of its default deadline. */
+const MAX_WINDOW_MS = 30_000;
+/** A close waits for the cancels of a take profit and of a stop, and for its own order. */
+const ANSWERS_PER_CLOSE = 3;
+/** A shorter time may be that of a busy adapter. */
+const SLOW_ANSWER_MS = 500;
+
+/**
+ * With more closes under way than this, the measured time of a venue may fall but not rise. Otherwise a queue that the closes cause at the
+ * venue would admit more of them.
+ */
+export const CLOSES_IN_A_RUSH = 3 * MIN_PLACES;
+
+/** @param answerMs how long the venue takes for an answer, without any time in Tekil; null if that is unknown */
+export function paceWindowMs(answerMs: number | null): number {
+  if (answerMs === null || answerMs < SLOW_ANSWER_MS) return PACE_WINDOW_MS;
+  return Math.min(PACE_WINDOW_MS + 2 * ANSWERS_PER_CLOSE * answerMs, MAX_WINDOW_MS);
+}
 
 /** The closes that take a stop away at one venue. */
 export interface VenueLoad {

@@ -204,6 +204,13 @@ export const TASKS = {
     maxPauseMs: 2_000,
     alert: 'ticket',
   },
+  answer_times: {
+    process: 'fill-bridge',
+    work: 'record how long venues take to answer',
+    pauseMs: 1_000,
+    maxPauseMs: 8_000,
+    alert: 'ticket',
+  },
   settings: {
     process: 'order-worker',
     work: 'store the settings that commands and the API follow',

@@ -75,6 +75,9 @@ export class SimulatedVenue {
 
   /** Executes a command of the venue adapter. Resolves when the answer, if there is an immediate one, is stored. */
   async send(command: IdentifiedCommand): Promise<void> {
+    const { changeAfterMs = 0 } = this.behaviourOf(command);
+    const isChange = command.command === 'CANCEL' || command.command === 'REPLACE';
+    if (isChange && changeAfterMs > 0) await sleep(changeAfterMs);
     switch (command.command) {
       case 'NEW_ORDER':
         this.#open(command);

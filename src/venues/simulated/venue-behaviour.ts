@@ -32,6 +32,8 @@ export const venueBehaviour = z.strictObject({
   cancel: z.enum(['honour', 'reject', 'ignore']).default('honour'),
   /** How a replacement is treated. */
   replace: z.enum(['honour', 'reject', 'ignore']).default('honour'),
+  /** Delay before a cancel or a replacement is carried out. Default: none. */
+  changeAfterMs: delayMs.optional(),
   statusRequest: z.enum(['answer', 'ignore']).default('answer'),
   /**
    * Price of the fills, at which every order can trade. `limit`: the order's limit or else its stop price, once the feed has
