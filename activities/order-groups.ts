@@ -1,10 +1,8 @@
 import type { ChildRequest, GroupRound, OrderRunSettings } from '../src/contracts/order-messages';
 import { advanceGroup, type GroupParts } from '../src/db/order-groups/advance-group';
-import { findOrder } from '../src/db/orders/orders';
-import { orderRequestOf } from '../src/db/orders/resumable-orders';
-import type { OrderKey, OrderRequest, ReplaceRequest } from '../src/domain/order';
+import { requestStatus } from '../src/db/orders/planned-commands';
+import type { OrderKey, ReplaceRequest } from '../src/domain/order';
 import type { GroupKey } from '../src/domain/order-groups/group';
-import type { Routed } from '../src/domain/venue';
 import { runNamed } from './failures';
 
 export interface GroupDependencies extends GroupParts {
@@ -13,7 +11,6 @@ export interface GroupDependencies extends GroupParts {
   readonly requestReplacement: (key: OrderKey, request: ReplaceRequest) => Promise<unknown>;
   /** Publishes the stored commands and cancels, without waiting for that. */
   readonly publishMeanwhile: () => void;
-  readonly askVenue: (order: Routed<OrderRequest>) => Promise<void>;
 }
 
 /** The activities of a group's workflow. Both are idempotent. */
@@ -36,10 +33,6 @@ export function createGroupActivities(deps: GroupDependencies): GroupActivities 
 }
 
 async function deliver(deps: GroupDependencies, delivery: ChildRequest): Promise<void> {
-  if (delivery.do === 'replace') {
-    await deps.requestReplacement(delivery.order, delivery.request);
-    return;
-  }
-  const order = await findOrder(deps.pool, delivery.order);
-  if (order !== undefined) await deps.askVenue(orderRequestOf(order));
+  if (delivery.do === 'replace') await deps.requestReplacement(delivery.order, delivery.request);
+  else await requestStatus(deps.pool, delivery.order);
 }

@@ -3,10 +3,7 @@ import { venueOf, type Routed } from '../src/domain/venue';
 import type { Publication } from '../src/domain/venue-command';
 import { localFirst } from './local-first';
 
-/**
- * Asks the venue for everything that it knows about an order, because an operator wants it. The answers arrive as
- * executions, also if the order has ended.
- */
+/** Publishes a status request. Only processes of releases up to 0.9.0 start it; later ones store the request in PostgreSQL. */
 export async function askVenueWorkflow(command: Routed<VenueCommand>): Promise<Publication> {
   return localFirst('sendToVenue', command, `ask about the order at venue ${venueOf(command)}`);
 }

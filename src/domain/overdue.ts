@@ -49,13 +49,7 @@ export interface Looked {
  */
 export type RunState = 'ended' | 'unserved' | 'busy' | 'idle';
 
-export type Remedy =
-  | 'start again'
-  | 'wake'
-  | 'deliver again'
-  | 'replace run'
-  | 'give up replacement'
-  | 'pass on cancel';
+export type Remedy = 'start again' | 'wake' | 'deliver again' | 'replace run' | 'give up replacement';
 
 export interface Look extends Looked {
   readonly run: RunState;
@@ -90,7 +84,6 @@ function remedyForIdleRun({
 }: Look): Remedy | undefined {
   if (hasExecutions) return remedies === 0 ? 'deliver again' : 'replace run';
   if (hasReplacement) return 'give up replacement';
-  if (!hasCancel) return undefined;
   // A run that has got the cancel is idle too, until the venue's time for an answer is over.
-  return looks < LOOKS.untilStuck ? 'pass on cancel' : 'replace run';
+  return hasCancel && looks >= LOOKS.untilStuck ? 'replace run' : undefined;
 }

@@ -5,9 +5,8 @@ import type { ReadPayload } from '../db/executions/operator-decisions';
 import type { AskGate } from '../db/order-groups/with-quotes';
 import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
-import type { OrderKey, OrderRequest } from '../domain/order';
+import type { OrderKey } from '../domain/order';
 import type { GroupKey, GroupRequest } from '../domain/order-groups/group';
-import type { Routed } from '../domain/venue';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import type { ExecutionDelivery } from '../temporal/interfaces';
@@ -67,7 +66,6 @@ export interface OperatorDeps extends OrderDeps {
   /** Starts the workflow of a group. */
   readonly wakeGroup: (request: GroupRequest) => Promise<void>;
   /** Makes the venue report everything about an order again. */
-  readonly askVenue: (order: Routed<OrderRequest>) => Promise<void>;
   readonly findRuns: (key: OrderKey) => Promise<RunBody[]>;
   readonly readVenueMessages: (key: OrderKey) => Promise<VenueMessages>;
   readonly checkSystem: () => Promise<CheckBody[]>;

@@ -42,7 +42,6 @@ async function lookAt(parts: OverdueParts, order: OverdueOrder, isBehind: boolea
   const waiting = {
     hasExecutions: executions.length > 0,
     hasReplacement: order.replacement !== null,
-    hasCancel: order.cancelAttempt !== null,
   };
   const { remedy, isStuck } = judgeLook({ ...order, ...waiting, run, isBehind });
   // First, so that a remedy that fails counts, too.
@@ -56,7 +55,7 @@ async function lookAt(parts: OverdueParts, order: OverdueOrder, isBehind: boolea
 async function apply(
   parts: OverdueParts,
   remedy: Remedy,
-  { accountId, clientOrderId, workflowId, runId, replacement, cancelAttempt }: OverdueOrder & OrderRunId,
+  { accountId, clientOrderId, workflowId, runId, replacement }: OverdueOrder & OrderRunId,
   executions: readonly Execution[],
 ): Promise<void> {
   const key = { accountId, clientOrderId };
@@ -65,8 +64,6 @@ async function apply(
   // Temporal forgets an update whose task was lost, but that task may have stored the replacement.
   if (remedy === 'give up replacement' && replacement !== null)
     await parts.workflows.requestReplacement(key, { ...replacement, isOverdue: true }, undefined);
-  if (remedy === 'pass on cancel' && cancelAttempt !== null)
-    await parts.workflows.requestCancel(key, cancelAttempt, undefined);
   for (const batch of await findUnhandledBatches(parts.pool, executions))
     await parts.executions.deliver(batch);
   // A delivery has started it already.

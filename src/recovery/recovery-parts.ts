@@ -2,8 +2,6 @@ import type { Client } from '@temporalio/client';
 import type { Kafka, KafkaMessage } from 'kafkajs';
 import type { z } from 'zod';
 import type { Pool } from '../db/pool';
-import type { OrderRequest } from '../domain/order';
-import type { Routed } from '../domain/venue';
 import { parseValue, readSince } from '../kafka/topic-reader';
 import type { ExecutionFeed, TopicNames } from '../kafka/topics';
 import type { ExecutionDelivery, OrderWorkflows } from '../temporal/interfaces';
@@ -27,7 +25,6 @@ export interface RecoveryParts extends Stores {
   readonly defaultRequestsPerSecond: number;
   readonly workflows: Pick<OrderWorkflows, 'resume' | 'requestCancel'>;
   readonly delivery: ExecutionDelivery;
-  readonly askVenue: (order: Routed<OrderRequest>) => Promise<void>;
   /** Prints a line of progress. */
   readonly say: (line: string) => void;
 }

@@ -17,8 +17,7 @@ import {
   recordRecoveryProgress,
 } from '../db/recovery/recovery-runs';
 import { listOpenOrders, type OpenOrder } from '../db/orders/open-orders';
-import { findOrder } from '../db/orders/orders';
-import { orderRequestOf } from '../db/orders/resumable-orders';
+import { requestStatus } from '../db/orders/planned-commands';
 import { endRecovery, listOlderEndedOrders } from '../db/recovery/forgotten-events';
 import { closeGaps } from '../db/recovery/read-offsets';
 import type { OrderKey } from '../domain/order';
@@ -108,14 +107,13 @@ export async function recover(
 
 /** Starts the workflows that open orders lack, and asks the venues about every order that may have changed. */
 async function lookAfterOrders(recovery: Recovery): Promise<string[]> {
-  const { pool, workflows, askVenue, since, isDryRun } = recovery;
+  const { pool, workflows, since, isDryRun } = recovery;
   const open = countAloud(recovery, 'open orders');
   const started = countAloud(recovery, 'workflows started');
   const asked = countAloud(recovery, 'other questions to venues');
   const left: string[] = [];
   const ask = async (key: OrderKey): Promise<void> => {
-    const order = await findOrder(pool, key);
-    if (order !== undefined) await askVenue(orderRequestOf(order));
+    await requestStatus(pool, key);
     asked.add(1);
   };
   for await (const page of readPages<OpenOrder>((range) => listOpenOrders(pool, {}, range))) {

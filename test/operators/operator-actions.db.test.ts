@@ -2,7 +2,9 @@ import { auditEntry, type AuditEntry } from '../../src/contracts/audit-log';
 import { ENTRY_COLUMNS, listActions } from '../../src/db/audit-log';
 import { askVenueAsOperator, cancelOrderAsOperator } from '../../src/db/orders/order-actions';
 import { findOrder } from '../../src/db/orders/orders';
+import { claimCommands } from '../../src/db/orders/planned-commands';
 import { allRows } from '../../src/db/pool';
+import { inTransaction } from '../../src/db/transaction';
 import { anOrder } from '../support/http-api';
 import { anAcceptedOrder } from '../support/orders';
 import { aDifference, aTransfer } from './action-cases';
@@ -111,8 +113,26 @@ describe('an action of an operator', () => {
     const author = { by: 'ann', reason: 'lost answer' };
     const lost = jest.fn().mockRejectedValue(new Error('no answer'));
     await expect(cancelOrderAsOperator(pool, order, author, lost)).rejects.toThrow('no answer');
-    await expect(askVenueAsOperator(pool, order, author, lost)).rejects.toThrow('no answer');
-    expect(await entriesWith(author.reason)).toHaveLength(2);
+    expect(await entriesWith(author.reason)).toHaveLength(1);
+  });
+
+  test('that asks the venue stores one request until that has left, also during a recovery', async () => {
+    const { pool } = desk.api;
+    const order = (await findOrder(pool, (await aScene()).order.request))!;
+    const ask = () => askVenueAsOperator(pool, order, { by: 'ann', reason: 'nothing heard' });
+    const claim = () =>
+      inTransaction(pool, async (connection) => {
+        await connection.query('update event_publication set recovery_from = now()');
+        const claimed = await claimCommands(connection, 60_000);
+        await connection.query('update event_publication set recovery_from = null');
+        return claimed.filter(({ orderId }) => orderId === order.id).map(({ command }) => command);
+      });
+    await ask();
+    await ask();
+    expect(await claim()).toEqual(['STATUS_REQUEST']);
+    await ask();
+    expect(await claim()).toEqual(['STATUS_REQUEST']);
+    expect(await entriesWith('nothing heard')).toHaveLength(3);
   });
 });
 

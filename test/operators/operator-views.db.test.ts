@@ -2,6 +2,7 @@ import type { FillBody } from '../../src/contracts/fill-api';
 import { insertQuarantined } from '../../src/db/executions/quarantine';
 import { countOrders } from '../../src/db/orders/orders';
 import { hashExecution } from '../../src/domain/content-hash';
+import { claimCommands } from '../../src/db/orders/planned-commands';
 import { aFee, deliverMovements } from '../money/movements';
 import { startHttpApi, type HttpAnswer, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
@@ -10,12 +11,10 @@ import { waitFor } from '../support/wait-for';
 const JSON_TYPE = { 'content-type': 'application/json' };
 
 describe('operators', () => {
-  const asked: unknown[] = [];
   let api: HttpApi;
   let ops: HttpClient;
   beforeAll(async () => {
     api = await startHttpApi({
-      askVenue: (order) => Promise.resolve(void asked.push(order)),
       checkSystem: () =>
         Promise.resolve([{ name: 'fill-bridge', isGood: true, detail: '0 messages behind' }]),
       readQuotes: () => Promise.reject(new Error('refused')),
@@ -138,7 +137,10 @@ describe('operators', () => {
       setAside: [],
     });
     expect((await post(`${path}/ask`, { reason: 'nothing heard' })).status).toBe(202);
-    expect(asked).toEqual([order.request]);
+    const claimed = await claimCommands(api.pool, 60_000);
+    expect(claimed.filter((each) => each.order.accountId === accountId)).toMatchObject([
+      { command: 'STATUS_REQUEST', order: order.request },
+    ]);
     expect((await post(`${path}/cancel`, { reason: 'asked by phone' })).status).toBe(202);
     expect(await get(path)).toMatchObject({
       events: expect.arrayContaining([

@@ -158,11 +158,14 @@ describe('a cancel', () => {
     expect(await take()).toEqual([]);
   });
 
-  test('that a workflow has recorded is published when it is requested again', async () => {
+  test('that a workflow has recorded is published and pursued if that workflow does not go on', async () => {
     const order = await anOrder();
     await recordCancelRequest(database.pool, { ...keyOf(order), attempt: 3 });
-    await cancel(order);
+    await database.pool.query(
+      `update pending_cancels set publish_at = publish_at - interval '1 s', tell_at = tell_at - interval '10 s'`,
+    );
     expect(await take()).toEqual([{ orderId: order.id, attempt: 3 }]);
+    expect(await forWorkflows()).toEqual([order.request.clientOrderId]);
   });
 
   test('gets a number that a restored database cannot have forgotten', async () => {

@@ -108,8 +108,8 @@ test('an order that only its command restores is not younger than its reports', 
 test('a recovery does not end while an execution of a known order is parked', async () => {
   const [open, late] = [await aSentOrder(), anOrderCommand()];
   await applyTo(pool, late, anExecutionOf(late, 'FILL'));
-  const askVenue = () => storeOrder(pool, late, {}).then(() => undefined);
-  await expect(recover({ ...parts, askVenue })).rejects.toThrow(
+  const resume = () => storeOrder(pool, late, {}).then(() => 'running' as const);
+  await expect(recover({ ...parts, workflows: { ...parts.workflows, resume } })).rejects.toThrow(
     `${late.request.clientOrderId} has parked executions`,
   );
   expect(await findState()).toBe('incomplete');

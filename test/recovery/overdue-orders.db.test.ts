@@ -84,7 +84,7 @@ test('each attempt of a cancel is overdue by its own age, although the order kee
     expect(await overdueOrders(limits)).toEqual({ order: true });
     await pool.query('update overdue_orders set look_at = now()');
     expect(await takeOverdueOrders(pool, limits, { limit: 1, minAgeMs: 0 })).toMatchObject([
-      { cancelAttempt: attempt },
+      { hasCancel: true },
     ]);
     await recordGivenUp(pool, { ...keyOf(order), command: 'CANCEL', attempt, sent: true });
   }

@@ -4,10 +4,10 @@ import { instrumentLine } from '../../src/contracts/instruments';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { findFunds } from '../../src/db/money/balances';
 import { findOrder } from '../../src/db/orders/orders';
+import { requestStatus } from '../../src/db/orders/planned-commands';
 import { findPosition } from '../../src/db/positions/positions';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { REASONS } from '../../src/domain/attention';
-import type { OrderRequest } from '../../src/domain/order';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
@@ -45,7 +45,7 @@ async function setup(lifecycle: Lifecycle) {
   return { system, producer, commands: commands.messages, client: await system.client() };
 }
 
-type World = Awaited<ReturnType<typeof setup>> & Pick<RecoveryParts, 'askVenue'>;
+type World = Awaited<ReturnType<typeof setup>>;
 
 /** A client, an operator and a venue that act at random. Whatever Tekil answers them, only the venue's ledger counts. */
 class Market {
@@ -123,8 +123,8 @@ class Market {
     await producer.send(system.topics.names.movements, [{ key: accountId, value }]);
   };
 
-  readonly #ask = ({ terms: { command, attempt, sendBy, ...order } }: LedgerOrder): Promise<void> =>
-    this.#world.askVenue({ ...order, type: 'limit' } as OrderRequest);
+  readonly #ask = ({ terms }: LedgerOrder): Promise<void> =>
+    requestStatus(this.#world.system.database.pool, terms);
 }
 
 async function expectTrades({ system: { database }, client: { accountId } }: World, market: Market) {
@@ -204,9 +204,7 @@ export function testRandomRestore(seed: number, steps: number): void {
     try {
       const started = await setup(lifecycle);
       const config = loadConfig(started.system.env);
-      await connectRecovery(config, silentLogger(), jest.fn(), false, (parts) =>
-        play({ ...started, askVenue: parts.askVenue }, parts),
-      );
+      await connectRecovery(config, silentLogger(), jest.fn(), false, (parts) => play(started, parts));
     } finally {
       await lifecycle.stop();
     }

@@ -73,7 +73,6 @@ beforeEach(async () => {
     delivery: {
       deliver: ({ key, executions }) => bookExecutions(pool, { ...key, executions }).then(() => 'order'),
     },
-    askVenue: () => Promise.resolve(),
     say: (line) => void said.push(line),
   };
 });

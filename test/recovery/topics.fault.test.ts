@@ -166,7 +166,10 @@ test('an operator can end a recovery whose step keeps failing, with the restrict
   const restore = await makeBackup();
   await applyRuleChange(pool, { state: 'HALTED', reason: 'a test' }, 'ann');
   await restore();
-  const failing = { ...parts, askVenue: () => Promise.reject(new Error('no answer')) };
+  const failing = {
+    ...parts,
+    workflows: { ...parts.workflows, resume: () => Promise.reject(new Error('no answer')) },
+  };
   await expect(recover(failing)).rejects.toThrow(/asking the venues failed: no answer.*tekil recover --end/);
   expect(await findState()).toBe('incomplete');
   expect(await recover(failing, { endedBy: TESTER })).toEqual(['asking the venues failed: no answer']);

@@ -101,7 +101,6 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     areGroupsBehind: () => Promise.resolve(false),
     closeQueue: new CloseQueue({ pool, maxWaitMs: 25_000, checkTemporal: () => Promise.resolve() }),
     wakeGroup: () => Promise.resolve(),
-    askVenue: () => Promise.resolve(),
     findRuns: () => Promise.resolve([]),
     readVenueMessages: (key) => readVenueMessages(pool, key),
     checkSystem: () => Promise.resolve([]),

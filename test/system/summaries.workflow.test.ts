@@ -3,7 +3,6 @@ import type { WorkflowHandle } from '@temporalio/client';
 import type { Activities, GroupActivities } from '../../activities';
 import type { GroupRound } from '../../src/contracts/order-messages';
 import { lateExecutionsWorkflowId, orderWorkflowId } from '../../src/domain/order';
-import { askVenue } from '../../src/temporal/ask-venue';
 import { createExecutionDelivery } from '../../src/temporal/execution-delivery';
 import { startGroupWorkflow, wakeGroupWorkflow } from '../../src/temporal/group-workflows';
 import { executionsSignal, replaceUpdate } from '../../workflows/messages';
@@ -106,9 +105,11 @@ test('the id of an order with late executions is no Markdown', async () => {
 });
 
 test("the id in an operator's status request is no Markdown", async () => {
-  const { request } = anOrder();
-  await askVenue(harness.client, { ...CALLS, taskQueue: harness.taskQueue }, request);
-  await expectNoId(`ask-venue:${orderWorkflowId(request)}`, 'ask about');
+  const { request, sendBy } = anOrder();
+  const workflowId = `ask-venue:${orderWorkflowId(request)}`;
+  const args = [{ command: 'STATUS_REQUEST', attempt: 1_000_000, sendBy, ...request }];
+  await harness.client.workflow.start('askVenueWorkflow', { taskQueue: harness.taskQueue, workflowId, args });
+  await expectNoId(workflowId, 'ask about');
 });
 
 test("the ids of a group's orders are no Markdown", async () => {

@@ -1,6 +1,5 @@
-import { randomInt, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { assert } from '../../domain/assert';
-import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
 import { decimal, decimalOfDouble, decimalText, largest, smallest } from '../../domain/decimal';
 import {
   mayAct,
@@ -22,12 +21,11 @@ import type { PriceSnapshot } from '../../domain/margin/valuation';
 import { childNumber } from '../../domain/order-groups/group';
 import type { Quote } from '../../domain/price';
 import { quoteOf } from '../../domain/quote-gate';
-import { FREE_STATUS_REQUESTS } from '../../domain/venue-command';
 import { recordAction, subjectOfOrder } from '../audit-log';
 import { checkLocks } from '../locks';
 import type { GroupParts, Planning } from '../order-groups/advance-group';
 import { cancelGroup } from '../order-groups/cancel-group';
-import { storeCommands } from '../orders/planned-commands';
+import { statusRequestOf, storeCommands } from '../orders/planned-commands';
 import { checkedDecision, childCommand, findFreeId } from '../order-groups/place-child';
 import { withQuotes } from '../order-groups/with-quotes';
 import { storeOrder } from '../orders/accept-order';
@@ -80,15 +78,9 @@ async function storeRound(planning: Planning, accountId: string): Promise<Round>
   const [, situation] = await together([locking, readCloseOut(connection, accountId)]);
   const round = await tryHoldings(planning, accountId, situation);
   await storeClaims(connection, accountId, round.plan);
-  const sendBy = new Date(situation.nowMs + PATIENT_WINDOW_MS).toISOString();
-  const request = { command: 'STATUS_REQUEST', sendBy } as const;
   await storeCommands(
     connection,
-    round.plan.asked.map(({ id }) => ({
-      ...request,
-      orderId: id,
-      attempt: randomInt(...FREE_STATUS_REQUESTS),
-    })),
+    round.plan.asked.map(({ id }) => statusRequestOf(id, situation.nowMs)),
   );
   return round;
 }

@@ -15,10 +15,11 @@ import { refuseMisspeltNames, requireAccount, type Noted } from '../known-names'
 import { LOCKS, shared } from '../locks';
 import { Once } from '../once';
 import type { Pool } from '../pool';
-import { atomically, type Database } from '../transaction';
+import { atomically, inTransaction, type Database } from '../transaction';
 import { requireVenues } from '../venues/venues';
 import { endMassCancel, findOperatorsCancel, storeOperatorsCancel, type MassCancel } from './mass-cancels';
 import { findOrder, type OrderRow } from './orders';
+import { requestStatus } from './planned-commands';
 import { findReplacement } from './replacements';
 
 /**
@@ -66,15 +67,12 @@ export async function cancelOrderAsOperator(
   await cancel();
 }
 
-/** Sends a status request to the venue. */
-export async function askVenueAsOperator(
-  pool: Pool,
-  order: OrderKey,
-  author: Author,
-  send: () => Promise<void>,
-): Promise<void> {
-  await recordAction(pool, { ...about(order, author), action: 'ask venue' });
-  await send();
+/** Stores a status request, together with its audit entry. */
+export function askVenueAsOperator(pool: Pool, order: OrderKey, author: Author): Promise<void> {
+  return inTransaction(pool, async (connection) => {
+    await recordAction(connection, { ...about(order, author), action: 'ask venue' });
+    await requestStatus(connection, order);
+  });
 }
 
 /** Stores the request to cancel all open orders in a scope, together with its audit entry. @throws {UnknownNameError} */

@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { assert } from '../../domain/assert';
 import type { CloseLink } from '../../domain/closes/close';
 import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
-import type { OrderRequest, OrderTerms } from '../../domain/order';
+import type { OrderKey, OrderRequest, OrderTerms } from '../../domain/order';
 import type { GroupLink, Linked } from '../../domain/order-groups/group';
 import type { Routed } from '../../domain/venue';
 import { FREE_STATUS_REQUESTS, type CommandName } from '../../domain/venue-command';
@@ -11,10 +11,10 @@ import { CLOSE_LINK } from './close-link';
 import { IS_OPEN } from './open-orders';
 import { listOrdersById } from './orders';
 import { GROUP_LINK, orderRequestOf } from './resumable-orders';
-import { allRows, growingPause, type Queryable } from '../pool';
+import { allRows, firstRow, growingPause, type Queryable } from '../pool';
 
 /**
- * The rows of `group_commands`, which close-outs and the status requests about old reports use as well.
+ * The rows of `group_commands`, which closes, close-outs and all status requests outside an order's workflow use as well.
  * A plan stores a command, a publisher claims and publishes it, and the workflow of its order takes it
  * over (order-groups/hand-overs.ts). The claim is committed first, so a command without one has certainly not left this way.
  */
@@ -61,7 +61,9 @@ export const MAX_UNPUBLISHED = 64;
 
 /** A replacement that may be on its way is published again, so that its cancel needn't wait until its time is over. */
 const IS_WANTED = `${IS_IN_TIME} and (not ${IS_CANCELLED} or c.command = 'REPLACE' and c.claims > 0)`;
-const IS_SENDABLE = `${IS_WANTED} and ${ARE_BOOKS_COMPLETE}`;
+/** A question does no harm while the books may be incomplete, and a recovery needs its answer. */
+const MAY_LEAVE = `(c.command = 'STATUS_REQUEST' or ${ARE_BOOKS_COMPLETE})`;
+const IS_SENDABLE = `${IS_WANTED} and ${MAY_LEAVE}`;
 
 /**
  * The names of the venues whose commands can't be published at present, as SQL. Only commands that will be published again count,
@@ -103,6 +105,23 @@ export async function storeCommands(
            lateral (select c.command = 'NEW_ORDER' and ${NEEDS_ACCEPTANCE} from orders o where id = c.order_id) n (needs_acceptance)`,
     values: [...keyValues(commands), commands.map(({ sendBy }) => sendBy)],
   });
+}
+
+/** Stores a status request about an order, whether or not it has ended. One that hasn't left yet stands for later ones. */
+export async function requestStatus(
+  queryable: Queryable,
+  { accountId, clientOrderId }: OrderKey,
+): Promise<void> {
+  const order = await firstRow<{ id: string }>(queryable, {
+    text: `
+      select id::text as "id" from orders o
+      where account_id = $1::text and client_order_id = $2::text and not exists (
+        select from group_commands c
+        where c.order_id = o.id and c.command = 'STATUS_REQUEST' and c.attempt >= ${FREE_STATUS_REQUESTS[0]}
+          and c.publish_at is not null and c.claims = 0 and c.send_by > now() offset 0)`,
+    values: [accountId, clientOrderId],
+  });
+  if (order !== undefined) await storeCommands(queryable, [statusRequestOf(order.id, Date.now())]);
 }
 
 /** Lists the ids of those orders that have a command here. */
@@ -148,7 +167,7 @@ export async function claimCommands(queryable: Queryable, retryAfterMs: number):
                 where c.command = 'REPLACE'
                   and (r.account_id, r.client_order_id, r.attempt) = (o.account_id, o.client_order_id, c.attempt)) as terms
         from ${WITH_ORDER}
-        where c.publish_at <= now() and (${ARE_BOOKS_COMPLETE} or ${IS_CANCELLED})
+        where c.publish_at <= now() and (${MAY_LEAVE} or ${IS_CANCELLED})
           and not (c.command = 'NEW_ORDER' and c.claims > 0 and ${IS_CANCELLED} and ${IS_IN_TIME})
         order by c.publish_at limit ${COMMANDS_PER_BATCH} for update of c skip locked
       ), closed as (

@@ -14,7 +14,7 @@ import { IS_UNSENT_COMMAND } from '../books';
 import { firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { areReportsWaiting } from './backlogs';
-import { findAnswerDeadline } from './cancels';
+import { findAnswerDeadline, queueCancel } from './cancels';
 import { lockAcceptedOrder, updateOrder, type LockedOrder } from './order-updates';
 import { giveUpReplacement } from './replacements';
 
@@ -34,6 +34,7 @@ export async function recordCancelRequest(
     await updateOrder(connection, order, beginCancel(order, attempt), [
       { type: 'CANCEL_REQUESTED', detail: { attempt, ...sentBy } },
     ]);
+    await queueCancel(connection, { orderId: order.id, attempt });
     return { status, attempt, isPending: true };
   });
 }

@@ -101,8 +101,8 @@ function forgetStuckOrder(pool: Pool, key: OrderKey): Promise<void> {
 export interface OverdueOrder extends OrderKey, Looked {
   /** The pending replacement, if it is overdue. */
   readonly replacement: ReplaceRequest | null;
-  /** The attempt of the pending cancel, if the order is overdue with it. */
-  readonly cancelAttempt: number | null;
+  /** True if it is overdue with a pending cancel. */
+  readonly hasCancel: boolean;
 }
 
 /**
@@ -132,10 +132,10 @@ export function takeOverdueOrders(
         from order_replacements r
         where (r.account_id, r.client_order_id) = (k.account_id, k.client_order_id)
           and status = 'PENDING' and created_at < ${before('$3')}
-        limit 1) as "replacement", (
-        select cancel_attempt from orders
+        limit 1) as "replacement", exists (
+        select from orders
         where (orders.account_id, orders.client_order_id) = (k.account_id, k.client_order_id)
-          and orders.${IS_OPEN} and cancel_requested_at is not null and ${WAITS_SINCE} < ${before('$4')}) as "cancelAttempt"`,
+          and orders.${IS_OPEN} and cancel_requested_at is not null and ${WAITS_SINCE} < ${before('$4')}) as "hasCancel"`,
     values: [limit, minAgeMs, replacementMs, orderMs],
   });
 }

@@ -1,6 +1,7 @@
 import { decimal, decimalText, ZERO } from '../decimal';
 import { isTerminal } from '../order';
 import { retryTime } from '../order-groups/pauses';
+import { isDue, reminderSince } from '../reminder';
 import {
   chooseHolding,
   closableOf,
@@ -84,9 +85,9 @@ export function planCloseOut(situation: CloseOutSituation, valuation: Valuation)
   const { orders, holdings, isAtLevel } = situation;
   const { bestCase, missing, adding } = mayAct(situation) ? valuation : UNVALUED;
   const room = bestCase === null ? ZERO : decimal(bestCase.equity).minus(bestCase.maintenanceMargin);
-  const isDue = isAtLevel && room.lt(ZERO);
-  const { next, passedOver } = isDue ? chooseHolding(situation) : { passedOver: [] };
-  const isWorkedOn = (side: ClosingSide): boolean => isDue && holdings.some(isOn(side));
+  const isFailing = isAtLevel && room.lt(ZERO);
+  const { next, passedOver } = isFailing ? chooseHolding(situation) : { passedOver: [] };
+  const isWorkedOn = (side: ClosingSide): boolean => isFailing && holdings.some(isOn(side));
   const claims: ClosingSide[] = situation.claims.filter(
     (claim) =>
       claim.symbol !== next?.symbol && (isWorkedOn(claim) || orders.filter(isOn(claim)).some(isClosing)),
@@ -96,7 +97,7 @@ export function planCloseOut(situation: CloseOutSituation, valuation: Valuation)
   const awaited = awaitedOrders(situation, working);
   const { obstacle, ...step } = next === undefined ? {} : stepIn(next, situation);
   const obstacles = [
-    isDue ? undefined : doubtOf(situation, missing),
+    isFailing ? undefined : doubtOf(situation, missing),
     ...passedOver.map((each) => each.obstacle),
     ...awaited.filter(isClosing).map((order) => waitingFor([order])),
     obstacle ?? waitingFor(awaited.filter((order) => !isClosing(order))),
@@ -175,12 +176,9 @@ function needsCancel(order: WatchedOrder, nowMs: number): boolean {
   return nowMs >= retryTime(changedAtMs, cancelRejections + unansweredCancels);
 }
 
-const MIN_ASK_PAUSE_MS = 5_000;
 const MAX_ASK_PAUSE_MS = 60_000;
 
 /** The workflow of an open order asks its venue by itself. About an ended one, the close-out asks, with pauses that double. */
 function isToAsk({ status, changedAtMs }: WatchedOrder, { askedAtMs, nowMs }: CloseOutSituation): boolean {
-  if (!isTerminal(status)) return false;
-  if (askedAtMs === null || askedAtMs > nowMs) return true;
-  return nowMs >= askedAtMs + Math.min(Math.max(askedAtMs - changedAtMs, MIN_ASK_PAUSE_MS), MAX_ASK_PAUSE_MS);
+  return isTerminal(status) && isDue(reminderSince(changedAtMs, askedAtMs, nowMs, MAX_ASK_PAUSE_MS), nowMs);
 }

@@ -35,7 +35,6 @@ import {
   listOrders,
   type OrderFilter,
 } from '../../db/orders/orders';
-import { orderRequestOf } from '../../db/orders/resumable-orders';
 import { withOrderFees } from '../../db/positions/fill-list';
 import { isUnresolved } from '../../domain/attention';
 import { isCancellable } from '../../domain/old-reports';
@@ -212,9 +211,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
     errors: ['ORDER_NOT_FOUND', 'TEMPORAL_UNAVAILABLE'],
     async handle(deps, { params, body: { reason }, response }) {
       const order = await requireOrder(deps, params);
-      await askVenueAsOperator(deps.pool, order, authorOf(response, reason), () =>
-        deps.askVenue(orderRequestOf(order)),
-      );
+      await askVenueAsOperator(deps.pool, order, authorOf(response, reason));
       return orderResource(order);
     },
   }),

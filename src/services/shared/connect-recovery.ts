@@ -5,7 +5,6 @@ import { createPool, type Pool, type PoolClient } from '../../db/pool';
 import { requireAllVenues } from '../../db/venues/register-venues';
 import { ensureTopics } from '../../kafka/topics';
 import type { Logger } from '../../platform/logger';
-import { askVenue } from '../../temporal/ask-venue';
 import { ensureSearchAttributes } from '../../temporal/search-attributes';
 import { ensureSchedules, ensureVenues } from './bootstrap';
 import { guardCommand } from './installation-pin';
@@ -47,8 +46,6 @@ export async function connectRecovery<T>(
 ): Promise<T> {
   await guardCommand(config, config.DATABASE_URL);
   const pool = createRecoveryPool(config, logger);
-  const rpcTimeoutMs = config.TEMPORAL_RPC_TIMEOUT_MS;
-  const queue = { taskQueue: config.TEMPORAL_TASK_QUEUE, rpcTimeoutMs };
   const lock = repairs ? await pool.connect() : undefined;
   try {
     if (lock !== undefined) await prepare(config, logger, lock);
@@ -59,7 +56,6 @@ export async function connectRecovery<T>(
         defaultRequestsPerSecond: config.API_ACCOUNT_REQUESTS_PER_SECOND,
         workflows: connectOrderWorkflows(config, temporal, pool),
         delivery: connectExecutionDelivery(config, temporal, pool),
-        askVenue: (order) => askVenue(temporal, queue, order),
         say,
       }),
     );

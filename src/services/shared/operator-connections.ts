@@ -9,7 +9,6 @@ import { readPayload } from '../../kafka/parse-execution';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import { createGateClient } from '../../quotes/client/gate-client';
-import { askVenue } from '../../temporal/ask-venue';
 import { isInQueue, wakeGroupWorkflow } from '../../temporal/group-workflows';
 import { findOrderRuns } from '../../temporal/order-runs';
 import { readVenueMessages } from '../../venues/kit/stored-messages';
@@ -61,7 +60,6 @@ export function connectOperatorParts(
       checkTemporal: temporalCheck(temporal, config),
     }),
     wakeGroup: (request) => wakeGroupWorkflow(temporal, queue, request),
-    askVenue: (order) => askVenue(temporal, queue, order),
     readVenueMessages: (key) => readVenueMessages(journals, key),
     findRuns: (key) => findOrderRuns(temporal, queue.rpcTimeoutMs, key),
     checkSystem: () => checkSystem(config, { temporal, pool, logger }),

@@ -5,7 +5,6 @@ import { findResumableOrder } from '../../db/orders/resumable-orders';
 import type { Pool } from '../../db/pool';
 import { overdueLimits } from '../../domain/overdue';
 import type { RepairParts } from '../../recovery/repair-run';
-import { askVenue } from '../../temporal/ask-venue';
 import { createExecutionDelivery } from '../../temporal/execution-delivery';
 import type { ExecutionDelivery, OrderWorkflows } from '../../temporal/interfaces';
 import { createOrderWorkflows, type OrderWorkflowsOptions } from '../../temporal/order-workflows';
@@ -91,6 +90,5 @@ export function connectGroupActivities(
     rules: settings,
     orderRuns: { workflowTaskTimeoutMs, sendWindowMs, answerTimeoutMs, maxSignalsPerRun },
     requestReplacement: (key, request) => workflows.requestReplacement(key, request, undefined),
-    askVenue: (order) => askVenue(temporal, settings, order),
   };
 }
