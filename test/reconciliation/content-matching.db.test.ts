@@ -123,6 +123,19 @@ describe('trades without an execution id', () => {
     expect(await open()).toEqual(['MISSING_HERE 00']);
   });
 
+  test('that were stored at midnight count once when they are imported again as dates', async () => {
+    const { source, key, fill, line, open, latest, held } = await setup();
+    const lines = ['10', '7'].map((quantity) => line(0, { quantity, executedAt: '2026-03-16T04:00:00Z' }));
+    const dated = lines.map((each) => ({ ...each, isDateOnly: true }) as const);
+    const { id } = await importLines(source, lines);
+    await adoptByTwo(await latest(), key);
+    const adopted = await held();
+    await fill(5, { quantity: adopted === '10' ? '7' : '10' });
+    expect(await open()).toEqual(['MISSING_HERE 00']);
+    expect(await importLines(source, dated)).toMatchObject({ id, trades: 2 });
+    expect([await open(), await held()]).toEqual([[], '17']);
+  });
+
   test('count once in overlapping files, and find fills that arrive later', async () => {
     const { fill, state, open } = await setup();
     for (const time of [5, 15.5, 25]) await fill(time);

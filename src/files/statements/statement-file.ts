@@ -100,8 +100,10 @@ async function openStatementTable(file: FileBytes, known: Knowledge): Promise<Op
   const linked = await findLinkedTrades(survey, () => sections.place(rows()), format);
   const references = new References([...survey.referringRows, ...linked], conclusion.format);
   await references.follow(() => sections.place(rows()));
-  const lines = (tally = new RowTally()): AsyncGenerator<ReadLine> =>
-    withoutMistakes(readRows(sections.place(rows()), conclusion.format, references, tally));
+  const lines = (tally = new RowTally()): AsyncGenerator<ReadLine> => {
+    const read = readRows(sections.place(rows()), conclusion.format, references, tally);
+    return withoutMistakes(survey.hasTradeTimes ? read : withDatesOnly(read));
+  };
   const notes = [...survey.uncompared.notes, ...feeRateNotes(tables, format), symbolNote, survey.percentage];
   return {
     ...conclusion,
@@ -109,6 +111,14 @@ async function openStatementTable(file: FileBytes, known: Knowledge): Promise<Op
     lines,
     notes: [...notes, tableNote, ...references.notes].filter((note) => note !== undefined),
   };
+}
+
+/**
+ * Marks the trades of a file that has no time but midnight. `executedAt` stays as it is written: the hash of a statement and the
+ * ids of its trades are made of it, so a file that is imported again must give the same.
+ */
+async function* withDatesOnly(lines: AsyncIterable<PlacedLine>): AsyncGenerator<PlacedLine> {
+  for await (const line of lines) yield 'trade' in line ? { ...line, isDateOnly: true } : line;
 }
 
 /** Passes on what can be read, and throws all mistakes at the end, or as soon as there are many. */

@@ -1,6 +1,6 @@
 import type { StatementField, StatementFormat } from '../../contracts/statements';
 import { readNumber } from '../tables/written-numbers';
-import { instantOf, readTime, type WrittenTime } from '../tables/written-times';
+import { instantOf, readTime, withoutMidnight, type WrittenTime } from '../tables/written-times';
 import { isNumber, type Column } from './column-rules';
 import type { HeadedRow } from './statement-headings';
 import type { StatementTable } from './statement-tables';
@@ -100,7 +100,7 @@ export class StatementRow {
   private dateAndTime(): string {
     const [date, time] = [this.written('executedAt'), this.written('timeOfDay')];
     if (time === '') return date;
-    return (readTime(time)?.dates.length ?? 0) > 0 ? time : `${date} ${time}`;
+    return (readTime(time)?.dates.length ?? 0) > 0 ? time : `${withoutMidnight(date)} ${time}`;
   }
 
   /** A column that has both quantity and price has phrases, or says what else a row is. */

@@ -3,7 +3,7 @@ import { TableError } from '../tables/decode-text';
 import { percentageWarning, placeOf } from '../tables/table-rows';
 import { WritingChoice } from '../tables/writing-choice';
 import { readingsOfNumber } from '../tables/written-numbers';
-import type { WrittenTime } from '../tables/written-times';
+import { hasTimeOfDay, type WrittenTime } from '../tables/written-times';
 import { omitsMultiplier } from './row-arithmetic';
 import { isExact, type Column } from './column-rules';
 import { LaterDates, type PossibleStatus } from './later-dates';
@@ -58,6 +58,8 @@ export class StatementSurvey {
   readonly decimalSign = new WritingChoice(DECIMAL_SIGNS);
   readonly dateOrder = new WritingChoice(DATE_ORDERS);
   timeWithoutZone: SeenCell | undefined;
+  /** True if a trade has a time of day other than midnight. Midnight is then a time like any other. */
+  hasTradeTimes = false;
   /** A time whose zone has a name that other zones have, too. */
   sharedZone: (SeenCell & { readonly zones: readonly string[] }) | undefined;
   /** Accounts that titles name. */
@@ -174,6 +176,7 @@ export class StatementSurvey {
     for (const { column } of words.filter(({ meaning, isAnswered }) => meaning === 'trade' && !isAnswered)) {
       this.columnsWithTrades.add(column?.name);
     }
+    this.seeTimeOfDay(row);
     this.seeReference(row, kind);
     if (kind.is === 'cancellation') return;
     const word = doubtfulWord(row, words);
@@ -183,6 +186,10 @@ export class StatementSurvey {
     if (row.table.isTrusted && !row.table.layout.derivesPrice) return;
     this.seeOddSigns(row, kind, place);
     this.seeMultiplier(row, place);
+  }
+
+  private seeTimeOfDay(row: StatementRow): void {
+    this.hasTradeTimes ||= hasTimeOfDay(row.time('executedAt')) || hasTimeOfDay(row.time('closedAt'));
   }
 
   private seeReference(row: StatementRow, kind: TradeKind): void {

@@ -16,7 +16,7 @@ import { openTable } from './open-table';
 import { percentageWarning, placeOf, type FileBytes, type TableRow, type TableRows } from './table-rows';
 import { WritingChoice } from './writing-choice';
 import { readingsOfNumber, readNumber } from './written-numbers';
-import { readTime } from './written-times';
+import { hasTimeOfDay, readTime } from './written-times';
 
 /** A kind of reference data, with one item in each row of a table. */
 export interface ListKind<T> extends ListColumns {
@@ -273,10 +273,10 @@ function rateIn(row: ListRow, field: string) {
 
 /** A spreadsheet may add midnight to a date. */
 function readingsOfDate(text: string): ReadonlyMap<DateOrder, string> {
-  const { dates = [], time = '' } = readTime(text) ?? {};
-  if (/[1-9]/.test(time)) return new Map();
+  const written = readTime(text);
+  if (written === undefined || hasTimeOfDay(written)) return new Map();
   return new Map(
-    dates.flatMap(({ date, order }) =>
+    written.dates.flatMap(({ date, order }) =>
       (order === undefined ? DATE_ORDERS : [order]).map((way) => [way, date] as const),
     ),
   );

@@ -1,5 +1,6 @@
 import { decimal, decimalText } from '../../domain/decimal';
 import { readNumber } from './written-numbers';
+import { isMidnight, withoutMidnight } from './written-times';
 import type { XmlElement } from './xml-elements';
 
 /** The tables of a workbook that its cells refer to. */
@@ -114,7 +115,7 @@ function storedText(
 ): string {
   if (type === 's') return context.sharedText(Number(text));
   if (type === 'b') return String(text === '1');
-  if (type === 'd') return text.replace(/(?:T00:00:00(?:\.0+)?)?Z?$/, '');
+  if (type === 'd') return withoutMidnight(text.replace(/Z$/, ''));
   const number = Number(text);
   if (type !== 'n' || Number.isNaN(number)) return text;
   return context.dateStyles[Number(style)] === true ? shownDate(number, context) : shownNumber(number);
@@ -136,5 +137,5 @@ function shownDate(days: number, { countsFrom1904 }: CellContext): string {
   if (Number.isNaN(shown.getTime())) return shownNumber(days);
   const [date = '', time = ''] = shown.toISOString().replace('Z', '').split('T');
   if (days < FIRST_DATE) return time;
-  return time === '00:00:00.000' ? date : `${date}T${time}`;
+  return isMidnight(time) ? date : `${date}T${time}`;
 }

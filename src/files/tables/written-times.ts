@@ -82,6 +82,23 @@ export function readTime(text: string): WrittenTime | undefined {
   return { dates, ...clock };
 }
 
+/** True for a `WrittenTime.time` of exactly midnight, which databases and spreadsheets add to a date that has no time. */
+export function isMidnight(time: string): boolean {
+  return /^00:00:00(?:\.0+)?$/.test(time);
+}
+
+/** True if there is a time of day other than midnight, in the zone in which it is written. */
+export function hasTimeOfDay(written: WrittenTime | undefined): boolean {
+  return written?.time !== undefined && !isMidnight(written.time);
+}
+
+/** Cuts midnight off a date. One with a zone stays, because the zone would be lost. */
+export function withoutMidnight(text: string): string {
+  const { dates = [], time = '', offset, hasUnclearZone } = readTime(text) ?? {};
+  if (dates.length === 0 || !isMidnight(time) || offset !== undefined || hasUnclearZone === true) return text;
+  return text.slice(0, text.length - readDate(text).rest.length);
+}
+
 function unixTime([, seconds = '', digits = '', fraction = '']: RegExpExecArray): WrittenTime {
   const [date = '', time = ''] = new Date(Number(seconds) * 1_000).toISOString().slice(0, 19).split('T');
   const places = `${digits}${fraction}`.slice(0, 9);
