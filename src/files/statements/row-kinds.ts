@@ -1,6 +1,7 @@
 import type { Side } from '../../domain/order';
 import { isExact, isNumber, type Column } from './column-rules';
 import type { Role } from './reference-roles';
+import { dividendKind, isReinvestment, reversedDividend } from './row-dividends';
 import { isCharge } from './row-money';
 import type { StatementRow } from './statement-row';
 import { TITLE_OR_TOTAL } from './statement-sections';
@@ -48,10 +49,15 @@ export interface TradeKind {
 export type RowKind =
   | TradeKind
   | { readonly is: 'position'; readonly side: Side | undefined }
-  | { readonly is: 'cash'; readonly kind: CashKind | 'balance' }
+  /** `doubt`: the word of a dividend that may be a purchase. */
+  | { readonly is: 'cash'; readonly kind: CashKind | 'balance'; readonly doubt?: Word }
   /** `doubt`: an unknown word beside an amount, which may be cash. */
   | { readonly is: 'unused'; readonly reason: string; readonly isAnswered?: boolean; readonly doubt?: Word }
-  | { readonly is: 'unclear'; readonly word: Word; readonly mayBe: 'trade' | 'position' | 'cash' };
+  | {
+      readonly is: 'unclear';
+      readonly word: Word;
+      readonly mayBe: 'trade' | 'position' | 'cash' | 'dividend';
+    };
 
 const FIX_SIDES: ReadonlyMap<string, Side> = new Map([
   ['1', 'buy'],
@@ -214,14 +220,18 @@ function kindWithTerms(row: StatementRow, words: readonly Word[]): RowKind {
   const ignored = means(words, 'ignore');
   // With a side and an id, it may be a trade all the same.
   if (ignored !== undefined && (trade.side === undefined || !hasId)) return unused(ignored);
+  const open = words.filter((each) => needsAnswer(row, each, trade));
   if (trade.side === undefined) {
-    if (means(words, 'DIVIDEND') !== undefined) return { is: 'cash', kind: 'DIVIDEND' };
+    const dividend = dividendKind(row, words, means(open, undefined));
+    if (dividend !== undefined) return dividend;
+    const reversal = referenceOf(row) === '' ? reversedDividend(words) : undefined;
+    if (reversal !== undefined) return { is: 'unclear', word: reversal, mayBe: 'dividend' };
     const moved = words.find(
       ({ field, meaning }) => field === 'side' && isCash(meaning) && meaning !== 'FINANCING',
     );
     if (moved !== undefined) return movedKind(row, moved);
   }
-  const word = words.find((each) => needsAnswer(row, each, trade));
+  const word = open.find(({ meaning }) => meaning !== 'DIVIDEND' || !isReinvestment(row, words));
   return word === undefined ? trade : { is: 'unclear', word, mayBe: 'trade' };
 }
 
@@ -248,6 +258,7 @@ function isSettled(row: StatementRow): boolean {
 export function doubtfulWord(row: StatementRow, words: readonly Word[]): Word | undefined {
   return words.find(({ field, column, text, meaning, isAnswered }) => {
     if (field !== 'kind' || isAnswered) return false;
+    if (meaning === 'DIVIDEND') return !isReinvestment(row, words);
     if (meaning === 'correction') return referenceOf(row) === '';
     if (meaning === undefined && column?.key === 'exectype') return true;
     return meaning === 'ignore' || isCash(meaning) || /^(?:order|expired)$/i.test(text);

@@ -141,8 +141,7 @@ function movementsOf(row: StatementRow, kind: CashKind | 'balance' | undefined):
   return [...amounts.filter(isNonZero).map((amount) => directed(amount, kind, row)), ...beside];
 }
 
-export const isCharge = (kind: CashKind | 'balance'): kind is 'FEE' | 'TAX' =>
-  kind === 'FEE' || kind === 'TAX';
+export const isCharge = (kind: string | undefined): kind is 'FEE' | 'TAX' => kind === 'FEE' || kind === 'TAX';
 
 function directed(money: StatementFee, kind: CashKind | 'balance', { format }: StatementRow): Movement {
   if (isCharge(kind) && format.chargeSign === 'positive') return { ...negated(money), kind };

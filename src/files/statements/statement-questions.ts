@@ -77,6 +77,7 @@ export function concludeSurvey(
     ...statusQuestions(survey.laterDates.find()),
     ...statusQuestions(survey.unfinished),
     ...doubtfulWordQuestions(survey),
+    ...doubtfulDividendQuestions(survey),
     ...closingQuestions(survey),
     ...sharedZoneQuestions(survey, format),
     ...totals.flatMap((findings) => findings.warnings),
@@ -255,6 +256,7 @@ const ANSWERS = {
   kind: ['trade', 'buy', 'sell', 'cancellation', 'correction', 'ignore'],
   busted: ['false', 'true', 'cancellation', 'ignore'],
   cash: ['fee', 'financing', 'dividend', 'tax', 'deposit', 'withdrawal', 'transfer', 'other', 'ignore'],
+  dividend: ['buy', 'dividend', 'tax', 'cancellation', 'ignore'],
 };
 
 function closingQuestions({ closing }: StatementSurvey): StatementQuestion[] {
@@ -270,6 +272,13 @@ function doubtfulWordQuestions({ doubtfulWord }: StatementSurvey): StatementQues
   return [{ setting: `values.kind.${word.text}`, question, answers: ANSWERS.kind }];
 }
 
+function doubtfulDividendQuestions({ doubtfulDividend }: StatementSurvey): StatementQuestion[] {
+  if (doubtfulDividend === undefined) return [];
+  const { word, place } = doubtfulDividend;
+  const question = `Is a row with "${shown(word.text)}" (${place}) a dividend or a purchase? No sign shows that money came in. Without an answer it is a dividend.`;
+  return [{ setting: `values.${word.field}.${word.text}`, question, answers: ['dividend', 'buy'] }];
+}
+
 function meaningOf(setting: string, { word, mayBe, place }: UnclearWord, survey: StatementSurvey): Setting {
   const { field, text, meaning, column } = word;
   if (meaning === 'order' && survey.columnsWithTrades.has(column?.name)) {
@@ -279,6 +288,10 @@ function meaningOf(setting: string, { word, mayBe, place }: UnclearWord, survey:
     column === undefined ? `under "${shown(text)}"` : `with "${shown(text)}" in "${column.reference}"`;
   const row = `a row ${mark} (${place})`;
   if (mayBe === 'cash') return open(setting, `What is ${row}?`, ANSWERS.cash);
+  if (mayBe === 'dividend') {
+    const question = `What is ${row}? It speaks of a dividend and has a quantity and a price, but may have brought no money in. A reinvestment is a purchase; a reversal of cash, or what a short position pays, is a dividend. The answer applies to every row with this word.`;
+    return open(setting, question, ANSWERS.dividend);
+  }
   return open(
     setting,
     field === 'busted'

@@ -86,6 +86,8 @@ export class StatementSurvey {
   unfinished: PossibleStatus | undefined;
   /** The first word that speaks against a trade that counts. */
   doubtfulWord: UnclearWord | undefined;
+  /** The first word of a dividend that may be a purchase. */
+  doubtfulDividend: UnclearWord | undefined;
   /** The first closing time that isn't read. */
   closing: (SeenCell & { readonly column: Column }) | undefined;
   readonly laterDates = new LaterDates();
@@ -131,6 +133,7 @@ export class StatementSurvey {
     const hasMoney = row.format.compareMoney === true;
     this.orderLog.see(row, kind);
     this.uncompared.see(row, kind);
+    this.seeDividend(kind, place);
     if (kind.is === 'unused' || (kind.is === 'cash' && !hasMoney)) {
       // Their dates still show the order of day and month.
       this.seeDate(row, 'executedAt', place);
@@ -140,6 +143,11 @@ export class StatementSurvey {
     if ('busted' in kind) this.seeTrade(row, kind, words, place);
     if (hasMoney) this.seeMoney(row, kind, place);
     this.seeValues(kind.is === 'cash' ? withCashDate(row) : row, place);
+  }
+
+  private seeDividend(kind: RowKind, place: string): void {
+    if (kind.is === 'cash' && kind.doubt !== undefined)
+      this.doubtfulDividend ??= { is: 'unclear', mayBe: 'dividend', word: kind.doubt, place };
   }
 
   private seeValues(row: StatementRow, place: string): void {
