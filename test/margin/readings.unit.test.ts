@@ -102,9 +102,30 @@ describe('a closed market', () => {
     expect(tape.price).toMatchObject({ price: '90', isGood: true, isDoubtful });
   });
 
+  test.each([
+    [90, { source: 'close', isGood: true, isDoubtful: false }],
+    [3_500, { source: 'close', isGood: true, isDoubtful: false }],
+    [3_700, { source: 'feed', isGood: false }],
+  ])('whose feed has ended %d s before falls back on its last hour', (seconds, price) => {
+    const tape = trading().wait(seconds).read(null).set(CLOSED).read(null).wait(200_000).read(null);
+    expect(tape.price).toMatchObject({ ...NARROW, price: '100', ...price });
+  });
+
+  test('whose feed has died in a fall keeps its last reading in the band', () => {
+    const tape = trading().read('90', '80').wait(600).read(null).set(CLOSED).read(null, null);
+    expect(tape.price).toMatchObject({ price: '100', lowMid: '80', highMid: '100', isGood: true });
+  });
+
+  test('takes no price from its last hour after a jump, a halt or a single reading', () => {
+    const jumped = trading();
+    jumped.maxJump = { percent: '5', doubtMs: 300_000 };
+    const halted = trading().set(HALTED).read(null).set({ isHalted: false });
+    for (const tape of [jumped.read('100', '80', '80'), halted, new Tape().read('100')])
+      expect(tape.wait(600).read(null).set(CLOSED).read(null, null).price?.isGood).toBe(false);
+  });
+
   test('takes the median of later quotes if its last minute had none', () => {
     const tape = trading().wait(120).read(null).set(CLOSED).read(null);
-    expect(tape.price).toMatchObject({ price: '100', isGood: false });
     expect(tape.read('95').price).toMatchObject({ price: '95', isGood: true, isDoubtful: true });
     tape.read('95', '95', '50', '50', null);
     expect(tape.price).toMatchObject({

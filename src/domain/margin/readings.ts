@@ -26,7 +26,7 @@ const LASTING_MS = 2_000;
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 
-/** `close` is the median of the market's last minute, and `afterHours` a quote of a closed market that has no such median. */
+/** `close` is the median of the market's last minute, or else of its last hour. `afterHours` is a later quote, which replaces the latter. */
 export const PRICE_SOURCES = ['feed', 'close', 'afterHours', 'operator'] as const;
 
 export type PriceSource = (typeof PRICE_SOURCES)[number];
@@ -229,15 +229,26 @@ function readOpenMarket(history: PriceHistory, quote: TimedQuote | undefined): P
 
 function readClosedMarket(history: PriceHistory, quote: TimedQuote | undefined): PriceHistory {
   if (operatorReading(history) !== undefined) return history;
-  const readings = history.readings.filter(
-    (each) =>
-      each.source !== 'operator' && counts(history, each.takenMs) && !mayHaveCausedHalt(history, each),
+  const usable = history.readings.filter(
+    (each) => each.source !== 'operator' && !mayHaveCausedHalt(history, each),
   );
+  const readings = usable.filter(({ takenMs }) => counts(history, takenMs));
   const lastMinute = readings.filter(({ source }) => source !== 'afterHours');
   const close = median(lastMinute);
   if (close !== undefined)
     return filledWith(history, { ...close, source: 'close' }, isConfirmed(lastMinute) ? PRICE_READINGS : 1);
-  return quote === undefined ? history : withReading({ ...history, readings }, quote, 'afterHours');
+  if (quote !== undefined) return withReading({ ...history, readings }, quote, 'afterHours');
+  return readings.length > 0 ? history : closeWithLastHour(history, usable);
+}
+
+/** A feed may end before its market does. It may have died in a fall, so its last reading stays in the band, and a jump stays in doubt. */
+function closeWithLastHour(history: PriceHistory, readings: readonly Reading[]): PriceHistory {
+  const lastHour = readings.filter((each) => each.source !== 'afterHours' && isOfLastHour(history, each));
+  const [close, last] = [median(lastHour), lastHour.at(-1)];
+  if (close === undefined || last === undefined) return history;
+  if (!isSteady({ ...history, readings: lastHour })) return history;
+  const kept = [close, close, last].map((each) => ({ ...each, source: 'close' }) as const);
+  return { ...history, readings: kept, madeMs: undefined };
 }
 
 function withReading(history: PriceHistory, quote: TimedQuote, source: PriceSource): PriceHistory {
@@ -317,7 +328,13 @@ function trades({ isClosed, isHalted }: SampledSymbol): boolean {
 /** A halt takes no readings, so the quotes that would have been readings count. */
 function isQuoted({ history, isClosed, isHalted }: SampledSymbol, quote: Sides | undefined): boolean {
   if (!isClosed) return quote !== undefined;
-  return counts(history, isHalted ? history.quotedMs : history.readings.at(-1)?.takenMs);
+  const last = history.readings.at(-1);
+  if (last?.source === 'close' && isOfLastHour(history, last)) return true;
+  return counts(history, isHalted ? history.quotedMs : last?.takenMs);
+}
+
+function isOfLastHour(history: PriceHistory, { takenMs }: Reading): boolean {
+  return counts(history, takenMs + HOUR_MS - MINUTE_MS);
 }
 
 /** Returns true if the market is closed, and the time is in its last minute or later. */
