@@ -4,7 +4,7 @@ import { decimalField, symbolField } from '../contracts/fields';
 import { noteUnknownNames } from '../db/known-names';
 import { listTradingRules } from '../db/trading/trading-rules';
 import { findRoute, findTightestLimit, type IntendedOrder } from '../db/orders/allowed-quantity';
-import { explainRefusal } from '../db/orders/explain-refusal';
+import { explainRefusal, withClosedHours } from '../db/orders/explain-refusal';
 import { noteMassCancels } from '../db/orders/mass-cancels';
 import type { Pool } from '../db/pool';
 import { SIDES } from '../domain/order';
@@ -68,7 +68,7 @@ async function explain(pool: Pool, gateUrl: string, order: IntendedOrder): Promi
   printNotes(await noteUnknownNames(pool, { accountId: order.accountId, symbol }));
   printNotes(await noteMassCancels(pool, order));
   if (quote === undefined) {
-    const reason = `the quote gate is closed, ${verdict.reason}`;
+    const reason = await withClosedHours(pool, order.symbol, `the quote gate is closed, ${verdict.reason}`);
     return { ...order, allowedQuantity: '0', code: verdict.code, reason };
   }
   const limit = await findTightestLimit(pool, order, quote, async (other) => quoteOf(await askGate(other)));

@@ -16,7 +16,7 @@ import { checkLocks } from '../locks';
 import type { GroupParts } from '../order-groups/advance-group';
 import { withQuotes, type VerdictOf } from '../order-groups/with-quotes';
 import { gateRefusal } from '../orders/accept-order';
-import { explainRefusal, type Refusal } from '../orders/explain-refusal';
+import { explainRefusal, withClosedHours, type Refusal } from '../orders/explain-refusal';
 import { findOrder, listOrdersById } from '../orders/orders';
 import { firstRow, type PoolClient, type Queryable } from '../pool';
 import { together } from '../transaction';
@@ -121,7 +121,8 @@ async function checkSales(
   verdict: GateVerdict,
 ): Promise<AcceptedClose | Refusal> {
   const closedGate = gateRefusal(verdict);
-  if (closedGate !== undefined) return closedGate;
+  if (closedGate !== undefined)
+    return { ...closedGate, detail: await withClosedHours(queryable, symbol, closedGate.detail) };
   const sales = terms.holdings.map(({ venue, quantity }) => ({
     venue,
     quantity: saleQuantity(quantity, position),

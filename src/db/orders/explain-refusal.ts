@@ -69,8 +69,23 @@ export async function explainClosedGate(
     const detail = await explainRefusal(queryable, order, { code, ...facts });
     return { code, detail, facts: { ...facts, ...refusal.facts } };
   }
-  if (unknown === undefined || refusal.code !== 'NO_QUOTE') return refusal;
+  if (unknown === undefined)
+    return { ...refusal, detail: await withClosedHours(queryable, order.symbol, refusal.detail) };
+  if (refusal.code !== 'NO_QUOTE') return refusal;
   return { ...refusal, detail: refusal.detail + (await suggestSymbol(queryable, order.symbol)) };
+}
+
+/** Puts the hours before a reason of the quote gate if the market is closed, because most feeds stop then. */
+export async function withClosedHours(queryable: Queryable, symbol: string, reason: string): Promise<string> {
+  const closed = await firstRow<{ rule: BrokenRule }>(queryable, {
+    text: `
+      select broken || '{"allowedQuantity": null}' as "rule" from check_instrument($1::text, null, null) broken
+      where broken ->> 'rule' in ('tradingHours', 'holiday')`,
+    values: [symbol],
+  });
+  return closed === undefined
+    ? reason
+    : `the market is closed: ${describeBrokenRule(closed.rule)}; ${reason}`;
 }
 
 async function suggestSymbol(queryable: Queryable, given: string): Promise<string> {

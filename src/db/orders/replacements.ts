@@ -19,7 +19,7 @@ import { findCountedExit } from './counted-exit';
 import { findRequestedQuantity } from './earlier-orders';
 import { lockOrder, updateOrder, type LockedOrder, type OrderEvent } from './order-updates';
 import { isSale } from './close-link';
-import { explainRefusal } from './explain-refusal';
+import { explainRefusal, withClosedHours } from './explain-refusal';
 
 /** A request to replace an order. Decimals are canonical text; null keeps the value as it is. */
 export interface ReplacementRow {
@@ -181,7 +181,8 @@ async function judge(
   if (refusal !== undefined || onlyReduces(order, request)) return refusal;
   if (gate === undefined) return { code: 'UNQUOTED', symbol: order.symbol };
   const quote = quoteOf(gate);
-  if (quote === undefined) return gate.reason ?? 'the quote gate is closed';
+  if (quote === undefined)
+    return withClosedHours(connection, order.symbol, gate.reason ?? 'the quote gate is closed');
   const broken = await findBrokenRule(connection, order, request, quote, otherQuotes);
   return broken === null || broken.code === 'UNQUOTED'
     ? (broken ?? undefined)
