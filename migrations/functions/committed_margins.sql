@@ -4,6 +4,9 @@
 -- before it on its side. Fills on their way count first, then stops, then the other orders, the oldest first.
 -- In the cases `price` and `prudent`, it is margined at the price. In the others, it is margined where it would trade, but its initial
 -- margin is never below that at the price. price_range can demand more.
+--
+-- If the price has lapsed, only what closes the position is free. The rest needs its whole value instead of margin and spread: a buy
+-- with a limit what it can cost, and any other order at least the last price.
 create or replace function committed_margins(account text, takes_higher boolean, other_order text, valued text, prices jsonb)
 returns table (order_id bigint, is_open boolean, symbol text, side text, quantity numeric, currency text, initial numeric,
                maintenance numeric, spread numeric, notional numeric, missing text, commission numeric, commission_currency text)
@@ -15,20 +18,25 @@ declare
   free numeric;
   awaited numeric;
   trades_at numeric;
+  lost numeric;
 begin
   for c in
-    select order_id, is_open, symbol, side, quantity, limit_price, stop_price, quote, commission, commission_currency
+    select order_id, is_open, symbol, side, quantity, limit_price, stop_price, quote, cost, commission, commission_currency
     from commitments(account) where (client_order_id = other_order) is not true
     order by symbol, side, is_open, stop_price is null, order_id
   loop
     if (c.symbol, c.side) is distinct from (symbol, side) then
       select t.*, m.price, m.ask - m.bid as spread, case c.side when 'buy' then m.ask else m.bid end as quote_price,
              coalesce(p.quantity, 0) as held, greatest(case when takes_higher then abs(p.average_price) end, m.order_price) as lowest_price,
-             valued <> 'best' or (not m.is_doubtful and t.rate is not null) is true as has_margin
+             valued <> 'best' or (not m.is_doubtful and t.rate is not null) is true as has_margin,
+             m.is_lapsed, greatest(abs(m.lapsed_low), abs(m.lapsed_high)) as lapsed_value
       into own
       from (select) always left join positions p on p.account_id = account and p.symbol = c.symbol
       left join margin_rates(account, c.symbol) t on true left join price_range(c.symbol, valued, prices) m on true;
       free := abs(own.held) + case c.side when 'buy' then -own.held else own.held end;
+      if own.is_lapsed then
+        free := least(free, abs(own.held));
+      end if;
       symbol := c.symbol;
       side := c.side;
       currency := own.currency;
@@ -50,6 +58,12 @@ begin
       spread := c.quantity * own.multiplier * paid_spread(valued, coalesce(
         case when awaited is null then (c.quote ->> 'ask')::numeric - (c.quote ->> 'bid')::numeric end, own.spread));
       notional := quantity * abs(trades_at) * own.multiplier;
+      if own.is_lapsed then
+        lost := quantity * own.multiplier * case when side = 'buy' and c.limit_price > 0 then c.cost else greatest(c.cost, own.lapsed_value) end;
+        initial := greatest(initial, lost);
+        maintenance := greatest(maintenance, lost);
+        spread := 0;
+      end if;
     else
       initial := 0;
       maintenance := 0;

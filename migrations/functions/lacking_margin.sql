@@ -1,6 +1,7 @@
 -- The margin check. Returns null if an order adds no margin, or if it passes both margin_tests. Otherwise returns the facts of the
 -- refusal. Without a quantity, returns what limits it most. `terms` are those of its commission, at `new_cost`. `awaited` is its
 -- awaited_price. An order with `is_reduce_only` needs no margin: check_reduce_only decides about it.
+-- A shortage beside a lapsed price is NO_QUOTE. Beside another doubt, its `reason` names the symbols.
 --
 -- Call it after taking the account's lock. Like lacking_funds, it reads everything in one snapshot, and its plan is made once.
 create or replace function lacking_margin(
@@ -23,6 +24,7 @@ declare
   room numeric;
   least_room numeric := 'Infinity';
   refusal jsonb;
+  doubts record;
 begin
   if replaced_order is not null then
     if keeps_closing(account, replaced_order, new_quantity - filled) then
@@ -99,6 +101,10 @@ begin
     if test.available is null or test.unit is null or terms is not null and exchange is null then
       return jsonb_build_object('code', 'NO_QUOTE', 'reason', coalesce(test.missing, missing), 'allowedQuantity', trim_scale(exempt)::text);
     end if;
+    if test.is_lapsed then
+      -- As in committed_margins, only what closes the position is free.
+      test.free := least(test.free, greatest(reducible - filled, 0));
+    end if;
     required := test.unit * greatest(pending - test.free, 0) + test.spread * pending + commission;
     continue when required <= test.available;
     room := affordable_quantity(test.available, test.spread, 0, terms, exchange, filled, new_cost);
@@ -113,6 +119,14 @@ begin
       'available', trim_scale(test.available)::text, 'allowedQuantity',
       trim_scale(greatest(exempt, case when room >= old_quantity then tradable_quantity(traded, filled + room) end))::text);
   end loop;
-  return refusal;
+  if refusal is null then
+    return null;
+  end if;
+  select * into doubts from doubtful_symbols(account, traded, terms ->> 'currency');
+  if doubts.lapsed is not null then
+    return jsonb_build_object(
+      'code', 'NO_QUOTE', 'reason', 'a good price of ' || doubts.lapsed, 'allowedQuantity', refusal -> 'allowedQuantity');
+  end if;
+  return refusal || jsonb_strip_nulls(jsonb_build_object('reason', doubts.suspect));
 end
 $body$;

@@ -6,6 +6,7 @@ import type { NoDecision } from '../db/money/published-decision';
 import { transferMoney, type TransferOutcome } from '../db/money/transfers';
 import type { Once } from '../db/once';
 import { CHARGE_KINDS, TRANSFER_KINDS } from '../domain/money';
+import { describeDoubt } from '../domain/trading-rules';
 import { dryRunOption, withDryRun } from './dry-runs';
 import { jsonOption, printOne, type OutputOptions } from './output';
 import {
@@ -127,7 +128,7 @@ function print(
       return;
     case 'closed':
     case 'refused': {
-      const lack = `${amount} ${currency} was required, and ${outcome.available} was available`;
+      const lack = `${amount} ${currency} was required, and ${outcome.available} was available${describeDoubt(outcome.doubtful)}`;
       console.error(`refused: ${outcome.stopped ?? lack}`);
       process.exitCode = EXIT_REFUSED;
       return;

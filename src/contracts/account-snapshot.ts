@@ -10,7 +10,8 @@ const snapshotBalance = z
   .strictObject({
     ...balanceBody.shape,
     payable: amountField.meta({
-      description: 'What can be withdrawn. 0 while withdrawals are stopped, or the margin lacks a price.',
+      description:
+        'What can be withdrawn. 0 while withdrawals are stopped. A position without a good price counts as lost.',
     }),
     lastSequence: z
       .int()

@@ -23,7 +23,7 @@ export const priceBody = z
     high: amountField.nullable(),
     source: z.enum(PRICE_SOURCES).nullable().meta({
       description:
-        "`close`: the market's last minute. `afterHours`: quotes since the close, because that minute had none.",
+        "`close`: the market's last minute, or else its last hour. `afterHours`: quotes since the close, because that minute had none.",
     }),
     pricedAt: utcField.nullable().meta({ description: 'The time of its last reading.' }),
     converts: z

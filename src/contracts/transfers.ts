@@ -72,6 +72,8 @@ export const transferDecision = z.object({
     .nullable(),
   /** Why nothing was available, if a trading rule has refused it. */
   stopped: z.string().exactOptional(),
+  /** The symbols whose doubtful prices have limited what was available. */
+  doubtful: z.string().exactOptional(),
   /** True if the receiving account was closed. `stopped` then says so, for version 0.7.0, too. */
   isClosed: z.boolean().exactOptional(),
 });

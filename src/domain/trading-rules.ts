@@ -30,6 +30,8 @@ interface Shortage {
   readonly required: string | null;
   readonly available: string;
   readonly allowedQuantity: string;
+  /** The symbols with a doubtful price on which the margin depends. They belong in the text, and are no member of the answer. */
+  readonly reason?: string;
 }
 
 /** The rule that an order would break, as the database functions `check_order` and `route_order` return it. */
@@ -132,9 +134,14 @@ function describeInvalid({
 }
 
 function describeShortage(shortage: Shortage): string {
-  const { currency, required, available } = shortage;
-  const has = `${available} ${currency ?? 'of the position'} is available`;
+  const { currency, required, available, reason = null } = shortage;
+  const has = `${available} ${currency ?? 'of the position'} is available${describeDoubt(reason)}`;
   return required === null ? has : `${has}, and the order needs ${required}${upTo(shortage)}`;
+}
+
+/** Ends a sentence about what is available. It is empty without a doubt. */
+export function describeDoubt(symbols: string | null): string {
+  return symbols === null ? '' : ` while the price of ${symbols} is doubtful`;
 }
 
 function upTo({ allowedQuantity }: { readonly allowedQuantity: string }): string {

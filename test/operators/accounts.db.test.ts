@@ -1,8 +1,10 @@
 import { registerAccounts } from '../../src/cli/accounts';
 import type { AccountBody } from '../../src/contracts/accounts';
 import { Market } from '../margin/market';
+import { setState } from '../margin/symbol-states';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { runTekil } from '../support/run-tekil';
+import { aDeposit, publishAtOnce } from '../support/transfers';
 
 let api: HttpApi;
 let operator: HttpClient;
@@ -98,4 +100,27 @@ test('margin limits what can be withdrawn, and nothing is guessed without a pric
     price: null,
     isKnown: false,
   });
+});
+
+test('a withdrawal beside a doubtful price names it, also in a repeat, and one beside a lapsed price waits', async () => {
+  await publishAtOnce(api.pool);
+  await market.hold({ ES: '5000' });
+  const account = await market.account('260000');
+  const { accountId } = account;
+  await account.trade('ES', '1', '4000');
+  const bank = await api.client('bank', 'read', { mayMoveMoney: true });
+  const withdraw = async (amount: string) => {
+    const body = aDeposit({ accountId, kind: 'WITHDRAWAL', transferId: amount, amount });
+    const request = { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
+    return (await bank.call('POST', '/v1/operator/transfers', request)).json;
+  };
+  await setState(market, { symbol: 'ES' }, 'HALTED');
+  const detail = '260000 USD is required, and 250000 is available while the price of ES is doubtful';
+  expect(await withdraw('260000')).toMatchObject({ code: 'INSUFFICIENT_FUNDS', detail });
+  await setState(market, { symbol: 'ES' }, 'ACTIVE');
+  await market.hold({ ES: null });
+  expect(await withdraw('260000')).toMatchObject({ detail });
+  expect(await get(`balances/${accountId}/USD`)).toMatchObject({ payable: '60000', missing: null });
+  expect(await withdraw('60001')).toMatchObject({ status: 503, code: 'GATE_UNAVAILABLE' });
+  expect(await withdraw('60000')).toMatchObject({ amount: '60000' });
 });

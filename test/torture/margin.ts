@@ -58,7 +58,7 @@ export async function tradeOnMargin(parts: Omit<Stage, 'market' | 'requests'>): 
       if (turn % MARKETS.length === MARKETS.indexOf(market)) await pullOneSide(stage);
       for (const scene of SCENES) if (!isOver()) await scene(stage, clients);
     }
-    // A withdrawal gets no answer while its account holds a symbol without a price, as in the gap.
+    // A withdrawal may get no answer while its account holds a symbol without a price, as in the gap.
     calmMarkets(tape, [market]);
     await Promise.all(stage.requests);
     holdGap(stage);

@@ -71,6 +71,6 @@ function listValuedPositions(queryable: Queryable, accountId: string): Promise<A
 }
 
 async function findPayable(queryable: Queryable, accountId: string, currency: string): Promise<string> {
-  const { payable, missing } = await findFunds(queryable, accountId, currency);
-  return missing === null && decimal(payable).gt(ZERO) ? payable : '0';
+  const { payable } = await findFunds(queryable, accountId, currency);
+  return decimal(payable).gt(ZERO) ? payable : '0';
 }

@@ -21,7 +21,7 @@ export async function lockAccounts(connection: PoolClient, accountIds: readonly 
 export interface PayableFunds extends Funds {
   /** What is available, as far as the account's margin allows to pay it out. */
   readonly payable: string;
-  /** What prevents the valuation of a margin account. Then nothing may be paid out. */
+  /** What prevents the valuation of a margin account. Then `payable` is only what the account covers without it. */
   readonly missing: string | null;
 }
 
@@ -33,8 +33,7 @@ export async function findFunds(
 ): Promise<PayableFunds> {
   const row = await firstRow<PayableFunds>(queryable, {
     text: `
-      select ${FUNDS_COLUMNS}, trim_scale(least(f.balance - f.reserved, w.amount))::text as "payable",
-             case when w.amount is null then w.missing end as "missing"
+      select ${FUNDS_COLUMNS}, trim_scale(least(f.balance - f.reserved, w.covered))::text as "payable", w.missing as "missing"
       from (select coalesce(sum(balance), 0) as balance, coalesce(sum(reserved), 0) as reserved
             from funds($1::text, null) where currency = $2::text) f
       left join withdrawable($1::text, $2::text) w on true`,
@@ -42,6 +41,19 @@ export async function findFunds(
   });
   assert(row !== undefined, 'an aggregate has one row');
   return row;
+}
+
+/** Names the symbols whose doubtful prices limit what a margin account can pay out. */
+export async function findDoubtfulSymbols(
+  queryable: Queryable,
+  accountId: string,
+  currency: string,
+): Promise<string | undefined> {
+  const row = await firstRow<{ suspect: string | null }>(queryable, {
+    text: 'select suspect as "suspect" from doubtful_symbols($1::text, null, $2::text)',
+    values: [accountId, currency],
+  });
+  return row?.suspect ?? undefined;
 }
 
 /** Lists the balances of all accounts, or of one, by account and currency. */

@@ -11,7 +11,7 @@ import { watchAccount } from '../valuation/change-checks';
 import { firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { findPublicationState } from '../books';
 import { atomically, type Database } from '../transaction';
-import { findFunds, lockAccounts } from './balances';
+import { findDoubtfulSymbols, findFunds, lockAccounts, type PayableFunds } from './balances';
 import { postEntries } from './entries';
 import {
   awaitDecision,
@@ -32,6 +32,8 @@ export type TransferOutcome =
       readonly kind: 'refused' | 'closed';
       readonly available: string;
       readonly stopped: string | null;
+      /** The symbols whose doubtful prices have limited what was available. */
+      readonly doubtful: string | null;
       readonly replayed: boolean;
     }
   | NoDecision
@@ -68,11 +70,11 @@ export async function transferMoney(
   onNotes?.(notes);
   const outcome = await awaitDecision(request, CONTENT, () => findTransfer(pool, request), waitMs);
   if (outcome.kind !== 'published') return outcome;
-  const { body: transfer, refusedAvailable: available, stopped, isClosed } = outcome.stored;
+  const { body: transfer, refusedAvailable: available, stopped, doubtful, isClosed } = outcome.stored;
   const replayed = step === 'repeated';
   return available === null
     ? { kind: 'booked', transfer, replayed }
-    : { kind: isClosed ? 'closed' : 'refused', available, stopped, replayed };
+    : { kind: isClosed ? 'closed' : 'refused', available, stopped, doubtful, replayed };
 }
 
 /**
@@ -93,11 +95,11 @@ export function decideTransfer(
     const { books } = await findPublicationState(connection);
     if (books !== 'complete') return books;
     await requireAccounts(connection, request);
-    const { balance, payable, missing } = await findFunds(connection, accountId, currency);
-    const decision = await judge(connection, request, payable);
-    if (missing !== null && paysOut(request) && decision.stopped === undefined)
-      return { kind: 'unvalued', missing };
+    const funds = await findFunds(connection, accountId, currency);
+    const { balance, missing } = funds;
+    const decision = await judge(connection, request, funds);
     const isRefused = decision.refusedAvailable !== null;
+    if (isRefused && missing !== null && decision.stopped === undefined) return { kind: 'unvalued', missing };
     const id = randomUUID();
     await recordAction(connection, {
       ...{ id, by, reason, input: decision },
@@ -141,14 +143,18 @@ async function findClosure(queryable: Queryable, request: TransferRequest): Prom
 async function judge(
   queryable: Queryable,
   request: TransferRequest,
-  available: string,
+  { available, payable }: PayableFunds,
 ): Promise<TransferDecision> {
   const closure = await findClosure(queryable, request);
   if (closure !== undefined) return { request, refusedAvailable: '0', stopped: closure, isClosed: true };
   if (!paysOut(request)) return { request, refusedAvailable: null };
   const stopped = await findStop(queryable, request.accountId);
   if (stopped !== undefined) return { request, refusedAvailable: '0', stopped };
-  return { request, refusedAvailable: decimal(request.amount).gt(available) ? available : null };
+  if (decimal(request.amount).lte(payable)) return { request, refusedAvailable: null };
+  const doubtful = decimal(payable).lt(available)
+    ? await findDoubtfulSymbols(queryable, request.accountId, request.currency)
+    : undefined;
+  return { request, refusedAvailable: payable, ...(doubtful === undefined ? {} : { doubtful }) };
 }
 
 /** Says why no money may leave an account now. Undefined if its trading rule allows it. */
@@ -222,6 +228,7 @@ async function requireAccounts(
 
 interface StoredTransfer extends StoredDecision<TransferBody>, Pick<TransferDecision, 'refusedAvailable'> {
   readonly stopped: string | null;
+  readonly doubtful: string | null;
   readonly isClosed: boolean;
 }
 
@@ -235,7 +242,7 @@ function findTransfer(
                'transferId', transfer_id, 'kind', kind, 'accountId', account_id, 'toAccountId', to_account_id, 'currency', currency,
                'amount', amount::text, 'reason', reason, 'by', done_by, 'at', ${rfc3339('done_at')})) as "body",
              refused_available::text as "refusedAvailable", input ->> 'stopped' as "stopped", is_published as "isPublished",
-             input ? 'isClosed' as "isClosed"
+             input ->> 'doubtful' as "doubtful", input ? 'isClosed' as "isClosed"
       from transfers join audit_log on id = audit_id
       where account_id = $1::text and transfer_id = $2::text`,
     values: [accountId, transferId],

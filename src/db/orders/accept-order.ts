@@ -200,7 +200,8 @@ async function refusalOf(
 ): Promise<Refusal> {
   if (isLate) return acceptedTooLate(command);
   if (brokenRule === null) return expireAtPassed(command);
-  const { code, ...facts } = brokenRule;
+  const { code, ...facts } =
+    brokenRule.code === 'INSUFFICIENT_FUNDS' ? { ...brokenRule, reason: undefined } : brokenRule;
   return { code, detail: await explainRefusal(queryable, command.request, brokenRule), facts };
 }
 

@@ -5,6 +5,7 @@ import { allPositionsQuery } from '../../contracts/operator-views';
 import { findFunds, listBalances } from '../../db/money/balances';
 import { listEntries, type BalanceKey } from '../../db/money/entries';
 import type { Pool } from '../../db/pool';
+import { decimal, ZERO } from '../../domain/decimal';
 import { accountOf } from '../authentication';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
@@ -82,9 +83,11 @@ export const OPERATOR_BALANCE_OPERATIONS = {
     description: 'A trading rule can stop withdrawals all the same.',
     params: balancePath,
     answer: { schema: fundsBody },
-    handle({ pool }, { params }) {
+    async handle({ pool }, { params }) {
       const { accountId, currency } = checked(params);
-      return findFunds(pool, accountId, currency);
+      const funds = await findFunds(pool, accountId, currency);
+      // In the answer, `missing` means that nothing can be withdrawn.
+      return decimal(funds.payable).gt(ZERO) ? { ...funds, missing: null } : funds;
     },
   }),
   listAccountEntries: operation({

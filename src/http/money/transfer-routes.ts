@@ -9,6 +9,7 @@ import {
 import { chargeAccount } from '../../db/money/charges';
 import type { NoDecision } from '../../db/money/published-decision';
 import { transferMoney, type TransferOutcome } from '../../db/money/transfers';
+import { describeDoubt } from '../../domain/trading-rules';
 import { holderOf, isBackend, operatorOf } from '../authentication';
 import { requireClient } from '../backend-keys';
 import { setNotes } from '../notes';
@@ -160,14 +161,14 @@ function undecided(noun: 'transfer' | 'charge', id: string, outcome: NoDecision)
 
 function refusalOf(
   { transferId, currency, amount }: TransferRequest,
-  { kind, available, stopped }: Extract<TransferOutcome, { stopped: unknown }>,
+  { kind, available, stopped, doubtful }: Extract<TransferOutcome, { stopped: unknown }>,
 ): object {
   if (kind === 'closed') return problemOf('DECISION_IMPOSSIBLE', String(stopped), { transferId });
   const facts = { transferId, currency, required: amount, available };
   return stopped === null
     ? problemOf(
         'INSUFFICIENT_FUNDS',
-        `${amount} ${currency} is required, and ${available} is available`,
+        `${amount} ${currency} is required, and ${available} is available${describeDoubt(doubtful)}`,
         facts,
       )
     : problemOf('INSUFFICIENT_FUNDS', stopped, { ...facts, reason: stopped });
