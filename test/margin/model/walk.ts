@@ -1,6 +1,7 @@
 import { judgeLevels } from '../../../src/db/margin/levels';
 import { createTestDatabase } from '../../support/test-database';
 import { fill, owe, reportLateFills, trade, withdraw } from './client-steps';
+import { crash } from './crash-steps';
 import { assess, judgeAnnouncement, judgeRest, judgeSale, type Change } from './judge';
 import { changeMarket, changeShare, moveSoundPrices, outlastDoubts } from './market-steps';
 import { bookNight, endDay } from './night-steps';
@@ -44,6 +45,8 @@ const EXPECTED = [
   'close-out beside a troubled price',
   'failing account shown',
   'conversion',
+  'payout beside a dead feed',
+  'order beside a dead feed',
 ];
 
 /** Walks through a trading day's end for each seed. Returns the faults of each run's first bad step, and what no run has met. */
@@ -83,6 +86,7 @@ async function walk(world: World, steps: number): Promise<void> {
     await actAsOperator(world);
     for (const client of world.clients) await judgeRest(world, client);
   }
+  await crash(world);
 }
 
 async function passTime(world: World): Promise<void> {
