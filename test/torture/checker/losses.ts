@@ -49,7 +49,7 @@ export interface LossRun {
 /** The promised times in intervals, whose default is 30 s: a minute after a round, and two more until the alert is pending. */
 const BOOKING_INTERVALS = 2;
 /** A lower total needs a second answer a minute later. */
-const BUST_INTERVALS = 4;
+const BUST_INTERVALS = 2;
 const PAGE_INTERVALS = 6;
 /** OrdersUnresolved is pending for five minutes. */
 const PENDING_INTERVALS = 10;
@@ -101,9 +101,10 @@ function limitsOf({ hop, act }: Loss, { pace, samples }: LossRun): Record<'booke
     ({ orders }) => Object.values(orders).filter(({ status }) => OPEN.has(status)).length,
   );
   const roundMs = Math.max(pace.intervalMs, (Math.max(...open) * 60_000) / pace.perMinute);
+  const noticedMs = roundMs + (act === 'bust' ? BUST_INTERVALS : 0) * pace.intervalMs;
   return {
-    booked: roundMs + (act === 'bust' ? BUST_INTERVALS : BOOKING_INTERVALS) * pace.intervalMs,
-    paged: roundMs + PAGE_INTERVALS * pace.intervalMs,
+    booked: noticedMs + BOOKING_INTERVALS * pace.intervalMs,
+    paged: noticedMs + PAGE_INTERVALS * pace.intervalMs,
   };
 }
 
@@ -210,6 +211,8 @@ export function checkHarm(run: LossRun, cancelled: ReadonlySet<string>): Violati
   return violations;
 }
 
+const SET_ASIDE = 'a report of the venue about the order was set aside';
+
 function checkPages(run: LossRun): Violation[] {
   const { samples, losses, pace } = run;
   const rule = 'only a loss calls for a person';
@@ -217,7 +220,9 @@ function checkPages(run: LossRun): Violation[] {
   const excused = new Set([...pagedOrders(run), ...deletions.map(({ order }) => order)]);
   const violations = Object.keys(lastOrders(samples)).flatMap((order): Violation[] => {
     const detail = excused.has(order) ? undefined : lastingAttention(samples, order, pace);
-    return detail === undefined ? [] : [{ rule, detail, order }];
+    // The adapter can't tell such an answer from the truth, and leaves it to a person.
+    const isLagging = detail === SET_ASIDE && entryOf(run.ledger, order)?.hasLagged === true;
+    return detail === undefined || isLagging ? [] : [{ rule, detail, order }];
   });
   const deletedMs = Math.min(...deletions.map(({ atMs }) => atMs));
   const isGapInvented = samples.some(({ atMs, lostData }) => atMs < deletedMs && lostData > 0);

@@ -118,9 +118,10 @@ export class Exchange {
     const order = this.#find(id);
     const lag = order?.status === 'LIVE' ? this.#lagging.get(order) : undefined;
     const isLagging = lag !== undefined && Date.now() < lag.untilMs;
-    return isLagging && this.habits.shows('answers with the cancelled half of a replaced order')
-      ? lag.half
-      : this.status(id);
+    if (!isLagging || !this.habits.shows('answers with the cancelled half of a replaced order'))
+      return this.status(id);
+    order!.hasLagged = true;
+    return lag.half;
   }
 
   cancel(id: string, requestId: string): Outcome {
