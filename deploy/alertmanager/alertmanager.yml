@@ -28,14 +28,25 @@ route:
       group_by: [installation, alertname]
       group_wait: 5m
       group_interval: 1h
-
-    # Pages about money. No rule below inhibits them. First, unprotected positions and margin:
+    # These have the severity `page`, but another alert pages when they need a person at once.
     - matchers:
-        - alertname=~"PositionsUnprotected|GroupsNeedAttention|GroupsLate|ParkedFillOfPosition|MarginUnresolved|PriceJumped|PricesLate|AccountFailing"
+        - alertname=~"FillBridgeStuck|FillBridgeLagUnknown|ProcessDown|ActivitiesRetried|WorkflowTasksFail|RepairsWait|OrdersOverloaded|PricesLate"
+      receiver: ticket
+      group_by: [installation, alertname]
+      group_wait: 5m
+      group_interval: 1h
+
+    # Pages about money. No rule below inhibits them. First, unprotected positions, margin, and cancels that don't go out:
+    - matchers:
+        - alertname=~"PositionsUnprotected|GroupsNeedAttention|GroupsLate|ParkedFillOfPosition|MarginUnresolved|PriceJumped|AccountFailing"
       receiver: money
       group_by: [installation, alertname]
       repeat_interval: 1h
-    - matchers: ['alertname="TaskStalled"', 'sample=~"protection|margin_levels|close_outs"']
+    - matchers:
+        [
+          'alertname="TaskStalled"',
+          'sample=~"protection|margin_levels|close_outs|cancels|mass_cancels|expiries|cancel_follow_ups"',
+        ]
       receiver: money
       group_by: [installation, alertname]
       repeat_interval: 1h
@@ -45,19 +56,22 @@ route:
       receiver: money
       group_by: [installation, alertname]
       repeat_interval: 1h
-
-    # These can fire before their cause does, so they wait for it.
+    # Orders that may be live. A late answer of the venue often settles them within a minute.
     - matchers: ['alertname=~"OrdersUnacknowledged|CancelUnanswered|OrdersOverdue"']
+      receiver: money
+      group_by: [installation, alertname]
       group_wait: 1m
+      repeat_interval: 1h
 
 # Each rule lists its targets by name, so a new alert is never inhibited by accident.
+# A silenced alert still inhibits. So a page is never inhibited by a ticket, or by an alert that the manual says to silence.
 inhibit_rules:
   # Without a server, or without a process that every order passes, all work waits.
   - source_matchers:
       - alertname=~"DatabaseUnusable|DatabaseLocked|KafkaUnreachable|TemporalUnreachable|TemporalLimitsRequests|AnotherInstallation"
     target_matchers: &work
-      - alertname=~"OrdersFail|OrdersExpireUnsent|OrdersOverloaded|OrdersUnacknowledged|CancelUnanswered|OrdersOverdue|OrdersUnchecked|ActivitiesRetried|RepairsWait|TaskStalled|MeasurementOld|NightWaiting|FillsWait|FillBridgeStuck|FillBridgeBehind|DuplicateOrdersJump|DuplicateExecutionsJump"
-      - sample!~"protection|margin_levels|close_outs"
+      - alertname=~"OrdersFail|OrdersExpireUnsent|OrdersOverloaded|ActivitiesRetried|RepairsWait|TaskStalled|MeasurementOld|NightWaiting|FillsWait|FillBridgeStuck|FillBridgeBehind|DuplicateOrdersJump|DuplicateExecutionsJump"
+      - sample!~"protection|margin_levels|close_outs|cancels|mass_cancels|expiries|cancel_follow_ups"
     equal: [installation]
   - source_matchers: ['alertname="ProcessMissing"', 'job=~"order-api|order-worker|fill-bridge"']
     target_matchers: *work
@@ -90,7 +104,7 @@ inhibit_rules:
     target_matchers: ['alertname="TransactionLong"']
     equal: [installation]
 
-  # One page for a kind of process, instead of one for each instance and port.
+  # The page for a kind of process replaces the tickets for each instance and port.
   - source_matchers: ['alertname="ProcessMissing"']
     target_matchers: ['alertname="ProcessDown"']
     equal: [installation, job]
@@ -99,13 +113,12 @@ inhibit_rules:
     equal: [installation]
 
   # Orders don't reach the venue, or its answers don't come back.
-  - source_matchers: ['alertname=~"VenueDown|FixLineDown|VenueReportsWait|FillsWait|FillRelayStuck"']
-    target_matchers: &answers
-      - alertname=~"OrdersFail|OrdersExpireUnsent|OrdersUnacknowledged|CancelUnanswered|OrdersOverdue|OrdersUnchecked"
+  - source_matchers: ['alertname=~"FixLineDown|VenueReportsWait|FillsWait|FillRelayStuck"']
+    target_matchers: ['alertname=~"OrdersFail|OrdersExpireUnsent"']
     equal: [installation]
-  - source_matchers: ['alertname="ProcessMissing"', 'job=~".*adapter.*|fill-relay"']
-    target_matchers: *answers
-    equal: [installation]
+  - source_matchers: ['alertname="VenueDown"']
+    target_matchers: ['alertname="OrdersUnchecked"']
+    equal: [installation, venue]
   - source_matchers: ['alertname="FillsWait"']
     target_matchers: ['alertname=~"FillBridgeStuck|FillBridgeBehind|OrdersOverloaded"']
     equal: [installation]
@@ -130,10 +143,10 @@ inhibit_rules:
   - source_matchers: ['alertname="ClockWrong"']
     target_matchers:
       - alertname=~"OrdersExpireUnsent|GateClosed|TaskStalled|MeasurementOld|FillBridgeLagUnknown"
-      - sample!~"protection|margin_levels|close_outs"
+      - sample!~"protection|margin_levels|close_outs|cancels|mass_cancels|expiries|cancel_follow_ups"
     equal: [installation]
 
-  # After a restore, orders get 503 until `tekil recover` has run. An overload gives 503, too.
-  - source_matchers: ['alertname=~"DataLost|OrdersOverloaded"']
+  # After a restore, orders get 503 until `tekil recover` has run.
+  - source_matchers: ['alertname="DataLost"']
     target_matchers: ['alertname="OrdersFail"']
     equal: [installation]

@@ -1,24 +1,12 @@
 import { alertRules, readYaml } from '../support/deployed-rules';
+import { ADVISED_SILENCES, ALL_RULES, labelsOf, MONEY, ROUTED_AS_TICKETS } from '../support/paging';
 
-type Labels = Readonly<Record<string, string>>;
 type Matchers = readonly string[];
 
 const { route, inhibit_rules: inhibitions } = readYaml('../alertmanager/alertmanager.yml') as {
   route: { receiver: string; routes: { matchers: Matchers; receiver?: string }[] };
   inhibit_rules: { source_matchers: Matchers; target_matchers: Matchers; equal: string[] }[];
 };
-const rules = alertRules(['alerts.yml', 'causes.yml', 'watchdog.yml']);
-
-/** Reads an alert like `TaskStalled sample=cancels`. */
-function labelsOf(text: string): Labels {
-  const [alertname = '', ...pairs] = text.split(' ');
-  const { labels } = rules.find(({ alert }) => alert === alertname)!;
-  return {
-    alertname,
-    ...labels,
-    ...Object.fromEntries(pairs.map((pair) => pair.split('=') as [string, string])),
-  };
-}
 
 /** As in Alertmanager, a pattern must match the whole value, and a missing label is empty. */
 function matches(matchers: Matchers, alert: string): boolean {
@@ -48,33 +36,11 @@ function inhibits(source: string, target: string): boolean {
   );
 }
 
-const MONEY = [
-  'PositionsUnprotected',
-  'GroupsNeedAttention',
-  'GroupsLate',
-  'ParkedFillOfPosition',
-  'MarginUnresolved',
-  'PriceJumped',
-  'PricesLate',
-  'AccountFailing',
-  'DataLost',
-  'PositionsDiffer',
-  'OrdersUnresolved',
-  'OrderOverfilled',
-  'OrderAtTwoVenues',
-  'OrdersWithOldReports',
-  'ConflictingExecutions',
-  'FillsCopied',
-  'FixTotalsDiffer',
-  'FixNumbersLost',
-];
 const STALLED_WORK = [
-  'TaskStalled sample=cancels',
+  'TaskStalled sample=repairs',
   'MeasurementOld sample=dedup',
   'ActivitiesRetried',
   'OrdersFail',
-  'OrdersUnacknowledged',
-  'OrdersOverdue',
   'FillsWait',
   'FillBridgeStuck',
 ];
@@ -88,7 +54,7 @@ describe('alertmanager.yml', () => {
       ...inhibitions.flatMap((rule) => namesIn(rule.source_matchers)),
       ...route.routes.flatMap(({ matchers }) => namesIn(matchers)),
     ];
-    expect(named.filter((name) => !rules.some(({ alert }) => alert === name))).toEqual([]);
+    expect(named.filter((name) => !ALL_RULES.some(({ alert }) => alert === name))).toEqual([]);
   });
 
   test('inhibits only by name, and within one installation', () => {
@@ -98,26 +64,30 @@ describe('alertmanager.yml', () => {
     }
   });
 
-  test('never inhibits a page about money, or the alert that always fires', () => {
-    expect(targets.filter((name) => [...MONEY, 'Watchdog'].includes(name))).toEqual([]);
+  test.each([...MONEY, 'Watchdog'])('never inhibits %s', (alert) => {
+    expect(inhibitions.filter((rule) => matches(rule.target_matchers, alert))).toEqual([]);
   });
-
-  test.each(['protection', 'margin_levels', 'close_outs'])(
-    'treats a stall of %s as a page about money',
-    (task) => {
-      const alert = `TaskStalled sample=${task}`;
-      expect(receiverOf(alert)).toBe('money');
-      expect(inhibitions.filter((rule) => matches(rule.target_matchers, alert))).toEqual([]);
-    },
-  );
 
   test('sends each alert to its receiver', () => {
     expect(receiverOf('Watchdog')).toBe('watchdog');
-    for (const { alert, labels } of alertRules())
-      expect([alert, receiverOf(alert)]).toEqual([
-        alert,
-        MONEY.includes(alert) ? 'money' : labels['severity'],
-      ]);
+    for (const alert of [...alertRules().map((rule) => rule.alert), ...MONEY]) {
+      const usual = ROUTED_AS_TICKETS.includes(alert) ? 'ticket' : labelsOf(alert)['severity'];
+      expect([alert, receiverOf(alert)]).toEqual([alert, MONEY.includes(alert) ? 'money' : usual]);
+    }
+  });
+
+  test('lets neither a ticket nor an alert that the manual silences inhibit a page', () => {
+    const isTicket = (alert: string): boolean => receiverOf(alert) === 'ticket';
+    const tickets = ALL_RULES.map(({ alert }) => alert).filter(isTicket);
+    const pagesOf = (rules: typeof inhibitions): string[] =>
+      rules.flatMap((rule) => namesIn(rule.target_matchers)).filter((name) => !isTicket(name));
+    const ofTickets = inhibitions.filter((rule) =>
+      namesIn(rule.source_matchers).some((name) => tickets.includes(name)),
+    );
+    const ofSilenced = inhibitions.filter((rule) =>
+      ADVISED_SILENCES.some((alert) => matches(rule.source_matchers, alert)),
+    );
+    expect([pagesOf(ofTickets), pagesOf(ofSilenced)]).toEqual([[], []]);
   });
 
   // An inhibited alert still inhibits others, so nobody would hear of a cycle.
@@ -147,8 +117,8 @@ describe('alertmanager.yml', () => {
       'ProcessMissing job=quote-health',
       ['GateUnreachable', 'OrdersFail', 'MeasurementOld sample=margin_prices'],
     ],
-    ['ProcessMissing job=fix-adapter', ['OrdersUnacknowledged', 'CancelUnanswered']],
-    ['FillsWait', ['FillBridgeStuck', 'OrdersUnacknowledged']],
+    ['VenueDown venue=b', ['OrdersUnchecked venue=b']],
+    ['FillsWait', ['FillBridgeStuck', 'OrdersFail']],
     ['QuoteFeedSilent', ['GateClosed']],
   ])('%s inhibits its consequences', (cause, consequences) => {
     expect(consequences.filter((alert) => !inhibits(cause, alert))).toEqual([]);
@@ -157,8 +127,9 @@ describe('alertmanager.yml', () => {
   test.each([
     ['ProcessMissing job=console', 'OrdersFail'],
     ['ProcessMissing job=console', 'ProcessDown job=order-api'],
-    ['ProcessMissing job=quote-health', 'TaskStalled sample=cancels'],
-    ['ProcessDown job=fix-adapter', 'OrdersUnacknowledged'],
+    ['ProcessMissing job=quote-health', 'TaskStalled sample=repairs'],
+    ['VenueDown venue=b', 'OrdersUnchecked venue=main'],
+    ['FixLineDown', 'OrdersUnchecked venue=main'],
     ['DatabaseUnusable', 'KafkaUnreachable'],
     ['KafkaUnreachable', 'ProcessCannotWork check=database'],
     ['DatabaseUnusable installation=staging', 'OrdersFail installation=production'],

@@ -10,6 +10,9 @@ export const RECORDINGS = join(packageRoot(), '../shared/data');
 const ALPACA_MOCK_FOLDER = join(programFolder(), 'alpaca-mock-0.35.1');
 export const ALPACA_MOCK = join(ALPACA_MOCK_FOLDER, 'bin', 'alpaca-mock');
 
+/** Debian gives it a longer name. */
+export const ALERTMANAGER = which('alertmanager') === undefined ? 'prometheus-alertmanager' : 'alertmanager';
+
 const BROWSERS = ['chromium', 'chromium-browser', 'google-chrome-stable', 'google-chrome'];
 
 /** Returns the path in CHROMIUM if it is set, otherwise the first browser on the PATH. */
@@ -49,6 +52,7 @@ export const OUTSIDE_FOR_DRILLS = {
     isPresent: () => existsSync(ALPACA_MOCK),
     remedy: `with Rust: cargo install alpaca-mock@0.35.1 --locked --debug --ignore-rust-version --root ${ALPACA_MOCK_FOLDER}`,
   },
+  alertmanager: onPath(ALERTMANAGER, 'prometheus-alertmanager'),
   ip: onPath('ip', 'iproute2'),
   javac: onPath('javac', 'default-jdk-headless'),
   buildah: onPath('buildah'),
