@@ -2,7 +2,7 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import { loadConfig, loadSettings } from '../config/config';
 import { addressOf, type Pin } from '../platform/pin';
 import { findPin, withDatabase } from '../platform/stored-pin';
-import { pinInstallation, replacePin } from '../services/shared/installation-pin';
+import { extendPin, replacePin } from '../services/shared/installation-pin';
 import { jsonOption, printOne, type OutputOptions, type ReadOptions } from './output';
 import { databaseUrlOption } from './shared';
 
@@ -24,7 +24,11 @@ export function registerInstallation(program: Command): void {
     )
     .addOption(jsonOption())
     .action(async ({ address = [], json }: OutputOptions & { readonly address?: readonly string[] }) => {
-      printPin({ json }, await pinInstallation(loadConfig(), address));
+      const config = loadConfig();
+      const pin = await extendPin(config, address);
+      await replacePin(config, pin, () => {
+        printPin({ json }, pin);
+      });
     });
   group
     .command('show')
@@ -39,8 +43,9 @@ export function registerInstallation(program: Command): void {
     .description('remove the pin with all its addresses, so that nothing is refused')
     .addOption(jsonOption())
     .action(async (options: OutputOptions) => {
-      await replacePin(loadSettings('DATABASE_URL', 'VENUE_DATABASE_URL'), undefined);
-      printPin(options, undefined);
+      await replacePin(loadSettings('DATABASE_URL', 'VENUE_DATABASE_URL'), undefined, () => {
+        printPin(options, undefined);
+      });
     });
 }
 

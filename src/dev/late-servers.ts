@@ -1,7 +1,7 @@
 import { databaseFault } from '../db/errors';
 import { isKafkaAway } from '../kafka/errors';
+import { failureText } from '../platform/failure-text';
 import { pollUntil } from '../platform/repeat';
-import { failureText } from '../services/shared/system-checks';
 import { durationText, START_TIMEOUT_MS, withNotices, type Terminal } from './waiting';
 
 const LIMITS = { timeoutMs: START_TIMEOUT_MS, intervalMs: 1_000 };

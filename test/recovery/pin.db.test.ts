@@ -1,3 +1,4 @@
+import { Command } from 'commander';
 import { loadConfig } from '../../src/config/config';
 import { databaseFault } from '../../src/db/errors';
 import { Lifecycle } from '../../src/platform/lifecycle';
@@ -10,6 +11,7 @@ import { readStatus } from '../../src/services/shared/status';
 import { startVenueAdapter } from '../../src/venues/kit';
 import { openJournal, refuseCopiedJournal } from '../../src/venues/kit/open-journal';
 import { registerAll } from '../operators/desk';
+import { freeTestPort } from '../support/ports';
 import { runTekil } from '../support/run-tekil';
 import { grantServiceRole } from '../support/service-role';
 import { startTcpRelay, type TcpRelay } from '../support/tcp-relay';
@@ -114,6 +116,21 @@ describe('a command', () => {
     expect((await tekil('trading set --state HALTED --reason test', onCopy())).out).toContain('HALTED');
   });
 
+  test("prints the pin once Tekil's database has it, and then names a journal that doesn't answer", async () => {
+    const away = `127.0.0.1:${await freeTestPort()}/tekil`;
+    const env = jest.replaceProperty(process, 'env', settings({ VENUE_DATABASE_URL: `postgres://${away}` }));
+    const out = jest.spyOn(console, 'log').mockImplementation(() => undefined);
+    const program = new Command();
+    registerAll(program);
+    const failure = await program.parseAsync(['installation', 'pin'], { from: 'user' }).catch(String);
+    const printed = out.mock.calls.join('\n');
+    out.mockRestore();
+    env.restore();
+    expect(printed).toBe((await tekil('installation show')).out);
+    expect(printed).toContain(away);
+    expect(failure).toMatch(`has the change, but the journals at ${away} don't`);
+  });
+
   test.each(['db', 'db:99999/tekil', 'postgres://db/tekil', 'user:secret@db/tekil', 'a/tekil,b/tekil'])(
     'refuses to pin %s',
     async (address) => {
@@ -175,6 +192,15 @@ describe('an adapter', () => {
     await expect(startVenueAdapter({ ...options, remembersEndedOrders: true })).rejects.toThrow(REFUSAL);
     expect(servers.connections()).toBe(0);
     await refuseCopiedJournal(databaseUrl, 'b', kafka('staging.b.'));
+  });
+
+  test('does not reach Kafka while its database is away', async () => {
+    const databaseUrl = `postgres://127.0.0.1:${await freeTestPort()}/tekil`;
+    const options = { source: 'B', groupId: 'b', databaseUrl, kafka: kafka(), send: jest.fn(), logger };
+    await expect(startVenueAdapter({ ...options, remembersEndedOrders: true })).rejects.toThrow(
+      'ECONNREFUSED',
+    );
+    expect(servers.connections()).toBe(0);
   });
 
   test('with a database of its own is refused on a copy of it, from the pin until its removal', async () => {

@@ -4,6 +4,7 @@ import type { Config, StandaloneConfig } from '../../config/config';
 import type { Pool } from '../../db/pool';
 import { MAIN_VENUE } from '../../domain/venue';
 import { venuePrefix } from '../../kafka/topics';
+import { failureText } from '../../platform/failure-text';
 import {
   addressOf,
   covers,
@@ -50,7 +51,7 @@ export async function guardCommand(config: StandaloneConfig, databaseUrl?: strin
 }
 
 /**
- * Guards a process, which may start while PostgreSQL is away: none of its pools hands out a connection before the pin was read.
+ * Guards a process, also one without a worker, which may start while PostgreSQL is away: none of its pools hands out a connection before the pin was read.
  * The first verdict is final, so neither a changed pin nor a restored one stops a running process.
  */
 export class ProcessGuard {
@@ -83,30 +84,44 @@ export class ProcessGuard {
   }
 }
 
-/** Adds the addresses of the settings and the `named` ones to the pin, and replaces its servers. */
-export async function pinInstallation(config: Config, named: readonly string[]): Promise<Pin> {
+/** Returns the stored pin with the addresses of the settings and the `named` ones added, and with the servers of the settings. */
+export async function extendPin(config: Config, named: readonly string[]): Promise<Pin> {
   const earlier = await withDatabase(config.DATABASE_URL, findPin);
   const known = [...(earlier?.addresses ?? []), ...named];
   const address = addressOf(config.DATABASE_URL);
   // Otherwise an installation script that runs on a copy would remove the protection.
   if (earlier !== undefined && !known.includes(address))
     throw new PinError(explainPin(earlier, address, 'leave its pin as it is'));
-  const pin = { addresses: [...new Set([...known, ...urlsOf(config).map(addressOf)])], ...serversOf(config) };
-  await replacePin(config, pin);
-  return pin;
+  return { addresses: [...new Set([...known, ...urlsOf(config).map(addressOf)])], ...serversOf(config) };
 }
 
-/** Writes or removes the pin in Tekil's schema, and in each journal that the users of the settings may change. */
-export async function replacePin(config: Databases, pin: Pin | undefined): Promise<void> {
-  for (const url of urlsOf(config)) {
-    await withDatabase(url, async (pool) => {
-      const schemas = await listPinSchemas(pool, 'update');
-      const isMain = url === config.DATABASE_URL;
-      if (isMain && !schemas.includes('public'))
-        throw new Error(`DATABASE_URL can't store a pin; run "tekil bootstrap" and service-role.sql first`);
-      for (const schema of schemas) if (isMain || schema !== 'public') await storePin(pool, schema, pin);
-    });
-  }
+/**
+ * Writes or removes the pin in Tekil's schema, and in each journal that the users of the settings may change.
+ * @param onStored is called once Tekil's database has the change, which decides whether its processes start
+ */
+export async function replacePin(
+  config: Databases,
+  pin: Pin | undefined,
+  onStored: () => void,
+): Promise<void> {
+  const { DATABASE_URL: mainUrl, VENUE_DATABASE_URL: journalUrl = mainUrl } = config;
+  await withDatabase(mainUrl, async (pool) => {
+    const schemas = await listPinSchemas(pool, 'update');
+    if (!schemas.includes('public'))
+      throw new Error(`DATABASE_URL can't store a pin; run "tekil bootstrap" and service-role.sql first`);
+    for (const schema of schemas) await storePin(pool, schema, pin);
+  });
+  onStored();
+  if (journalUrl === mainUrl) return;
+  await withDatabase(journalUrl, async (pool) => {
+    for (const schema of await listPinSchemas(pool, 'update'))
+      if (schema !== 'public') await storePin(pool, schema, pin);
+  }).catch((cause: unknown) => {
+    throw new Error(
+      `Tekil's database has the change, but the journals at ${addressOf(journalUrl)} don't (${failureText(cause)}); check VENUE_DATABASE_URL, and run the command again`,
+      { cause },
+    );
+  });
 }
 
 function urlsOf({ DATABASE_URL, VENUE_DATABASE_URL = DATABASE_URL }: Databases): string[] {

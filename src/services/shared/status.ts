@@ -24,6 +24,7 @@ import {
   type TopicFacts,
 } from '../../kafka/topic-safety';
 import { movementTopics, topicConfigs, topicNames } from '../../kafka/topics';
+import { failureText } from '../../platform/failure-text';
 import { Lifecycle } from '../../platform/lifecycle';
 import { silentLogger } from '../../platform/logger';
 import { PinError } from '../../platform/pin';
@@ -35,7 +36,7 @@ import { guardCommand } from './installation-pin';
 import { createKafkaClient, topicOptions } from './kafka-settings';
 import { openJournals } from './operator-connections';
 import { openPool } from './process-resources';
-import { answerInTime, checkSystem, failureText, NOT_VERIFIED_YET, runChecks } from './system-checks';
+import { answerInTime, checkSystem, NOT_VERIFIED_YET, runChecks } from './system-checks';
 import { temporalServer } from './temporal-server';
 
 export interface StatusLine {

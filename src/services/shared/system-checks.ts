@@ -15,6 +15,7 @@ import { withAdmin } from '../../kafka/connections';
 import { readConsumerLag, readMovementLag } from '../../kafka/consumer-lag';
 import type { Logger } from '../../platform/logger';
 import { settleWithin } from '../../platform/deadline';
+import { failureText } from '../../platform/failure-text';
 import { checkProbe } from '../../platform/probe/watch';
 import { listAllPollers } from '../../temporal/pollers';
 import { readSchedules } from '../../temporal/schedules';
@@ -82,13 +83,6 @@ export function answerInTime<T>(check: Promise<T>): Promise<T> {
   return settleWithin(check, CHECK_TIMEOUT_MS, () => {
     throw new Error(`no answer within ${CHECK_TIMEOUT_MS} ms`);
   });
-}
-
-/** Describes a failure. `fetch` gives its reason only as the cause, and a host with several addresses has one for each. */
-export function failureText(error: unknown): string {
-  if (error instanceof AggregateError) return error.errors.map(failureText).join('; ');
-  if (error instanceof TypeError && error.cause !== undefined) return failureText(error.cause);
-  return error instanceof Error ? error.message : String(error);
 }
 
 async function checkLag(config: Config, logger: Logger): Promise<Omit<CheckBody, 'name'>> {
