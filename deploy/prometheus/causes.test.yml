@@ -278,6 +278,36 @@ tests:
         eval_time: 2m
         exp_samples: []
 
+  - name: TemporalUnreachable fires if no order-api can start a workflow
+    interval: 15s
+    input_series:
+      - series: 'tekil_check_failing{check="temporal", job="order-api"}'
+        values: '0 1x4'
+      - series: 'tekil_check_failing{check="temporal", job="order-worker"}'
+        values: '0x5'
+      - series: 'tekil_check_failing{check="temporal", job="fill-bridge"}'
+        values: '0x5'
+    promql_expr_test:
+      - expr: ALERTS{alertname="TemporalUnreachable", alertstate="firing"}
+        eval_time: 1m
+        exp_samples:
+          - labels: 'ALERTS{alertname="TemporalUnreachable", alertstate="firing", severity="page"}'
+            value: 1
+
+  - name: TemporalUnreachable is quiet while another order-api works
+    interval: 15s
+    input_series:
+      - series: 'tekil_check_failing{check="temporal", job="order-api", instance="a"}'
+        values: '0 1x4'
+      - series: 'tekil_check_failing{check="temporal", job="order-api", instance="b"}'
+        values: '0x5'
+      - series: 'tekil_check_failing{check="temporal", job="order-worker"}'
+        values: '0x5'
+    promql_expr_test:
+      - expr: ALERTS{alertname="TemporalUnreachable", alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
+
   - name: TemporalLimitsRequests fires if requests are refused
     interval: 15s
     input_series:

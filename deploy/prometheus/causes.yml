@@ -82,14 +82,18 @@ groups:
           runbook: docs/operations.md#kafka-is-down
 
       - alert: TemporalUnreachable
-        # ProcessCannotWork names a single process that can't reach it.
-        expr: avg by (installation) (tekil_check_failing{check="temporal"}) >= 0.5
+        # ProcessCannotWork names a single process that can't reach it. While Temporal takes no write, only the processes with
+        # work notice that, so all order-apis together are enough.
+        expr: |
+          avg by (installation) (tekil_check_failing{check="temporal"}) >= 0.5
+          or avg by (installation) (tekil_check_failing{check="temporal"})
+            and min by (installation) (tekil_check_failing{check="temporal", job="order-api"}) == 1
         for: 45s
         keep_firing_for: 2m
         labels: { severity: page }
         annotations:
           summary: 'Temporal does not answer, or refuses, {{ $value | humanizePercentage }} of the processes'
-          action: Run `tekil status`, which shows its error; new orders are refused and fills wait, but halts and cancels work.
+          action: Find its error with `tekil status` or in the log of order-api; new orders are refused and fills wait, but halts and cancels work.
           runbook: docs/operations.md#temporal-is-down-or-limits-requests
 
       - alert: TemporalLimitsRequests

@@ -17,7 +17,7 @@ import { startBooksGuard } from '../recovery/books-guard';
 import { connectOperatorParts } from './shared/operator-connections';
 import { connectOrderWorkflows } from './shared/order-workflows';
 import { openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
-import { temporalCheck } from './shared/temporal-client';
+import { temporalCheck, temporalWorkCheck } from './shared/temporal-client';
 import { startTemporalReadiness } from './shared/temporal-readiness';
 import { temporalServer } from './shared/temporal-server';
 import { storesOf } from './shared/stores';
@@ -78,8 +78,9 @@ export async function runConsole(): Promise<void> {
     lifecycle.started('console server', () => server.close());
     lifecycle.started('event streams', () => eventStreams.close());
     logger.info({ host: config.CONSOLE_HOST, port: server.port }, 'console started');
-    const others = { temporal: temporalCheck(temporal.client, config) };
-    const checks = startTemporalReadiness(lifecycle, { config, logger }, 'console', others.temporal);
+    const others = { temporal: temporalWorkCheck(temporal.client, config) };
+    const checkReach = temporalCheck(temporal.client, config);
+    const checks = startTemporalReadiness(lifecycle, { config, logger }, 'console', checkReach);
     await openAdminServer(lifecycle, config, { logger, metrics }, checks, others);
   });
 }

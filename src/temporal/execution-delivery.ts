@@ -3,8 +3,9 @@ import type { lateExecutionsWorkflow } from '../../workflows';
 import { accountIdAttribute, executionsSignal } from '../../workflows/messages';
 import type { ExecutionBatch } from '../domain/execution';
 import { lateExecutionsWorkflowId, orderWorkflowId } from '../domain/order';
-import { callTemporal, isInvalidArgument } from './connection';
+import { isInvalidArgument } from './connection';
 import { TemporalUnavailableError, type ExecutionDelivery, type OrderWorkflows } from './interfaces';
+import { writeToTemporal } from './write-failures';
 
 export interface ExecutionDeliveryOptions {
   readonly taskQueue: string;
@@ -41,8 +42,11 @@ async function signalOrder(
   const handle = client.workflow.getHandle(orderWorkflowId(batch.key));
   try {
     await reportFullRun(handle.workflowId, () =>
-      callTemporal(client, options.rpcTimeoutMs, 'the executions', () =>
-        handle.signal(executionsSignal, batch.executions),
+      writeToTemporal(
+        client,
+        { workflowId: handle.workflowId, timeoutMs: options.rpcTimeoutMs },
+        'the executions',
+        () => handle.signal(executionsSignal, batch.executions),
       ),
     );
     return true;
@@ -77,7 +81,7 @@ async function signalLate(
 ): Promise<void> {
   const workflowId = lateExecutionsWorkflowId(key);
   await reportFullRun(workflowId, () =>
-    callTemporal(client, options.rpcTimeoutMs, 'the late executions', () =>
+    writeToTemporal(client, { workflowId, timeoutMs: options.rpcTimeoutMs }, 'the late executions', () =>
       client.workflow.signalWithStart<typeof lateExecutionsWorkflow, [typeof executions]>(
         'lateExecutionsWorkflow',
         {

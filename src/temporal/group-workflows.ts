@@ -9,6 +9,7 @@ import { accountIdAttribute, symbolAttribute, wakeSignal } from '../../workflows
 import { markdownCode } from '../domain/markdown';
 import { groupSummary, groupWorkflowId, type GroupRequest } from '../domain/order-groups/group';
 import { callTemporal } from './connection';
+import { writeToTemporal } from './write-failures';
 import type { OrderQueue } from './list-runs';
 
 export interface GroupQueue extends OrderQueue {
@@ -27,12 +28,17 @@ export async function wakeGroupWorkflow(
   queue: GroupQueue,
   request: GroupRequest,
 ): Promise<void> {
-  await callTemporal(client, queue.rpcTimeoutMs, 'the order group', () =>
-    client.workflow.signalWithStart<typeof orderGroupWorkflow>('orderGroupWorkflow', {
-      ...startOptions(queue, request),
-      signal: wakeSignal,
-      signalArgs: [],
-    }),
+  const options = startOptions(queue, request);
+  await writeToTemporal(
+    client,
+    { workflowId: options.workflowId, timeoutMs: queue.rpcTimeoutMs },
+    'the order group',
+    () =>
+      client.workflow.signalWithStart<typeof orderGroupWorkflow>('orderGroupWorkflow', {
+        ...options,
+        signal: wakeSignal,
+        signalArgs: [],
+      }),
   );
 }
 
@@ -46,12 +52,17 @@ export async function startGroupWorkflow(
   queue: GroupQueue,
   request: GroupRequest,
 ): Promise<void> {
+  const options = startOptions(queue, request);
   try {
-    await callTemporal(client, queue.rpcTimeoutMs, 'the order group', () =>
-      client.workflow.start<typeof orderGroupWorkflow>('orderGroupWorkflow', {
-        ...startOptions(queue, request),
-        requestEagerStart: true,
-      }),
+    await writeToTemporal(
+      client,
+      { workflowId: options.workflowId, timeoutMs: queue.rpcTimeoutMs },
+      'the order group',
+      () =>
+        client.workflow.start<typeof orderGroupWorkflow>('orderGroupWorkflow', {
+          ...options,
+          requestEagerStart: true,
+        }),
     );
   } catch (error) {
     if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;

@@ -31,6 +31,7 @@ import { TemporalNotReadyError, type ClosedRun, type OrderWorkflows } from './in
 import { PlainPayloadError } from './payload-encryption';
 import { readInput } from './recorded-orders';
 import { storeOverdueTask } from './run-tasks';
+import { writeToTemporal } from './write-failures';
 
 export interface OrderWorkflowsOptions extends DeadlineRules, OrderRunSettings {
   readonly taskQueue: string;
@@ -67,7 +68,8 @@ async function start(
   isRepeated: boolean,
 ): Promise<'here' | 'elsewhere' | 'closed'> {
   try {
-    const handle = await callTemporal(client, options.rpcTimeoutMs, 'the order', () =>
+    const target = { workflowId: orderWorkflowId(command.request), timeoutMs: options.rpcTimeoutMs };
+    const handle = await writeToTemporal(client, target, 'the order', () =>
       client.workflow.start<typeof orderWorkflow>('orderWorkflow', {
         taskQueue: options.taskQueue,
         ...orderStartOptions(options, {
@@ -125,7 +127,8 @@ async function startRun(
     ...resumedInput(order, executions, options, Date.now()),
   };
   try {
-    await callTemporal(client, options.rpcTimeoutMs, 'the order', () =>
+    const target = { workflowId: orderWorkflowId(input.command.request), timeoutMs: options.rpcTimeoutMs };
+    await writeToTemporal(client, target, 'the order', () =>
       client.workflow.start<typeof orderWorkflow>('orderWorkflow', {
         taskQueue: options.taskQueue,
         ...orderStartOptions(options, input),

@@ -2,6 +2,7 @@ import type { Client } from '@temporalio/client';
 import type { Config, TemporalConfig } from '../../config/config';
 import type { Logger } from '../../platform/logger';
 import { callTemporal, connectClient } from '../../temporal/connection';
+import { requireWrites } from '../../temporal/write-failures';
 import { guardCommand } from './installation-pin';
 import { temporalServer } from './temporal-server';
 
@@ -31,5 +32,17 @@ export function temporalCheck(client: Client, config: Config): () => Promise<voi
   const describe = () => client.workflowService.describeNamespace({ namespace: config.TEMPORAL_NAMESPACE });
   return async () => {
     await callTemporal(client, config.TEMPORAL_RPC_TIMEOUT_MS, 'a health check', describe);
+  };
+}
+
+/**
+ * Like `temporalCheck`, and it also fails while this process's starts and signals do. It is only for the metrics: a process that
+ * got no more work because of it would have no start with which to pass again.
+ */
+export function temporalWorkCheck(client: Client, config: Config): () => Promise<void> {
+  const check = temporalCheck(client, config);
+  return async () => {
+    requireWrites(client);
+    await check();
   };
 }
