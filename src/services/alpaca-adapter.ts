@@ -8,6 +8,7 @@ import { ALPACA_SOURCE, startAlpacaAdapter } from '../venues/alpaca/alpaca-adapt
 import { OutageError } from '../venues/alpaca/http';
 import { readAlpacaSettings } from '../venues/alpaca/settings';
 import { TradingApi } from '../venues/alpaca/trading-api';
+import { awaitJournal } from './shared/await-installation';
 import { awaitServers } from './shared/await-servers';
 import { sampleOfJournal } from './shared/journal-sample';
 import { executionTopicOf, kafkaServers } from './shared/kafka-settings';
@@ -43,6 +44,7 @@ export async function runAlpacaAdapter(): Promise<void> {
       onFatal: fail,
       onProbe: showProbeIn(metrics),
     };
+    await awaitJournal(lifecycle, { config, logger, metrics }, options);
     const adapter = await awaitServers(() => startAlpacaAdapter(options), logger);
     lifecycle.started('Alpaca adapter', adapter.stop);
     const sampler = startSampler(

@@ -25,12 +25,12 @@ import { createLogger, type Logger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
 import { connectClient } from '../temporal/connection';
 import { TemporalUnavailableError } from '../temporal/interfaces';
+import { awaitInstallation } from './shared/await-installation';
 import { awaitServers } from './shared/await-servers';
-import { findMark } from './shared/foreign-clients';
 import { awaitTopics, createKafkaClient, executionFeeds, movementFeeds } from './shared/kafka-settings';
 import { connectExecutionDelivery } from './shared/order-workflows';
 import { databaseCheck, openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
-import { temporalCheck } from './shared/temporal-client';
+import { temporalCheck, temporalWorkCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { watchAnswerTimes } from './tasks/answer-times';
 import { startBookingHeartbeats } from './tasks/booking-heartbeats';
@@ -52,6 +52,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
   const logger = createLogger('fill-bridge', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
+    const mark = await awaitInstallation(lifecycle, { config, logger, metrics }, 'fill-bridge');
     const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil fill-bridge', {
       readsByKey: true,
       kept: 1,
@@ -78,7 +79,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
       maxBackoffMs: config.FILL_BRIDGE_MAX_BACKOFF_MS,
       onFatal: fail,
       offsets: readOffsetsOf(pool, 'complete'),
-      mark: await findMark(pool, config),
+      mark,
       timings,
     };
     const readFeeds = feeds.map((feed) => ({
@@ -112,7 +113,8 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
       await Promise.all(consumers.map((consumer) => consumer.check()));
     };
     const checks = { database: databaseCheck(pool), executions: checkConsumers };
-    await openAdminServer(lifecycle, config, { logger, metrics }, checks, { temporal: checkTemporal });
+    const others = { temporal: temporalWorkCheck(temporal.client, config) };
+    await openAdminServer(lifecycle, config, { logger, metrics }, checks, others);
     await starting;
   });
 }

@@ -6,6 +6,7 @@ import { createMetrics, type Metrics } from '../platform/metrics';
 import { showProbeIn } from '../platform/probe/show-result';
 import { startSampler, type Sample } from '../platform/sampler';
 import { readFixSettings, startFixAdapter, type FixAdapter } from '../venues/fix';
+import { awaitJournal } from './shared/await-installation';
 import { awaitServers } from './shared/await-servers';
 import { fixEngineOf, fixLoginOf, openFixAddress, readFixFile } from './shared/fix-session';
 import { sampleOfJournal } from './shared/journal-sample';
@@ -72,6 +73,7 @@ export async function runFixAdapter(): Promise<void> {
         metrics.fixDifferingTotals.inc({ source });
       },
     };
+    await awaitJournal(lifecycle, { config, logger, metrics }, options);
     const adapter = await awaitServers(() => startFixAdapter(options), logger);
     lifecycle.started('FIX adapter', () => adapter.stop());
     const samples = [sampleOfLine(adapter, source, metrics), sampleOfJournal(adapter, source, metrics)];

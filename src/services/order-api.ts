@@ -9,10 +9,11 @@ import { connectWorker } from '../temporal/worker-connection';
 import { AnswerBoard } from '../http/orders/answer-board';
 import { API_TASK_SLOTS, installRuntime } from '../temporal/worker';
 import { startBooksGuard } from '../recovery/books-guard';
+import { awaitInstallation } from './shared/await-installation';
 import { connectOperatorParts } from './shared/operator-connections';
 import { connectOrderWorkflows } from './shared/order-workflows';
 import { openAdminServer, openDatabase, openDuplicateLog, openPool } from './shared/process-resources';
-import { temporalCheck } from './shared/temporal-client';
+import { temporalCheck, temporalWorkCheck } from './shared/temporal-client';
 import { startTemporalReadiness } from './shared/temporal-readiness';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
@@ -38,6 +39,10 @@ export async function runOrderApi(
   const metrics = createMetrics({ processMetrics: true });
   installRuntime(logger, { host: config.ADMIN_HOST, port: config.TEMPORAL_METRICS_PORT });
   await runProcess(logger, async (lifecycle, fail) => {
+    const hasWorker = config.ORDER_API_WORKER || config.TEMPORAL_SUBMISSION_ACCOUNTS.length > 0;
+    const mark = hasWorker
+      ? await awaitInstallation(lifecycle, { config, logger, metrics }, 'order-api')
+      : undefined;
     const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil order-api', {
       kept: KEPT_CONNECTIONS,
     });
@@ -64,7 +69,7 @@ export async function runOrderApi(
       taskSlots: API_TASK_SLOTS,
     };
     const workerChecks =
-      commands === undefined ? {} : await startOrderWorker(lifecycle, { ...parts, commands }, fail);
+      commands === undefined ? {} : await startOrderWorker(lifecycle, { ...parts, commands, mark }, fail);
     const workflows = connectOrderWorkflows(config, temporal.client, pool, config.ORDER_API_WORKER);
     const stores = storesOf(config, 'tekil-books', { pool, temporal: temporal.client, logger });
     const books = await startBooksGuard(lifecycle, stores);
@@ -88,8 +93,9 @@ export async function runOrderApi(
     lifecycle.started('api server', () => server.close());
     logger.info({ host: config.API_HOST, port: server.port }, 'API server started');
     await startSubmissions(lifecycle, { config, temporal, api: server.deps }, fail);
-    const others = { ...workerChecks, temporal: temporalCheck(temporal.client, config) };
-    const checks = startTemporalReadiness(lifecycle, { config, logger }, 'order-api', others.temporal);
+    const others = { ...workerChecks, temporal: temporalWorkCheck(temporal.client, config) };
+    const checkReach = temporalCheck(temporal.client, config);
+    const checks = startTemporalReadiness(lifecycle, { config, logger }, 'order-api', checkReach);
     await openAdminServer(lifecycle, config, { logger, metrics }, checks, others);
   });
 }

@@ -19,11 +19,12 @@ import { startProtectionCheck } from './tasks/protection';
 import { startEventPublisher } from './tasks/event-publisher';
 import { startForeignSampling } from './tasks/foreign-sampling';
 import { startLossSampling } from '../recovery/loss-sampling';
+import { awaitInstallation } from './shared/await-installation';
 import { startMaintenance } from './shared/maintenance';
 import { startQuoteRecorder } from './tasks/quote-recorder';
 import { databaseCheck, openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
 import { startRepairs } from './tasks/repairs';
-import { temporalCheck } from './shared/temporal-client';
+import { temporalWorkCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
 import { storesOf } from './shared/stores';
@@ -45,6 +46,7 @@ export async function runOrderWorker(
   const metrics = createMetrics({ processMetrics: true });
   installRuntime(logger, { host: config.ADMIN_HOST, port: config.TEMPORAL_METRICS_PORT });
   await runProcess(logger, async (lifecycle, fail) => {
+    const mark = await awaitInstallation(lifecycle, { config, logger, metrics }, 'order-worker');
     const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil order-worker', {
       kept: 1,
     });
@@ -67,7 +69,7 @@ export async function runOrderWorker(
     );
     // The last worker to start, and so the first to stop, because it comes with eager starts of workflows. For each of them, the SDK
     // waits for `taskSlots` with a lock that starting or stopping a worker needs on this thread: the process would hang for good.
-    const workerChecks = await startOrderWorker(lifecycle, parts, fail);
+    const workerChecks = await startOrderWorker(lifecycle, { ...parts, mark }, fail);
     const tasks = { ...parts, watch: commands.watch, claimTurn: commands.claimTurn };
     const load = startRepairs(lifecycle, { ...maintenance, claimTurn: commands.claimTurn }, taskSlots);
     startOrderChecks(lifecycle, { ...parts, producer: commands.producer, load });
@@ -87,7 +89,7 @@ export async function runOrderWorker(
     const stores = storesOf(config, 'tekil-losses', { ...servers, pool });
     startLossSampling(lifecycle, { ...stores, guard, intervalMs: config.SAMPLE_INTERVAL_MS });
     startForeignSampling(lifecycle, { ...servers, config, pool });
-    const others = { ...workerChecks, temporal: temporalCheck(temporal.client, config) };
+    const others = { ...workerChecks, temporal: temporalWorkCheck(temporal.client, config) };
     await openAdminServer(lifecycle, config, { logger, metrics }, { database: databaseCheck(pool) }, others);
   });
 }

@@ -9,10 +9,10 @@ import { runProcess } from '../platform/lifecycle';
 import { createLogger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
 import { showProbeIn } from '../platform/probe/show-result';
-import { refuseCopiedJournal } from '../venues/kit/open-journal';
 import { startControlApi, type RawMessage } from '../venues/simulated/control-api';
 import { serveSimulatedVenue, type ServedVenueOptions } from '../venues/simulated/serve-venue';
 import type { VenueRecords } from '../venues/simulated/venue-records';
+import { awaitJournal } from './shared/await-installation';
 import { awaitServers } from './shared/await-servers';
 import { awaitTopics, createKafkaClient, executionTopicOf, kafkaServers } from './shared/kafka-settings';
 import { openAdminServer } from './shared/process-resources';
@@ -60,11 +60,8 @@ export async function runSimulatedVenue(): Promise<void> {
       onFatal: fail,
       onProbe: showProbeIn(metrics),
     };
-    // The kit checks this, too, but only after the topics were created.
-    await awaitServers(
-      () => refuseCopiedJournal(options.databaseUrl, options.groupId, options.kafka),
-      logger,
-    );
+    // The kit checks the pin, too, but only after the topics were created.
+    await awaitJournal(lifecycle, { config, logger, metrics }, options);
     await awaitTopics(config, logger);
     const served = await awaitServers(() => serveSimulatedVenue(options), logger);
     lifecycle.started('venue', served.stop);

@@ -20,7 +20,7 @@ const watches = new Map<
 
 /** Probes the database of a pool again and again, and logs each change. */
 export function startProbe(
-  pool: Pool,
+  pool: { readonly options: Pick<Pool['options'], 'connectionString'> },
   program: string,
   logger: Logger,
   onResult?: (result: ProbeResult) => void,

@@ -4,7 +4,7 @@ import type { Admin } from 'kafkajs';
 import type { Config } from '../../config/config';
 import { findInstallation } from '../../db/installation';
 import type { Pool } from '../../db/pool';
-import { markOf, parseMark } from '../../domain/installation-mark';
+import { parseMark } from '../../domain/installation-mark';
 import { withAdmin } from '../../kafka/connections';
 import { subscriptionOf } from '../../kafka/member-marks';
 import type { Logger } from '../../platform/logger';
@@ -28,12 +28,6 @@ interface Search {
   readonly pool: Pool;
   /** True if the installation was just created, so that a client without a mark can't be its own. */
   readonly isNew?: boolean;
-}
-
-/** Returns the mark for a starting process. Without PostgreSQL, it starts without one. */
-export async function findMark(pool: Pool, config: Config): Promise<string | undefined> {
-  const own = await findInstallation(pool, config.KAFKA_TOPIC_PREFIX).catch(() => undefined);
-  return own === undefined ? undefined : markOf(own);
 }
 
 /** Returns a function that names the installation in a mark, unless it may be this one. */

@@ -20,7 +20,6 @@ import {
 import { watchTaskFailures } from '../../temporal/worker-failures';
 import { startGroupWorkflows } from '../tasks/group-workflows';
 import { startFailureLog } from '../tasks/repairs';
-import { findMark } from './foreign-clients';
 import { connectGroupActivities, connectOrderWorkflows } from './order-workflows';
 import type { VenueCommands } from './venue-commands';
 
@@ -29,6 +28,8 @@ export interface OrderWorkerParts {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly pool: Pool;
+  /** The result of `awaitInstallation`. */
+  readonly mark: string | undefined;
   readonly temporal: TemporalWorkerConnection;
   readonly commands: VenueCommands;
   readonly answers: AnswerBoard;
@@ -89,7 +90,7 @@ export async function startOrderWorker(
     sandbox: config.WORKFLOW_SANDBOX,
     activities: { ...activities, ...createGroupActivities(groups) },
     metrics,
-    mark: await findMark(pool, config),
+    mark: parts.mark,
     poolSize: config.DATABASE_POOL_SIZE,
     taskSlots: parts.taskSlots,
     maxCachedWorkflows: config.WORKER_MAX_CACHED_WORKFLOWS,
