@@ -30,6 +30,8 @@ export interface FeedConsumerOptions
   /** Called after each rebalance, and when a consumer has ended. Nothing is held any more. */
   readonly onAssigned?: () => void;
   readonly onCommitted?: () => Promise<void>;
+  /** Gets the group's offsets before each batch and at each heartbeat. If it throws, the batch is read again. */
+  readonly onOffsets?: (committed: ReadonlyMap<number, string>) => Promise<void>;
   /** Without them, only the consumer group knows how far the topic was read. */
   readonly offsets?: ReadOffsets | undefined;
   /** Shows the other members of the group which installation this one belongs to. */
@@ -189,7 +191,9 @@ export class FeedConsumer {
   async #fetchCommitted(): Promise<ReadonlyMap<number, string>> {
     const { topic, groupId } = this.#options;
     try {
-      return await this.#admin.use((admin) => committedOffsets(admin, topic, groupId));
+      const committed = await this.#admin.use((admin) => committedOffsets(admin, topic, groupId));
+      await this.#options.onOffsets?.(committed);
+      return committed;
     } catch (error) {
       throw new KafkaJSError(error instanceof Error ? error : String(error));
     }

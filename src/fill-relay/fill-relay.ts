@@ -11,6 +11,7 @@ import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import type { DecoderThread, Turn } from './decoder-thread';
 import { findFirstOffsets } from './first-offsets';
+import { LostOffsets } from './lost-offsets';
 import { OffsetCopy } from './offset-copy';
 import { createPublisher, positionOf, type Publish, type RelayRoute } from './relay-publisher';
 import { BEFORE_START, skipped, unreadable, type Translation } from './translation';
@@ -50,7 +51,15 @@ export function createFillRelay(kafka: Kafka, settings: RelaySettings, parts: Re
     publish: createPublisher(producer, settings, metrics),
     skipping: new Set<number>(),
   };
-  beforeOffsetReset(settings.groupId, (partition) => reportDeleted(relay, partition));
+  const lost = new LostOffsets({ ...relay, onLost: (...position) => reportRecreated(relay, ...position) });
+  const lookForLoss = async (): Promise<void> =>
+    lost.compare(
+      await parts.admin.use((client) => committedOffsets(client, settings.topic, settings.groupId)),
+    );
+  beforeOffsetReset(settings.groupId, async (partition) => {
+    await lookForLoss();
+    await reportDeleted(relay, partition);
+  });
   const copy = new OffsetCopy({ ...relay, commitFor: (...commit) => consumer.commitFor(...commit) });
   const consumer: FeedConsumer = new FeedConsumer(
     kafka,
@@ -64,7 +73,11 @@ export function createFillRelay(kafka: Kafka, settings: RelaySettings, parts: Re
       // The order of an undecoded message is unknown, so one held message pauses its partition.
       parallelOrders: 1,
       maxBackoffMs: MAX_BACKOFF_MS,
-      firstOffsets: async () => [...(await begin(relay)), ...(await copy.findSkipped())],
+      firstOffsets: async () => {
+        await lookForLoss();
+        return [...(await begin(relay)), ...(await copy.findSkipped())];
+      },
+      onOffsets: (committed) => lost.compare(committed),
       onCommitted: () => copy.update(),
       onHeartbeat: () => {
         copy.renewIfDue();
@@ -163,6 +176,14 @@ function hold(
     { topic, partition, offset: message.offset, failure },
     `the decoder fails at message ${position}; fix the cause, or add ${position} to FILL_SET_ASIDE`,
   );
+}
+
+/** The notice has its minute, because a later one with the same text would count as a duplicate. */
+async function reportRecreated(relay: Relay, partition: number, offset: string): Promise<void> {
+  const minute = new Date().toISOString().replace(/:[\d.]+Z$/, 'Z');
+  const fault = `the group's offsets were gone at ${minute}, so the topic was probably deleted and created again, and the unread messages of all its partitions are lost; import a statement to find their trades`;
+  await notify(relay, positionOf(partition, { offset }), fault);
+  relay.metrics.fillRelayStuckOffset.reset();
 }
 
 /** Sets a notice aside if Kafka has deleted messages of a partition that the group hasn't committed. */

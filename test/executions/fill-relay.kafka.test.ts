@@ -127,6 +127,33 @@ test('messages that Kafka deletes unread are reported, whether the relay is stuc
   ]);
 });
 
+test.each(['stuck', 'idle'])(
+  'a topic that is created again while the relay is %s is reported, and read',
+  async (state) => {
+    await write(0, aTrade(0), ...(state === 'stuck' ? [aTrade(1, { fault: 'throws' }), aTrade(2)] : []));
+    const relay = await firm.startRelay();
+    if (state === 'idle') await firm.awaitEnd();
+    else await waitFor('a retry', async () => (await relay.metric('tekil_fill_relay_retries_total')) > 1);
+    await topics.admin.deleteTopics({ topics: [firm.topic] });
+    await waitFor('the new topic', () =>
+      topics.admin.createTopics({ topics: [{ topic: firm.topic, numPartitions: 2 }] }).then(() => true),
+    );
+    await waitFor('the notice', async () => (await relayed()).length > 1);
+    await waitFor('the end of the alert', async () => (await relay.metric(STUCK)) === 0);
+    await waitFor('the next trade', () => write(0, aTrade(3)).then(() => true));
+    await waitFor('its fill', async () => (await relayed()).at(-1)?.['executionId'] === tradeId(3));
+    // A notice that is repeated in another minute has another text.
+    const texts = (await relayed()).map(
+      ({ fault, executionId }) => fault?.replace(/ at \S+Z/, '') ?? executionId,
+    );
+    expect([...new Set(texts)]).toEqual([
+      tradeId(0),
+      expect.stringMatching(/^message \d:\d .* deleted and created again.*import a statement/),
+      tradeId(3),
+    ]);
+  },
+);
+
 test('a start in the future skips the history in silence, and reports what came after the first run', async () => {
   const FILL_START = new Date(Date.now() + 3 * 3_600_000).toISOString();
   await write(0, aTrade(0));
