@@ -58,8 +58,13 @@ function TradingStatus(): ReactElement {
   );
 }
 
-/** Trading is only active if the venues are, too. */
+/** Trading is only active if the venues are, too, and if the probe of PostgreSQL finds no fault. */
 function VenueStates({ venues }: { readonly venues: readonly Schemas['Venue'][] | undefined }): ReactElement {
+  const probe = useOverview().data?.checks.find(({ name }) => name === 'probe');
+  if (probe?.isGood === false) {
+    const cause = probe.detail.split(':', 1).join('').replaceAll('_', ' ');
+    return <Status href="/system" isGood={false}>{`Trading at risk: ${cause}`}</Status>;
+  }
   if (venues === undefined) return <Unknown name="Trading" />;
   const venue = venues.find(({ state }) => state !== 'ACTIVE');
   return (

@@ -46,6 +46,16 @@ testWithBrowser.each(['risks', 'nights'])(
   },
 );
 
+testWithBrowser('the header does not say that trading is active while the probe fails', async () => {
+  const { page, open, see } = await desk();
+  const checks = [{ name: 'probe', isGood: false, detail: 'read_only: PostgreSQL refuses writes' }];
+  await page.route('**/overview', (route) => route.fulfill({ json: { tasks: [], checks, minutes: [] } }));
+  await open('/');
+  await see('Trading at risk: read only');
+  expect(await page.getByText('Trading active').count()).toBe(0);
+  await page.unrouteAll();
+});
+
 testWithBrowser(
   'the ticket names the size that fits, and a halt and its end name whom they affect',
   async () => {
