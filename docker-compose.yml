@@ -252,6 +252,8 @@ services:
     environment:
       <<: *environment
       TEMPORAL_METRICS_PORT: '9465'
+      # Checks of open orders per minute at the simulated venue.
+      VENUE_CHECKS: main=60
 
   fill-bridge:
     <<: *tekil

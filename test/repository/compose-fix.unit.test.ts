@@ -43,6 +43,11 @@ describe('docker-compose.fix.yml', () => {
     expect(read(dockerfile)).not.toMatch(/tekil[\w-]*:\d/);
   });
 
+  test('leaves the rate of checks at a real venue to the operator', () => {
+    const checksIn = ({ services }: ComposeFile) => services['order-worker']?.environment?.['VENUE_CHECKS'];
+    expect([checksIn(plain), checksIn(fix)]).toEqual(['main=60', null]);
+  });
+
   test('tells Prometheus about the adapter', () => {
     const { source, target } = fix.services['prometheus']!.configs![0]!;
     const port = plain.services[adapter.extends!.service]!.environment!['ADMIN_PORT']!;
