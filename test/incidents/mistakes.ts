@@ -18,12 +18,17 @@ const PRICE_OF_COPY = 0.95;
 /** Long enough for a copy to value its accounts, and to send its closing orders and cancels. */
 const QUIET_MS = 15_000;
 
-/** Starts a process of another installation on the drill's servers. Returns its log when it is ready or has ended. */
-async function startOther({ folder, env, processes, undo }: Stage, name: ProcessName, changes: Env) {
+/** Starts a process of another installation on the drill's servers. Returns its log when `path` answers or it has ended. */
+async function startOther(
+  { folder, env, processes, undo }: Stage,
+  name: ProcessName,
+  changes: Env,
+  path?: string,
+) {
   const ADMIN_PORT = await aPort();
   const LOG_FILE = join(folder, `other-${name}.${ADMIN_PORT}.log`);
   const settings = { ...env, ...changes, ADMIN_PORT, LOG_FILE };
-  const started = await launch(name, processes[name].root, settings).catch(() => undefined);
+  const started = await launch(name, processes[name].root, settings, path).catch(() => undefined);
   undo(() => started?.stop());
   return readFileSync(LOG_FILE, 'utf8');
 }
@@ -103,6 +108,20 @@ export const MISTAKES: Incidents = {
   'skipped-fills': { cause: skipFills, pages: 'nobody' },
 
   'copied-database': { prepare: ({ clients }) => clients.buyOnMargin(), cause: startCopy, pages: 'nobody' },
+
+  /** A laptop has production's Kafka and Temporal, but no tunnel to PostgreSQL. */
+  'stray-without-database': {
+    cause: async (stage) => {
+      const DATABASE_URL = `postgres://tekil@127.0.0.1:${await aPort()}/tekil`;
+      for (const name of ['order-worker', 'fill-bridge'] as const)
+        stage.expectText(
+          name,
+          await startOther(stage, name, { DATABASE_URL }, '/healthz'),
+          /joins no consumer group/,
+        );
+    },
+    pages: 'nobody',
+  },
 
   'shared-consumer-group': {
     cause: async (stage) => {

@@ -4,18 +4,15 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { parse, stringify } from 'yaml';
-import { which } from '../../src/dev/programs/commands';
 import type { Lifecycle } from '../../src/platform/lifecycle';
 import { packageRoot } from '../../src/platform/package-root';
 import { pollUntil } from '../../src/platform/repeat';
 import { PROCESSES, type ProcessName } from '../cluster/installation';
+import { ALERTMANAGER } from '../support/outside';
 import { startProgram, type Program } from '../torture/program';
 import { forecastPages, type Labels, type Series } from './forecast';
 import { aPort, type Installation } from './installation';
 import type { Notification } from './verdict';
-
-/** Debian gives it a longer name. */
-export const ALERTMANAGER = which('alertmanager') === undefined ? 'prometheus-alertmanager' : 'alertmanager';
 
 interface Alert {
   readonly labels: Labels;
@@ -29,7 +26,7 @@ interface Webhook {
 
 interface RoutedAlert extends Alert {
   readonly receivers: readonly { name: string }[];
-  readonly status: { inhibitedBy: readonly string[] };
+  readonly status: Readonly<Record<'inhibitedBy' | 'silencedBy', readonly string[]>>;
 }
 
 interface Rule {
@@ -53,6 +50,10 @@ const METRICS = new Set(
 );
 const SHIPPED_PAGER = '127.0.0.1:5001';
 const MONEY_RECEIVER = 'money';
+/** It also gets some alerts with the severity `page`. */
+const TICKET_RECEIVER = 'ticket';
+/** Longer than any incident. */
+const MUTE_MS = 3_600_000;
 
 const REQUEST_TIMEOUT_MS = 20_000;
 const SCRAPE_LIMITS = { timeoutMs: 60_000, intervalMs: 500 };
@@ -149,6 +150,15 @@ export class Monitoring {
     await this.#launch('prometheus', stringify(config), (data) => [`--storage.tsdb.path=${data}`]);
   }
 
+  /** Fires an alert that an operator has muted, until Alertmanager's next start. */
+  async fireMuted(labels: Labels): Promise<void> {
+    const api = `${this.#addresses.alertmanager}/api/v2`;
+    const times = { startsAt: new Date(), endsAt: new Date(Date.now() + MUTE_MS) };
+    const matchers = Object.entries(labels).map(([name, value]) => ({ name, value, isRegex: false }));
+    await call(`${api}/silences`, { matchers, ...times, createdBy: 'operator', comment: 'expected' });
+    await call(`${api}/alerts`, [{ labels, ...times }]);
+  }
+
   /** Waits until all processes were scraped, and the condition of no page holds. */
   async awaitCalm(): Promise<void> {
     for (let starts = 1; ; starts += 1) {
@@ -182,7 +192,10 @@ export class Monitoring {
     const alerts = pages.map((labels) => ({ labels: { ...labels, forecast: 'true' } }));
     const url = `${this.#addresses.alertmanager}/api/v2/alerts`;
     await call(url, alerts);
-    const routed = (JSON.parse(await call(url)) as RoutedAlert[]).filter(isPage);
+    const routed = (JSON.parse(await call(url)) as RoutedAlert[]).filter(
+      (alert) =>
+        isPage(alert) && alert.receivers[0]?.name !== TICKET_RECEIVER && alert.status.silencedBy.length === 0,
+    );
     await call(
       url,
       alerts.map((alert) => ({ ...alert, endsAt: new Date() })),
@@ -219,6 +232,7 @@ export class Monitoring {
       return;
     }
     appendFileSync(this.#file('pager.jsonl'), `${JSON.stringify({ at: new Date(), receiver, alerts })}\n`);
+    if (receiver === TICKET_RECEIVER) return;
     const fresh = alerts
       .filter((alert) => isPage(alert) && alert.status === 'firing' && !('forecast' in alert.labels))
       .filter(({ fingerprint, startsAt }) => !this.#notified.has(fingerprint + startsAt));

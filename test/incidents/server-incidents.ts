@@ -1,5 +1,7 @@
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { createCertificates } from '../support/certificates';
+import { blockTemporalWrites } from '../support/temporal-writes';
 import type { Incidents, Stage } from './incident';
 import { connect, PASSWORD } from './servers';
 
@@ -46,7 +48,7 @@ async function refuseNewRows({ sql, undo }: Stage): Promise<void> {
   undo(() => sql(onInsert('return null')));
 }
 
-/** Incidents of PostgreSQL, Kafka, Temporal and the quote feed. */
+/** Incidents of PostgreSQL, Kafka, Temporal, the venue and the quote feed. */
 export const SERVER_INCIDENTS: Incidents = {
   password: { cause: changePassword('tekil'), pages: /password/, status: /password/ },
 
@@ -121,12 +123,29 @@ export const SERVER_INCIDENTS: Incidents = {
 
   'temporal-down': { cause: stopServer('temporal'), pages: /temporal/i, status: /Temporal/ },
 
+  'temporal-no-writes': {
+    cause: ({ folder, undo }) => {
+      undo(blockTemporalWrites(join(folder, 'data')));
+    },
+    pages: /TemporalUnreachable/,
+  },
+
   'temporal-rate-limit': {
     cause: async ({ temporal, undo }) => {
       undo(() => temporal.restart());
       await temporal.restart({ 'frontend.namespaceRPS': 1 });
     },
     pages: /Temporal.*limit|limit.*Temporal/,
+  },
+
+  /** A second venue is closed for the night. The first one takes orders, and answers every request with 504. */
+  'muted-venue': {
+    cause: async ({ monitoring, venue, undo }) => {
+      await monitoring.fireMuted({ alertname: 'VenueDown', severity: 'page', venue: 'b' });
+      venue.gateway.isAnswering = false;
+      undo(() => (venue.gateway.isAnswering = true));
+    },
+    pages: /OrdersUnacknowledged/,
   },
 
   'silent-feed': {

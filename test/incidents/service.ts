@@ -8,8 +8,8 @@ export type Env = Readonly<Record<string, string>>;
 
 const PROBE_TIMEOUT_MS = 5_000;
 
-/** Starts a process that writes its log to the file in LOG_FILE, as in step 5 of docs/production.md, and waits until it is ready. */
-export function launch(name: ProcessName, root: string, env: Env): Promise<Program> {
+/** Starts a process that writes its log to the file in LOG_FILE, as in step 5 of docs/production.md, and waits until `path` answers. */
+export function launch(name: ProcessName, root: string, env: Env, path = '/readyz'): Promise<Program> {
   const program =
     name === 'adapter'
       ? [join(root, 'docs/examples/rest-adapter.mjs')]
@@ -19,7 +19,7 @@ export function launch(name: ProcessName, root: string, env: Env): Promise<Progr
     // Linux divides a busy processor among sessions, so each process gets its own, as under a supervisor.
     args: ['-c', 'exec setsid "$@" >> "$LOG_FILE" 2>&1', 'sh', process.execPath, ...program],
     env,
-    isReady: async () => (await askAdmin(env, '/readyz')).ok,
+    isReady: async () => (await askAdmin(env, path)).ok,
   });
 }
 

@@ -1,3 +1,4 @@
+import { MONEY } from '../support/paging';
 import type { Incident } from './incident';
 
 export interface Page {
@@ -23,13 +24,6 @@ export interface Paging {
 
 export const MAX_PAGE_DELAY_MS = 180_000;
 const MAX_NOTIFICATIONS = 3;
-/** Pages about unprotected positions, margin and lost data. */
-const NEVER_SILENCED = new Set([
-  'PositionsUnprotected',
-  'GroupsNeedAttention',
-  'MarginUnresolved',
-  'DataLost',
-]);
 
 export const findPage = (notifications: readonly Notification[], pattern: RegExp): Notification | undefined =>
   notifications.find(({ pages }) => pages.some(({ name, summary }) => pattern.test(`${name}: ${summary}`)));
@@ -48,7 +42,7 @@ export function judgePaging(
   if (expected === 'nobody')
     return { ...counts, delayMs: Infinity, faults: all.length === 0 ? [] : [`it pages: ${namesOf(all)}`] };
   const delayMs = (findPage(notifications, expected)?.atMs ?? Infinity) - causedAtMs;
-  const faults = inhibited.filter((name) => NEVER_SILENCED.has(name)).map((name) => `${name} is silenced`);
+  const faults = inhibited.filter((name) => MONEY.includes(name)).map((name) => `${name} is silenced`);
   if (delayMs > MAX_PAGE_DELAY_MS) faults.push(`no page matches ${expected} within three minutes`);
   if (counted.length > MAX_NOTIFICATIONS) faults.push(`too many notifications: ${namesOf(counted)}`);
   return { ...counts, delayMs, faults };

@@ -22,6 +22,11 @@ test.each<[string, Partial<Paging>, string[]]>([
     ['too many notifications: A, B, Cause, C'],
   ],
   ['silenced pages', { notifications: THREE, inhibited: ['C', 'DataLost'] }, ['DataLost is silenced']],
+  [
+    'a silenced order that may be live',
+    { notifications: THREE, inhibited: ['CancelUnanswered'] },
+    ['CancelUnanswered is silenced'],
+  ],
 ])('the incident drill judges %s', (_, paging, faults) => {
   expect(faultsOf(/Cause/, paging)).toEqual(faults);
 });

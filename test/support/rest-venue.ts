@@ -9,15 +9,18 @@ import { seeded } from './seeded';
 export async function startRestVenue(): Promise<{
   readonly url: string;
   readonly exchange: Exchange;
+  readonly gateway: RestGateway;
   readonly stop: () => Promise<void>;
 }> {
   const exchange = new Exchange(new Habits(seeded(0)), traitsOf(0, 'rest'));
   exchange.habits.isPolite = true;
-  const { server } = new RestGateway(exchange);
+  const gateway = new RestGateway(exchange);
+  const { server } = gateway;
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     exchange,
+    gateway,
     stop: async () => {
       server.closeAllConnections();
       await once(server.close(), 'close');

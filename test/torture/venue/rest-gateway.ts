@@ -25,6 +25,8 @@ const ANSWERS: Readonly<Record<Outcome, Answer>> = {
 /** The REST API that docs/examples/rest-adapter.mjs is written for. */
 export class RestGateway {
   readonly server: Server;
+  /** If false, requests still take effect, but each gets 504. */
+  isAnswering = true;
   readonly #exchange: Exchange;
   readonly #feed: object[] = [];
   readonly #arrivals = new EventEmitter();
@@ -39,12 +41,14 @@ export class RestGateway {
       this.#record(report);
     };
     this.server = createServer((request, response) => {
-      this.#answer(request).then(
-        ([status, body]) =>
-          response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body)),
-        // The adapter was killed in the middle of its request.
-        () => response.destroy(),
-      );
+      this.#answer(request)
+        .then((answer) => (this.isAnswering ? answer : TIMEOUT))
+        .then(
+          ([status, body]) =>
+            response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body)),
+          // The adapter was killed in the middle of its request.
+          () => response.destroy(),
+        );
     });
   }
 
