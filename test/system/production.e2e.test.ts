@@ -115,7 +115,9 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
     const { code, output } = await statusOfWorkingSystem();
     expect(unsafeIn(output)).toEqual([expect.stringMatching(/Kafka +only 1 replica.*venue-commands/)]);
     expect(code).toBe(2);
-    expect(await machine.run('tekil installation show')).toMatch(/^addresses +127.0.0.1:\d+\/tekil$/m);
+    expect(await machine.run('tekil installation show')).toMatch(
+      /^addresses +standby\S+, 127.0.0.1:\d+\/tekil$/m,
+    );
     await machine.run('OPERATOR=$(tekil api-key create --account desk --operator)');
     const { checks } = await call('/v1/operator/overview', undefined, 'OPERATOR');
     expect(namesIn(output)).toEqual([...SERVERS, ...(checks as { name: string }[]).map(({ name }) => name)]);
