@@ -80,7 +80,12 @@ describe('the places of closes', () => {
   });
 
   /** The venue has confirmed a cancel `answerMs` after its publication, and Tekil reads that `bookingMs` later. */
-  async function measure(connection: PoolClient, answerMs: number, bookingMs = 0): Promise<void> {
+  async function measure(
+    connection: PoolClient,
+    answerMs: number,
+    bookingMs = 0,
+    shares = [1, 1, 1],
+  ): Promise<void> {
     const stop = keyOf('g:sl:1');
     const [cancel] = await recordCancels(connection, [(await findOrder(connection, stop))!.id]);
     await markCancelsPublished(connection, [cancel!], 30_000);
@@ -90,7 +95,11 @@ describe('the places of closes', () => {
       [`${answerMs + bookingMs} ms`, cancel!.orderId],
     );
     await recordHeartbeat(connection, 'main');
-    await recordAnswerTime(connection, 'main', [{ ...stop, arrivedAtMs: rows[0]!.ms + answerMs }]);
+    await recordAnswerTime(
+      connection,
+      'main',
+      shares.map((share) => ({ ...stop, arrivedAtMs: rows[0]!.ms + share * answerMs })),
+    );
   }
 
   test.each([
@@ -111,6 +120,19 @@ describe('the places of closes', () => {
       expect(judgeAdmission(loads)).toBe(admission);
     },
   );
+
+  test.each([
+    ['one or two slow answers', [1, 1], null],
+    ['the answers that a short stall of the adapter has held up', [1, 1, 1, 1, 1, 1, 0.01, 0.01], 40],
+  ])("the venue's time is not that of %s", async (_, shares, expected) => {
+    await setup();
+    const times = await inTransaction(api.pool, async (connection) => {
+      await connection.query('update booking_heartbeats set answer_measured_at = null');
+      await measure(connection, 4_000, 0, shares);
+      return findAnswerTimes(connection, ['main']);
+    });
+    expect(times).toEqual([expected]);
+  });
 
   test("during a rush the venue's time only falls, and an old one counts for nothing", async () => {
     await setup();

@@ -2,11 +2,14 @@ import { CLOSES_IN_A_RUSH } from '../../domain/closes/admission';
 import type { TimedAnswer } from '../../domain/execution';
 import { allRows, type Queryable } from '../pool';
 
-/** How long each venue takes to confirm a cancel or a replacement. Both ends of that time are in Kafka, so no delay of Tekil is in it. */
+/** How long each venue takes to confirm a cancel or a replacement. Both ends of that time are in Kafka, so only the adapter adds to it. */
+
+/** One slow answer may be the adapter's own. */
+const MIN_ANSWERS = 3;
 
 const IS_CURRENT = `answer_measured_at between now() - interval '1 minute' and clock_timestamp()`;
 
-/** Stores the median time of a venue's latest answers. Those whose command has no time of publication don't count. */
+/** Stores the time of the quickest quarter of a venue's latest answers, if their commands have a time of publication. */
 export async function recordAnswerTime(
   queryable: Queryable,
   venue: string,
@@ -16,7 +19,7 @@ export async function recordAnswerTime(
     // Not prepared: a plan that was made for a small table could read all ended closes.
     text: `
       with measured as (
-        select percentile_disc(0.5) within group (
+        select percentile_disc(0.25) within group (
                  order by greatest(0, 1000 * extract(epoch from least(to_timestamp(a."arrivedAtMs" / 1000), now()) - c.published_at))
                )::integer as answer_ms
         from jsonb_to_recordset($2::jsonb) a ("accountId" text, "clientOrderId" text, attempt integer, "arrivedAtMs" float8),
@@ -24,13 +27,13 @@ export async function recordAnswerTime(
              lateral (select published_at from pending_cancels where order_id = o.id and a.attempt is null
                       union all
                       select published_at from group_commands where (order_id, command, attempt) = (o.id, 'REPLACE', a.attempt)) c
-        where c.published_at > now() - interval '1 minute'
+        where c.published_at > now() - interval '1 minute' having count(*) >= ${MIN_ANSWERS}
       )
       update booking_heartbeats b
       set answer_measured_at = now(), answer_ms = least(m.answer_ms, (
         select b.answer_ms where ${IS_CURRENT} and exists (
           select from position_closes where status = 'OPEN' and b.venue = any (stop_venues) offset ${CLOSES_IN_A_RUSH})))
-      from measured m where b.venue = $1::text and m.answer_ms is not null`,
+      from measured m where b.venue = $1::text`,
     values: [venue, JSON.stringify(answers)],
   });
 }
