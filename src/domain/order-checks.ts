@@ -9,6 +9,7 @@ export interface StatedOrder {
   readonly status: ReportedStatus | 'UNKNOWN' | undefined;
   /** The filled total, as decimal text. It is 0 if the answer has none. */
   readonly total: string;
+  /** True if the total is the venue's. An adapter's records may lack fills that have come another way. */
   readonly hasTotal?: boolean;
 }
 

@@ -56,6 +56,14 @@ test.each([
   expect(answerOf(report, anOrder(), 1, declarationsOf({ source: 'TEST' }))?.orderStatus).toBe(expected);
 });
 
+test.each([
+  [[], undefined],
+  [[execution('FILL', { quantity: '4', price: '1' })], '4'],
+])("an answer without a total has the journal's only if that has fills: %j", (executions, total) => {
+  const answer = answerOf(status('LIVE'), anOrder({ executions }), 1, declarationsOf({ source: 'TEST' }));
+  expect([answer?.orderStatus, answer?.cumulativeQuantity]).toEqual(['LIVE', total]);
+});
+
 describe("the journal's own answer", () => {
   const ENDED: Statement = {
     ...NO_STATEMENT,

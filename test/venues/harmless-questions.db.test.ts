@@ -39,6 +39,7 @@ describe('a replaced order', () => {
     ['is dated before the confirmation', { ...later, executedAt: '2026-03-14T10:00:04Z' }, true],
     ['comes while the new order may still be entered', soon, true],
     ['comes before the confirmation', soon, false],
+    ['comes much later, as under the first id', { ...later, executedAt: '2026-03-14T10:01:10Z' }, true],
     ['states fills that are missing', { ...soon, cumulativeQuantity: '4' }, true],
   ])('stays open if CANCELLED %s, and a person is told', async (_, change, isConfirmed) => {
     const { report, pass, passGrace, ask } = await replaced({}, isConfirmed);
@@ -69,7 +70,6 @@ describe('a replaced order', () => {
   });
 
   test.each([
-    ['a later answer', [{ ...status('CANCELLED'), ...later, executedAt: '2026-03-14T10:00:06Z' }]],
     ['an answer about the id of its replacement', [{ ...status('CANCELLED'), ...soon, id: replacement.id }]],
     [
       'a report of its end',
@@ -92,6 +92,27 @@ describe('a replaced order', () => {
     expect([await isOpen(), await faults()]).toEqual([false, []]);
   });
 
+  test.each([
+    ['ends it', [], false],
+    ['leaves it open if the venue has refused the cancel', ['CANCEL_REJECTED'], true],
+  ])('a late CANCELLED after a cancel %s', async (_, types, expected) => {
+    const { report } = await replaced();
+    const cancel = anIdentifiedCommand({ command: 'CANCEL' });
+    await storeCommands(journal.lock, [{ command: cancel, state: 'doubtful', isForeign: false }]);
+    await report(...types.map((type) => ({ id: cancel.id, type })));
+    await report({ ...status('CANCELLED'), ...later });
+    expect(await isOpen()).toBe(expected);
+  });
+
+  test.each([
+    ['stays open if an answer lists the end of its cancelled half', '2026-03-14T10:00:04Z', true],
+    ['is ended if an answer lists a later end', '2026-03-14T10:00:06Z', false],
+  ])('%s', async (_, executedAt, expected) => {
+    const { report } = await replaced();
+    await report({ id, type: 'CANCELLED', executedAt }, { ...status('CANCELLED'), ...soon });
+    expect(await isOpen()).toBe(expected);
+  });
+
   test('is not taken for ended while the venue may still enter it', async () => {
     const { report } = await replaced({ remembersEndedOrders: true });
     await report({ ...status('UNKNOWN'), ...soon });
@@ -102,10 +123,12 @@ describe('a replaced order', () => {
 });
 
 describe('a status answer that lists fills without totals', () => {
-  const listed = (executionId: string) => fill(executionId, '4');
+  const listed = (executionId: string) => ({ ...fill(executionId, '4'), executedAt: '2026-03-14T10:00:05Z' });
+  const asked = { askedAtMs: Date.parse('2026-03-14T10:00:06Z') };
 
   test.each([
     ['under another id', [listed('L1'), status('LIVE', '4')], '4'],
+    ['under another id, without any total', [listed('L1'), { ...status('LIVE'), ...asked }], '4'],
     ['under another id, before a lost one', [listed('L1'), listed('L2'), status('LIVE', '8')], '8'],
   ])('books none twice %s, and a person is told once', async (_, answer, total) => {
     const { report } = await setup();
@@ -115,10 +138,19 @@ describe('a status answer that lists fills without totals', () => {
     expect([await filled(), await faults()]).toEqual([total, [containing('with another id')]]);
   });
 
+  test('books none twice that it lists as one', async () => {
+    const { report } = await setup();
+    await report(NEW, fill('T1', '1'), fill('T2', '3'));
+    await report(listed('L1'), status('LIVE', '4'));
+    expect([await filled(), await faults()]).toEqual(['4', [containing('with another id')]]);
+  });
+
   test.each([
+    ['with a STATUS for which nobody has asked', [listed('T2'), status('LIVE')], '8'],
+    ['of another time', [fill('T2', '4'), { ...status('LIVE'), ...asked }], '8'],
     ['beside the known one', [listed('T1'), listed('T2'), status('LIVE', '4')], '8'],
     ['alone', [listed('T2'), status('LIVE', '8')], '8'],
-    ['at another price', [{ ...listed('T2'), price: '1.07' }, status('LIVE', '4')], '8'],
+    ['with other terms', [fill('T2', '3'), status('LIVE', '4')], '7'],
     ['before the bust of the known one', [listed('T2'), bust('T1'), status('LIVE', '4')], '4'],
     [
       'if the known one has overtaken the answer',

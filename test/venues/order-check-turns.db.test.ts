@@ -1,7 +1,7 @@
 import { storeCheckAnswers } from '../../src/db/order-checks/answers';
 import { countUnanswered, findVenueChecks } from '../../src/db/order-checks/views';
 import { recordBacklogs } from '../../src/db/orders/backlogs';
-import { CHECKED, load, open, pass, query, service, turn } from './checked-orders';
+import { CHECKED, load, open, pass, query, sent, service, turn } from './checked-orders';
 
 /** The checks of several orders and venues, side by side. */
 
@@ -99,4 +99,28 @@ test('an order that the venue denies goes first for two intervals, and then wait
   await orders[0]!.answer('UNKNOWN');
   for (let round = 0; round < 4; round += 1) await pass(1.4, SLOW);
   expect(orders.map(({ checks }) => checks().length)).toEqual([3, 2, 2]);
+});
+
+test('workers share the rate, make up for no pause, and give exits three turns in four', async () => {
+  const slow = { ...CHECKED, perMinute: 1 };
+  const orders = [await open(), await open(), await open(), await open()];
+  await pass(0.6, slow);
+  await query('update order_checks set is_urgent = order_id >= $1', orders[2]!.id);
+  for (let round = 0; round < 8; round += 1) {
+    await pass(1, slow);
+    await Promise.all([turn(slow), turn(slow)]);
+  }
+  expect(orders.map(({ checks }) => checks().length)).toEqual([1, 1, 3, 3]);
+});
+
+test('a status request counts against the rate, so a due check waits', async () => {
+  const slow = { ...CHECKED, perMinute: 1 };
+  const [order] = [await open(), await open()];
+  await pass(1);
+  await order.answer('LIVE', '40');
+  sent.length = 0;
+  await pass(2, slow);
+  expect([await order.outcome(), sent.length]).toEqual([[1], 0]);
+  await pass(0.2, slow);
+  expect(sent).toHaveLength(1);
 });

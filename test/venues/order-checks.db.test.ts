@@ -70,6 +70,16 @@ test.each([
   expect(await confirmedAt()).toBeNull();
 });
 
+test("an adapter's records that lack a relayed fill call nobody", async () => {
+  const { book, answer, outcome } = await setup();
+  await book('FILL', { quantity: '40' });
+  for (const intervals of [3, 10]) {
+    await answer('LIVE', '0', { fromRecords: true });
+    await pass(intervals);
+  }
+  expect(await outcome()).toEqual([0]);
+});
+
 test('a fill that is only late causes no status request', async () => {
   const { book, answer, outcome } = await setup();
   await answer('LIVE', '40');
@@ -371,27 +381,4 @@ test('a locked order holds up no other', async () => {
   }
   await turn();
   expect(await locked.outcome()).toEqual([1]);
-});
-
-test('workers share the rate, make up for no pause, and give exits three turns in four', async () => {
-  const slow = { ...CHECKED, perMinute: 1 };
-  const orders = [await open(), await open(), await open(), await open()];
-  await pass(0.6, slow);
-  await query('update order_checks set is_urgent = order_id >= $1', orders[2]!.id);
-  for (let round = 0; round < 8; round += 1) {
-    await pass(1, slow);
-    await Promise.all([turn(slow), turn(slow)]);
-  }
-  expect(orders.map(({ checks }) => checks().length)).toEqual([1, 1, 3, 3]);
-});
-
-test('a status request counts against the rate, so a due check waits', async () => {
-  const slow = { ...CHECKED, perMinute: 1 };
-  const [order] = [await open(), await setup()];
-  await order.answer('LIVE', '40');
-  sent.length = 0;
-  await pass(2, slow);
-  expect([await order.outcome(), sent.length]).toEqual([[1], 0]);
-  await pass(0.2, slow);
-  expect(sent).toHaveLength(1);
 });

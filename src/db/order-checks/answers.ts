@@ -35,7 +35,8 @@ export async function storeCheckAnswers(
       )
       update order_checks c
       set answer = jsonb_build_object(
-            'status', a."orderStatus", 'total', coalesce(a."cumulativeQuantity", '0'), 'hasTotal', a."cumulativeQuantity" is not null),
+            'status', a."orderStatus", 'total', coalesce(a."cumulativeQuantity", '0'),
+            'hasTotal', a."cumulativeQuantity" is not null and a."fromRecords" is not true),
           from_records = a."fromRecords" is true, asked_at = sent_at, awaited_at = sent_at, judge_at = least(judge_at, now())
       from answered a where c.order_id = any (array(select order_id from answered)) and c.order_id = a.order_id`,
     values: [JSON.stringify(answers)],

@@ -47,7 +47,7 @@ export function createCheckTurn(
     if (load.hasTimedOut() || ((await hasPursuedDifference(pool, venue)) && (await load.isBehind()))) return;
     const { checks, requested } = await takeCheckTurn(pool, checked);
     for (const order of requested)
-      logger.warn(order, 'the venue states a fill or an end that is not booked; its reports are requested');
+      logger.warn(order, "the venue's answer differs from the books; its reports are requested");
     metrics.orderChecks.inc({ venue, result: 'requested' }, requested.length);
     const sendBy = new Date(Date.now() + VALID_FOR_MS).toISOString();
     const sending = checks.map(async (order) => {

@@ -10,7 +10,7 @@ import type { VenueReport } from './venue-report';
 
 /** Decides what the kit answers to a check of an open order. It does no I/O. */
 
-/** The message for a STATUS that answers a check; undefined if it can't be used. Without a total, it has the journal's. */
+/** The message for a STATUS that answers a check; undefined if it can't be used. */
 export function answerOf(
   report: VenueReport,
   order: OrderRecord,
@@ -31,9 +31,15 @@ export function answerOf(
     clientOrderId: order.clientOrderId,
     attempt,
     orderStatus,
-    cumulativeQuantity: stated ?? decimalText(orderStateOf(order).filled),
+    cumulativeQuantity: stated ?? totalInJournal(order),
     ...(takesStatusRequests ? {} : { fromRecords: true }),
   }).data;
+}
+
+/** A journal without fills knows no total: they may reach Tekil through fill-relay. */
+function totalInJournal(order: OrderRecord): string | undefined {
+  const hasFills = order.executions.some(({ type }) => type === 'FILL');
+  return hasFills ? decimalText(orderStateOf(order).filled) : undefined;
 }
 
 /** The end of an order, if the journal is certain of it. The venue may have forgotten such an order, so it isn't asked. */

@@ -1,14 +1,17 @@
 import type { ExecutionEvent } from '../../contracts/execution-event';
 import { decimalField } from '../../contracts/fields';
+import { ZERO, type Decimal } from '../../domain/decimal';
 import type { OrderRecord } from './journal';
 import { orderStateOf } from './order-state';
 import type { VenueReport } from './venue-report';
 
 /** Some venues list a fill in a status answer under another id than in their stream. Asking about the order must not book it again. */
 
+type Trade = Pick<VenueReport, 'type' | 'executionId' | 'quantity'>;
+
 /**
- * Returns a fault if the answer's own total has no room for a fill, and the answer leaves out a booked one with the same terms. A fill
- * that states a total is left to `hasRoom`.
+ * Returns a fault if a new fill of an answer stands for booked ones that the answer leaves out. A fill that states a total is left to
+ * `hasRoom`.
  * @param call the reports that the adapter has handed over together with this one
  */
 export function checkListedFill(
@@ -20,40 +23,46 @@ export function checkListedFill(
   const answer = call.filter(
     ({ id }) => id === order.orderId || order.commands.some((each) => each.id === id),
   );
-  const status = answer.findLast(({ type }) => type === 'STATUS');
-  const total = decimalField.safeParse(status?.cumulativeQuantity).data;
-  const isBooked = ({ executionId }: VenueReport): boolean =>
-    order.executions.some((each) => each.type === 'FILL' && each.executionId === executionId);
-  if (total === undefined || isBooked(fill)) return undefined;
-  if (!order.executions.some((each) => isTwin(each, fill, answer, status?.askedAtMs))) return undefined;
-  const rest = answer.slice(answer.indexOf(fill));
   // A later bust or correction may make room.
-  if (rest.some(({ refExecutionId }) => refExecutionId !== undefined)) return undefined;
-  const sum = rest
-    .filter((each) => each.type === 'FILL' && !isBooked(each))
-    .reduce(
-      (filled, each) => filled.plus(decimalField.safeParse(each.quantity).data ?? '0'),
-      orderStateOf(order).filled,
-    );
-  return sum.gt(total)
-    ? `a fill of ${decimalField.parse(fill.quantity)} in a status answer does not fit that answer's total; it may repeat a trade with another id`
+  const isAmended = answer.slice(answer.indexOf(fill)).some((each) => each.refExecutionId !== undefined);
+  return !isAmended && !isAmong(order.executions, fill) && standsForOmitted(fill, answer, order)
+    ? `a fill of ${decimalField.parse(fill.quantity)} in a status answer is like what that answer leaves out; it may repeat a trade with another id`
     : undefined;
 }
 
-/** A trade from after the question may have overtaken the answer, and proves nothing. */
-function isTwin(
-  booked: ExecutionEvent,
-  { quantity, price }: VenueReport,
-  answer: readonly VenueReport[],
-  askedAtMs = Infinity,
-): boolean {
-  const isSame = (own: string | undefined, text: unknown): boolean =>
-    own === decimalField.safeParse(text).data;
-  return (
-    booked.type === 'FILL' &&
-    isSame(booked.quantity, quantity) &&
-    isSame(booked.price, price) &&
-    Date.parse(booked.executedAt) <= askedAtMs &&
-    !answer.some(({ type, executionId }) => type === 'FILL' && executionId === booked.executionId)
+/** The answer's total must have no room for the fill. Without a total, the venue's time of the trade must be the same. */
+function standsForOmitted(fill: VenueReport, answer: readonly VenueReport[], order: OrderRecord): boolean {
+  const { askedAtMs, cumulativeQuantity } = answer.findLast(({ type }) => type === 'STATUS') ?? {};
+  // A trade from after the question may have overtaken the answer, and proves nothing.
+  const omitted = order.executions.filter(
+    (each) =>
+      each.type === 'FILL' &&
+      Date.parse(each.executedAt) <= (askedAtMs ?? Infinity) &&
+      !isAmong(answer, each),
   );
+  const twins = omitted.filter((each) => hasSameTerms(each, fill));
+  const total = decimalField.safeParse(cumulativeQuantity).data;
+  if (total === undefined) return askedAtMs !== undefined && twins.some((each) => hasSameTime(each, fill));
+  const unbooked = answer.slice(answer.indexOf(fill)).filter((each) => !isAmong(order.executions, each));
+  const hasRoom = orderStateOf(order).filled.plus(sumOf(unbooked)).lte(total);
+  return !hasRoom && (twins.length > 0 || sumOf(omitted).eq(sumOf([fill])));
+}
+
+function isAmong(trades: readonly Trade[], { executionId }: Trade): boolean {
+  return trades.some((each) => each.type === 'FILL' && each.executionId === executionId);
+}
+
+function sumOf(trades: readonly Trade[]): Decimal {
+  return trades
+    .filter(({ type }) => type === 'FILL')
+    .reduce((sum, { quantity }) => sum.plus(decimalField.safeParse(quantity).data ?? '0'), ZERO);
+}
+
+function hasSameTerms(booked: ExecutionEvent, { quantity, price }: VenueReport): boolean {
+  const [ownQuantity, ownPrice] = [quantity, price].map((text) => decimalField.safeParse(text).data);
+  return booked.quantity === ownQuantity && booked.price === ownPrice;
+}
+
+function hasSameTime(booked: ExecutionEvent, { executedAt = '' }: VenueReport): boolean {
+  return Date.parse(booked.executedAt) === Date.parse(executedAt);
 }

@@ -1,54 +1,31 @@
 import { decimalField } from '../../contracts/fields';
 import type { Declarations } from './adapter-options';
 import type { OrderRecord } from './journal';
-import { latestReplacement, orderStateOf } from './order-state';
-import { isEntered } from './unknown-order';
+import { orderStateOf } from './order-state';
+import { doubtOfReplaced } from './replaced-orders';
 import type { VenueReport } from './venue-report';
 
 /** The answer to a status request can be older than an order's end, a bust, a correction or a replacement. */
 
-/** Turns such an answer into a doubt if it contradicts the books, so that the venue is asked again. Other reports stay as they are. */
+/**
+ * Turns such an answer into a doubt if it contradicts the books, so that the venue is asked again. Other reports stay as they are.
+ * @param isListed true if the report has come in one call with a STATUS
+ */
 export function doubtIfOutdated(
   report: VenueReport,
   order: OrderRecord,
-  receivedAt: string,
+  { receivedAt, isListed }: { readonly receivedAt: string; readonly isListed: boolean },
   venue: Declarations,
 ): VenueReport {
   const { type, orderStatus, raw } = report;
-  if (type !== 'STATUS' || orderStatus === 'UNKNOWN') return report;
+  if (type === 'STATUS' ? orderStatus === 'UNKNOWN' : !isListed) return report;
   const own =
-    mayPrecedeChange(report, order) && contradictsBooks(report, order)
+    type === 'STATUS' && mayPrecedeChange(report, order) && contradictsBooks(report, order)
       ? `the status ${orderStatus}, received at ${receivedAt}, may be older than the order's last change`
       : doubtOfReplaced(report, order, receivedAt, venue);
   if (own === undefined) return report;
   const doubt = report.doubt === undefined ? own : `${report.doubt}; ${own}`;
   return { ...report, type: undefined, orderStatus: undefined, doubt, raw: raw ?? JSON.stringify(report) };
-}
-
-/** Some venues replace an order by cancelling it, and their answers show that half until the new one is entered. */
-function doubtOfReplaced(
-  { id, orderStatus, executedAt = '', askedAtMs }: VenueReport,
-  order: OrderRecord,
-  receivedAt: string,
-  venue: Declarations,
-): string | undefined {
-  const replacement = latestReplacement(order);
-  if (orderStatus !== 'CANCELLED' || replacement === undefined || !isAsked(order)) return undefined;
-  const successors = order.commands.slice(order.commands.indexOf(replacement));
-  const namesSuccessor = successors.some((each) => each.id === id && each.command !== 'STATUS_REQUEST');
-  if (namesSuccessor || orderStateOf(order).status !== 'LIVE') return undefined;
-  const isOlder = order.executions.some(
-    (each) => each.type === 'REPLACED' && Date.parse(executedAt) <= Date.parse(each.executedAt),
-  );
-  return isOlder || !isEntered(replacement, askedAtMs ?? Date.parse(receivedAt), venue)
-    ? `the status CANCELLED may be that of the order before its replacement ${replacement.id}`
-    : undefined;
-}
-
-/** True if a question of Tekil or of the kit has no answer yet. An adapter that asks by itself answers for what it reports. */
-function isAsked({ questions, statements }: OrderRecord): boolean {
-  const last = statements.findLast(({ type, question }) => type === 'STATUS' || question !== undefined);
-  return questions.length > 0 || last?.question !== undefined;
 }
 
 function mayPrecedeChange(

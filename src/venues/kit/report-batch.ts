@@ -70,7 +70,7 @@ export class ReportBatch {
 
   /**
    * @param order is updated; undefined if the report matches none
-   * @param call the reports that the adapter has handed over together with this one
+   * @param call the reports that the adapter has handed over together with this one, if a STATUS is among them
    */
   add(
     report: VenueReport,
@@ -90,14 +90,14 @@ export class ReportBatch {
       // Tekil itself asks about an order that isn't acknowledged.
       if (!order.isForeign && wasAtVenue(order))
         this.#noteDoubts({ id: report.id, doubt: REFUSED }, 'stored', order);
-    } else this.#take(report, order, origin);
+    } else this.#take(report, order, origin, call.length > 0);
   }
 
   /** Applies a report, and books the held fills that it proves. Tekil must get them before an answer that counts them. */
-  #take(given: VenueReport, order: OrderRecord, origin: ReportOrigin): void {
+  #take(given: VenueReport, order: OrderRecord, origin: ReportOrigin, isListed: boolean): void {
     const { takesStatusRequests } = this.#declared;
     const report = takesStatusRequests
-      ? doubtIfOutdated(given, order, origin.receivedAt, this.#declared)
+      ? doubtIfOutdated(given, order, { ...origin, isListed }, this.#declared)
       : given;
     const bookNeeded = (total?: string): void => {
       for (const fill of neededFills(order, origin, total)) this.#apply(fill.report, order, origin, true);
