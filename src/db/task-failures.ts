@@ -1,6 +1,7 @@
 import type { CheckBody } from '../contracts/operator-views';
 import { assert } from '../domain/assert';
 import { allRows, firstRow, growingPause, type Queryable } from './pool';
+import { isWaiting } from './queue';
 
 /** The rows of `task_failures`. Tasks write them through `isolation.ts`. */
 
@@ -112,8 +113,7 @@ export async function countFailingAccounts(queryable: Queryable): Promise<number
   return row?.count ?? 0;
 }
 
-/** A time that is further ahead than the longest pause is from before a change of the clock. */
-const IS_PAUSED = `retry_at > now() and retry_at <= clock_timestamp() + interval '${MAX_PAUSE_MS} ms'`;
+const IS_PAUSED = isWaiting('retry_at', MAX_PAUSE_MS);
 
 /** SQL that is true unless an item pauses after a failure. A task with a limited batch needs it, or failing items could fill the batch. */
 export function isUnpaused(task: IsolatedTask, accountId: string, item: string): string {
