@@ -6,6 +6,7 @@ import { ARE_BOOKS_COMPLETE, THIS_DATABASE } from '../books';
 import { IS_UNSETTLED } from '../close-status';
 import { IS_OPEN } from '../order-status';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
+import { defineQueue } from '../queue';
 
 /** The rows of `position_closes`. They are never deleted, so a `closeId` is used once. */
 
@@ -41,8 +42,6 @@ const SELECT = `
 
 /** A reservation outlasts the deadline by this time, so that no stop comes back while a last sale is being stored. */
 const GRACE = `interval '30 s'`;
-/** If a round fails, or its process dies, the close is due again after this time. */
-const RETRY_AFTER = `interval '3 s'`;
 const PAUSE = `case when c.is_overdue then interval '2 s' when c.accepted_at > now() - interval '5 s' then interval '50 ms'
                     else interval '200 ms' end`;
 
@@ -125,12 +124,20 @@ export async function insertRefusal(
   });
 }
 
+export const CLOSES = defineQueue({
+  table: 'position_closes',
+  time: 'round_at',
+  where: () => IS_UNSETTLED,
+  lease: { firstMs: 3_000 },
+  duringRecovery: 'waits',
+});
+
 interface DueClose extends CloseKey {
   /** Its symbol, if the round is likely to need a quote. */
   readonly symbols: readonly string[];
 }
 
-/** Takes the closes that need a round, the longest waiting first. A time that is too far ahead is from before a change of the clock. */
+/** Takes the closes that need a round, the longest waiting first. */
 export async function takeDueCloses(queryable: Queryable, limit: number): Promise<DueClose[]> {
   if (!(await hasUnsettledClose(queryable))) return [];
   return allRows<DueClose>(queryable, {
@@ -138,11 +145,10 @@ export async function takeDueCloses(queryable: Queryable, limit: number): Promis
     text: `
       with next as materialized (
         select account_id, close_id from position_closes c
-        where ${IS_UNSETTLED} and round_at not between now() and clock_timestamp() + ${RETRY_AFTER} and ${ARE_BOOKS_COMPLETE}
-          and not (${AWAITS_OTHERS})
+        where ${CLOSES.isDue('c')} and not (${AWAITS_OTHERS})
         order by round_at limit $1::integer for update skip locked
       )
-      update position_closes c set round_at = now() + ${RETRY_AFTER}
+      update position_closes c set ${CLOSES.renew('c')}
       from next where (c.account_id, c.close_id) = (next.account_id, next.close_id)
       returning c.account_id as "accountId", c.close_id as "closeId",
                 array(select c.symbol where c.sales = '{}') as "symbols"`,
@@ -154,7 +160,7 @@ export async function takeDueCloses(queryable: Queryable, limit: number): Promis
 async function hasUnsettledClose(queryable: Queryable): Promise<boolean> {
   const row = await firstRow(queryable, {
     name: 'find-unsettled-close',
-    text: `select from position_closes where ${IS_UNSETTLED} limit 1`,
+    text: `select where ${CLOSES.hasWork}`,
   });
   return row !== undefined;
 }
