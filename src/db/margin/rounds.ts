@@ -1,12 +1,11 @@
 import { STEP_MS } from '../../domain/margin/holdings';
 import { IS_OPEN } from '../orders/open-orders';
 import { allRows, type Queryable } from '../pool';
+import { defineQueue, isWaiting } from '../queue';
 
 /** When the close-out of an account has its next round. Each function is one statement, so a process that freezes holds no lock. */
 
 const PAUSE = `interval '1 s'`;
-/** If a round fails, or its process dies, the account is due again after this time. */
-const RETRY_AFTER = `interval '3 s'`;
 
 const URGENCY = `round_at nulls first, level <> 'CLOSE_OUT', cover nulls first`;
 
@@ -31,9 +30,17 @@ const IS_WAITING = `(
             and (select sum(abs(quantity)) from positions where account_id = l.account_id) = live_quantity(o))
   from orders o where o.account_id = l.account_id and closes_out order by id desc limit 1)`;
 
-/** A time that is further ahead than any that Tekil stores is from before a change of the clock. */
-const isAhead = (time: string, most: string): string =>
-  `(${time} > now() and ${time} <= clock_timestamp() + ${most}) is true`;
+export const CLOSE_OUTS = defineQueue({
+  table: 'margin_levels',
+  time: 'round_at',
+  isDueWithoutTime: true,
+  where: (row) => `${row}.account_id = any (array(${CANDIDATES}))`,
+  lease: { firstMs: 3_000 },
+  duringRecovery: 'goes on',
+  hasWork: `
+    exists (select from margin_levels where level = 'CLOSE_OUT') or exists (select from margin_levels where has_uncovered_orders)
+    or exists (select from margin_levels where obstacle is not null) or exists (select from close_out_claims)`,
+});
 
 /**
  * Takes the accounts that need a round: those that have had none, the worst first, and then the longest waiting. While a process of 0.6.0
@@ -45,11 +52,11 @@ export async function takeDueCloseOuts(queryable: Queryable, limit: number): Pro
     text: `
       with next as materialized (
         select account_id, round_at, level, cover from margin_levels l
-        where account_id = any (array(${CANDIDATES})) and not ${isAhead('below_until', `interval '10 s'`)}
-          and not ${isAhead('round_at', RETRY_AFTER)} and (round_at is null or ${IS_WAITING} is not true)
+        where ${CLOSE_OUTS.isDue('l')} and ${isWaiting('below_until', 10_000)} is not true
+          and (round_at is null or ${IS_WAITING} is not true)
         order by ${URGENCY} limit $1::integer for update skip locked
       ), taken as (
-        update margin_levels set round_at = now() + ${RETRY_AFTER} where account_id = any (array(select account_id from next))
+        update margin_levels l set ${CLOSE_OUTS.renew('l')} where account_id = any (array(select account_id from next))
       ), ended as (
         delete from close_out_claims c where not exists (select from margin_levels where account_id = c.account_id offset 0)
       )
