@@ -5,6 +5,7 @@ import { assert } from '../../domain/assert';
 import { OPERATOR_END } from '../../domain/execution';
 import { isolateBatch, isolateInTurn } from '../isolation';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
+import { defineQueue, isWaiting } from '../queue';
 import type { Failure } from '../task-failures';
 import { CANCELS_PER_BATCH, recordCancels, type RecordedCancel } from './cancels';
 import {
@@ -30,15 +31,26 @@ export interface MassCancel extends Sweep {
   readonly hasEnded: boolean;
 }
 
-const COLUMNS = `
-  id::text as "id", scope as "scope", sent_by as "sentBy", cancel_id is null as "isOperators",
-  cancel_id is null and repeat_at <= clock_timestamp() as "isRound", ended_at is not null as "hasEnded"`;
-
-/** Another process takes over a sweep that hasn't ended by then. If the first one is only slow, both do the same. */
-const TAKE_OVER_AT = `clock_timestamp() + interval '3 s'`;
-const SWEEP_PAUSE = `interval '1 s'`;
 /** The pause between two rounds doubles up to this, so an order that the venue has forgotten gets about 25 cancels in all. */
 const MAX_PAUSE_SECONDS = 300;
+
+const COLUMNS = `
+  id::text as "id", scope as "scope", sent_by as "sentBy", cancel_id is null as "isOperators",
+  cancel_id is null and (repeat_at <= clock_timestamp() or not ${isWaiting('repeat_at', MAX_PAUSE_SECONDS * 1_000)}) as "isRound",
+  ended_at is not null as "hasEnded"`;
+
+/** Another process takes over a sweep that hasn't ended within the lease. If the first one is only slow, both do the same. */
+export const MASS_CANCELS = defineQueue({
+  table: 'mass_cancels',
+  time: 'sweep_at',
+  where: (row) => `${row}.ended_at is null`,
+  lease: { firstMs: 3_000 },
+  duringRecovery: 'goes on',
+});
+
+/** The process that stores a request has its first lease. */
+const TAKE_OVER_AT = `clock_timestamp() + interval '${MASS_CANCELS.lease.firstMs} ms'`;
+const SWEEP_PAUSE = `interval '1 s'`;
 const MAX_DURATION = `interval '90 minutes'`;
 /** A request that has waited through an outage still gets so many rounds. */
 const MIN_ROUNDS = 10;
@@ -100,9 +112,9 @@ export function takeMassCancels(queryable: Queryable): Promise<MassCancel[]> {
   return allRows<MassCancel>(queryable, {
     name: 'take-mass-cancels',
     text: `
-      update mass_cancels set sweep_at = ${TAKE_OVER_AT}
+      update mass_cancels m set ${MASS_CANCELS.renew('m')}
       where id = any (array(
-        select id from mass_cancels where ended_at is null and sweep_at <= now()
+        select id from mass_cancels m where ${MASS_CANCELS.isDue('m')}
         order by sweep_at limit ${MAX_REQUESTS} for update skip locked))
       returning ${COLUMNS}`,
   });
@@ -187,7 +199,7 @@ async function addOrders(
 ): Promise<void> {
   await queryable.query({
     text: `
-      update mass_cancels set order_ids = array(select distinct unnest(order_ids || $2::bigint[])), sweep_at = ${TAKE_OVER_AT}
+      update mass_cancels m set order_ids = array(select distinct unnest(order_ids || $2::bigint[])), ${MASS_CANCELS.renew('m')}
       where id = $1::bigint`,
     values: [id, cancels.map(({ orderId }) => orderId)],
   });
