@@ -1,8 +1,9 @@
 import { REASONS, withoutReason, withReasons } from '../../domain/attention';
 import type { OrderKey, ReplaceRequest } from '../../domain/order';
 import { LOOKS, type Looked, type OverdueLimits } from '../../domain/overdue';
-import { BOOKS_STATE } from '../books';
-import { allRows, firstRow, growingPause, type Pool, type PoolClient, type Queryable } from '../pool';
+import { ARE_BOOKS_COMPLETE } from '../books';
+import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
+import { defineQueue, isWaiting } from '../queue';
 import { inTransaction } from '../transaction';
 import { storeAttention } from '../orders/attention';
 import { IS_OPEN } from '../orders/open-orders';
@@ -11,10 +12,16 @@ import { reportsWait } from '../orders/backlogs';
 
 const KEY = 'account_id, client_order_id';
 const KEY_COLUMNS = 'account_id as "accountId", client_order_id as "clientOrderId"';
-/** A recovery looks after every open order itself. */
-const BOOKS_ARE_COMPLETE = `(select ${BOOKS_STATE} from event_publication) = 'complete'`;
 /** Maximum number of orders that one turn adds, and that it takes the attention from. */
 const MAX_CHANGES = 1_000;
+
+/** A recovery looks after every open order itself. */
+export const OVERDUE_ORDERS = defineQueue({
+  table: 'overdue_orders',
+  time: 'look_at',
+  lease: { firstMs: 2 * LOOKS.firstPauseMs, doubling: { counter: 'looks', mostMs: LOOKS.maxPauseMs } },
+  duringRecovery: 'waits',
+});
 
 const before = (milliseconds: string): string => `now() - ${milliseconds}::bigint * interval '1 ms'`;
 /** True if the answer may have come in time, and waits for fill-bridge. */
@@ -75,12 +82,12 @@ export async function noteOverdueOrders(pool: Pool, limits: OverdueLimits): Prom
       ), added as (
         insert into overdue_orders (${KEY}, needs_step, look_at)
         select ${KEY}, needs_step, now() + interval '${LOOKS.firstPauseMs} ms' from overdue o
-        where ${BOOKS_ARE_COMPLETE}
+        where ${ARE_BOOKS_COMPLETE}
           and not exists (select from overdue_orders k where (k.account_id, k.client_order_id) = (o.account_id, o.client_order_id))
         order by ${KEY} limit ${MAX_CHANGES}
         on conflict (${KEY}) do nothing
       )
-      select (select count(*) from overdue_orders where look_at <= now())::integer as "due",
+      select (select count(*) from overdue_orders k where ${OVERDUE_ORDERS.isDue('k')})::integer as "due",
              to_json(array(select to_json(f) from (select ${KEY_COLUMNS} from gone where is_stuck limit ${MAX_CHANGES}) f)) as "freed"`,
     values: [limits.orderMs, limits.replacementMs, limits.executionMs],
   });
@@ -117,13 +124,11 @@ export function takeOverdueOrders(
   return allRows<OverdueOrder>(queryable, {
     text: `
       with next as materialized (
-        select ${KEY} from overdue_orders
-        where look_at <= now() and found_at <= ${before('$2')} and ${BOOKS_ARE_COMPLETE}
+        select ${KEY} from overdue_orders k
+        where ${OVERDUE_ORDERS.isDue('k')} and not ${isWaiting(`found_at + $2::bigint * interval '1 ms'`, '$2::bigint')}
         order by not needs_step, look_at limit $1::integer for update skip locked
       )
-      update overdue_orders k
-      set looks = looks + 1,
-          look_at = now() + ${growingPause('looks + 1', LOOKS.firstPauseMs, LOOKS.maxPauseMs)}
+      update overdue_orders k set ${OVERDUE_ORDERS.renew('k')}
       where (${KEY}) in (select ${KEY} from next)
       returning ${KEY_COLUMNS}, needs_step as "needsStep", looks as "looks", remedies as "remedies", (
         select jsonb_strip_nulls(jsonb_build_object(
