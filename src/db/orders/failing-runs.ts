@@ -9,6 +9,7 @@ import {
   type RepairState,
 } from '../../domain/repair';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
+import { defineQueue } from '../queue';
 import { inTransaction } from '../transaction';
 import { storeAttention } from './attention';
 import { lockOrder } from './order-updates';
@@ -37,12 +38,21 @@ export const HAS_CANCEL = `exists (
   where (o.account_id, o.client_order_id) = (order_repairs.account_id, order_repairs.client_order_id)
     and o.cancel_requested_at is not null offset 0)`;
 
-const NOT_BEGUN = `state not in ('begun', 'done')`;
 const MAX_CAUSE_LENGTH = 1_000;
 /** Temporal repeats a failing task at least every ten minutes. */
 const FORGET_AFTER_MS = 3_600_000;
-/** A stopped run can go on by itself, or receive a fill, while it waits. */
-const INSPECT_AGAIN_AFTER_MS = 10_000;
+
+/** A stopped run can go on by itself, or receive a fill, while it waits. So it is inspected again after each lease. */
+export const INSPECTIONS = defineQueue({
+  table: 'order_repairs',
+  time: 'inspected_at',
+  isStartOfLease: true,
+  isDueWithoutTime: true,
+  where: (row) =>
+    `${row}.state not in ('begun', 'done') and ${row}.workflow_id is not null and ${row}.failures >= ${FAILURES_OF_A_STOP}`,
+  lease: { firstMs: 10_000 },
+  duringRecovery: 'goes on',
+});
 
 /**
  * Adds failures of workflow tasks. Each run may occur once.
@@ -133,15 +143,13 @@ export async function forgetOldFailures(queryable: Queryable): Promise<void> {
 export function takeRunsToInspect(queryable: Queryable, limit: number): Promise<OrderRunId[]> {
   return allRows<OrderRunId>(queryable, {
     text: `
-      update order_repairs set inspected_at = clock_timestamp()
+      update order_repairs set ${INSPECTIONS.renew('order_repairs')}
       where run_id = any (array(
-        select run_id from order_repairs
-        where ${NOT_BEGUN} and workflow_id is not null and failures >= $2::integer
-          and (inspected_at is null or inspected_at < clock_timestamp() - $3::integer * interval '1 ms')
+        select run_id from order_repairs where ${INSPECTIONS.isDue('order_repairs')}
         order by inspected_at nulls first, not ${HAS_CANCEL}, failed_at limit $1::integer
         for update skip locked))
       returning ${RUN_COLUMNS}`,
-    values: [limit, FAILURES_OF_A_STOP, INSPECT_AGAIN_AFTER_MS],
+    values: [limit],
   });
 }
 
