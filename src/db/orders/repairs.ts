@@ -1,6 +1,7 @@
 import { isHeld, REPAIR_RATE } from '../../domain/repair';
 import { lockSubject, recordAction, subjectOfOrder, type Author } from '../audit-log';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
+import { defineQueue } from '../queue';
 import { inTransaction } from '../transaction';
 import { HAS_CANCEL, lockState, RUN_COLUMNS, showStop, type OrderRunId } from './failing-runs';
 import { lockOrder, updateOrder } from './order-updates';
@@ -13,14 +14,26 @@ export interface Repair extends OrderRunId {
 }
 
 const REPAIR_COLUMNS = `${RUN_COLUMNS}, cause as "cause"`;
-/** A repair that has not ended after this time has crashed. If it is only slow, two processes do the same, which is safe. */
 const TAKE_OVER_AFTER_MS = 15_000;
-/** That time doubles with each takeover, up to eight minutes: the repair may only be waiting for a busy worker. */
-const MAX_DOUBLINGS = 5;
+
+/**
+ * A repair that has not ended within its lease has crashed. If it is only slow, two processes do the same, which is safe. The lease
+ * doubles, because the repair may only be waiting for a busy worker.
+ */
+export const REPAIRS = defineQueue({
+  table: 'order_repairs',
+  time: 'begun_at',
+  isStartOfLease: true,
+  where: (row) => `${row}.state = 'begun'`,
+  lease: { firstMs: TAKE_OVER_AFTER_MS, doubling: { counter: 'takeovers', mostMs: 480_000 } },
+  duringRecovery: 'goes on',
+});
+
+const REQUESTED_REPAIRS = defineQueue({ ...REPAIRS, lease: { firstMs: TAKE_OVER_AFTER_MS } });
 /** The number of repairs that the rate allows now, as SQL. */
 const FREE_REPAIRS = `(
   select greatest(${REPAIR_RATE.count} - count(*), 0) from order_repairs
-  where begun_at > now() - interval '${REPAIR_RATE.periodMs} ms')`;
+  where begun_at > now() - interval '${REPAIR_RATE.periodMs} ms' and begun_at <= clock_timestamp())`;
 
 /** Lists the runs that wait for their repair. Those with a cancel go first, then those with executions. */
 export function listStoppedRuns(queryable: Queryable, limit: number): Promise<OrderRunId[]> {
@@ -78,13 +91,12 @@ export function beginRepair(
 export function takeOverRepairs(queryable: Queryable, limit: number, isRequested = false): Promise<Repair[]> {
   return allRows<Repair>(queryable, {
     text: `
-      update order_repairs set begun_at = clock_timestamp(), takeovers = takeovers + 1
+      update order_repairs r set ${REPAIRS.renew('r')}
       where run_id = any (array(
-        select run_id from order_repairs
-        where state = 'begun' and begun_at < clock_timestamp() - $2::integer * 2 ^ least(takeovers, $3::integer) * interval '1 ms'
+        select run_id from order_repairs r where ${(isRequested ? REQUESTED_REPAIRS : REPAIRS).isDue('r')}
         order by begun_at limit $1::integer for update skip locked))
       returning ${REPAIR_COLUMNS}`,
-    values: [limit, TAKE_OVER_AFTER_MS, isRequested ? 0 : MAX_DOUBLINGS],
+    values: [limit],
   });
 }
 
