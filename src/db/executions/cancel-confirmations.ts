@@ -5,13 +5,20 @@ import { endsPlainly } from '../../domain/plain-cancels';
 import { withNamedParameters } from '../named-parameters';
 import { ARE_WORKERS_BUSY, LATE_VENUES } from '../orders/booking-delay';
 import { allRows, type Pool, type Queryable } from '../pool';
+import { defineQueue } from '../queue';
 import { bookPlainReports, plainReportsSql } from './plain-reports';
 
 /** The confirmation of a cancel is booked without the order's workflow. `cancelled_orders` lists the workflows that still have to end. */
 
 /** While this many workflows wait for their end, further confirmations are signals. So open workflows can't pile up. */
 export const MAX_CANCELLED_ORDERS = 10_000;
-const TELL_AGAIN_AFTER = `interval '10 s'`;
+
+export const CANCELLED_ORDERS = defineQueue({
+  table: 'cancelled_orders',
+  time: 'tell_at',
+  lease: { firstMs: 10_000 },
+  duringRecovery: 'goes on',
+});
 
 /**
  * True for a row `o` of `orders` that only waits for the answer to its cancel, which overtakes no execution in its workflow. A planned
@@ -78,17 +85,16 @@ export interface CancelledOrder extends OrderKey {
   readonly attempt: number;
 }
 
-/** Takes the next orders whose workflows have to end. They wait while executions do. A time far ahead is from before a clock was put back. */
+/** Takes the next orders whose workflows have to end. They wait while executions do. */
 export function takeCancelledOrders(queryable: Queryable, limit: number): Promise<CancelledOrder[]> {
   return allRows<CancelledOrder>(queryable, {
     name: 'take-cancelled-orders',
     text: `
       with taken as (
-        update cancelled_orders set tell_at = now() + ${TELL_AGAIN_AFTER}
+        update cancelled_orders c set ${CANCELLED_ORDERS.renew('c')}
         where order_id = any (array(
-          select order_id from cancelled_orders
-          where not exists (${LATE_VENUES}) and not ${ARE_WORKERS_BUSY}
-            and (tell_at <= now() or tell_at > clock_timestamp() + ${TELL_AGAIN_AFTER})
+          select order_id from cancelled_orders c
+          where ${CANCELLED_ORDERS.isDue('c')} and not exists (${LATE_VENUES}) and not ${ARE_WORKERS_BUSY}
           order by tell_at limit $1::integer for update skip locked))
         returning order_id
       )
