@@ -9,11 +9,11 @@ import {
 } from '../../domain/order-groups/share-checks';
 import type { PositionHistory } from '../../domain/order-groups/shares';
 import { quoteText, type Quote } from '../../domain/price';
-import { ARE_BOOKS_COMPLETE } from '../books';
 import { IS_UNSETTLED } from '../close-status';
 import { isolateBatch, isolateInTurn } from '../isolation';
 import { IS_OPEN } from '../orders/open-orders';
-import { allRows, firstRow, growingPause, type Queryable } from '../pool';
+import { allRows, firstRow, type Queryable } from '../pool';
+import { defineQueue } from '../queue';
 import type { FailureKey } from '../task-failures';
 import { BLOCKED_VENUES } from '../orders/planned-commands';
 import { LISTED_BRACKETS, takeCorrections } from './ended-brackets';
@@ -28,13 +28,32 @@ import { HISTORY, IS_CHECKED, RELEASED, takenByExits } from './unreserved';
  * here while Tekil is behind, because nothing expires here.
  */
 
-/** A row that was taken is due again after this time, and then after ever longer ones. */
 const RETRY_AFTER_MS = 5_000;
-const TAKEN = `due_at = clock_timestamp() + ${growingPause('signals', RETRY_AFTER_MS, 60_000)}, signals = signals + 1`;
+const WAKES = {
+  table: 'group_wakes',
+  time: 'due_at',
+  lease: { firstMs: RETRY_AFTER_MS, doubling: { counter: 'signals', mostMs: 60_000 } },
+  // Such as the next slice of a TWAP.
+  isScheduled: (row: string) => `${row}.cause = 'time' and ${row}.signals = 0`,
+} as const;
+const hasWork = `exists (select from group_wakes w where ${defineQueue({ ...WAKES, duringRecovery: 'goes on' }).isDue('w')})`;
+
+export const GROUP_PLANS = defineQueue({
+  ...WAKES,
+  where: (row) => `${row}.cause <> 'workflow'`,
+  duringRecovery: 'waits',
+  hasWork,
+});
+export const GROUP_PAGES = defineQueue({
+  ...WAKES,
+  where: (row) => `${row}.cause = 'workflow'`,
+  duringRecovery: 'waits',
+  hasWork,
+});
+
 /** The workflow of a group shows all changes of this time together. */
 const SHOW_AFTER = `interval '1 s'`;
 
-const IS_DUE = `w.due_at <= now() and w.cause <> 'workflow'`;
 /** Adds the group `g` to each row `w`, unless the commands of its venue can't be published, as SQL. */
 const WITH_GROUP = `
   join lateral (select * from order_groups where (account_id, group_id) = (w.account_id, w.group_id) offset 0) g
@@ -42,10 +61,10 @@ const WITH_GROUP = `
 
 /** True if a group has waited for its plan for this long, as SQL. */
 export function hasDuePlans(interval = `interval '0'`): string {
-  return `exists (select from group_wakes w ${WITH_GROUP} where ${IS_DUE} and w.due_at <= now() - ${interval})`;
+  return `exists (select from group_wakes w ${WITH_GROUP} where w.cause <> 'workflow' and w.due_at <= now() - ${interval})`;
 }
 
-/** Makes groups plan as soon as possible, and their workflows show the result. */
+/** Queues a planner run for each group, and an update of its page in the Temporal UI. */
 export async function wakeGroups(queryable: Queryable, keys: readonly GroupKey[]): Promise<void> {
   await queryable.query({
     text: `
@@ -102,15 +121,15 @@ export function takeDueGroups(queryable: Queryable, limit: number): Promise<Grou
     text: `
       with due as materialized (
         select account_id, group_id, min(signals) as signals, bool_or(cause = 'order') as is_changed, min(due_at) as due_at
-        from group_wakes w where ${IS_DUE} and ${ARE_BOOKS_COMPLETE} group by account_id, group_id
+        from group_wakes w where ${GROUP_PLANS.isDue('w')} group by account_id, group_id
       ), next as materialized (
         select w.account_id, w.group_id, row_number() over (order by w.signals, (${LACKS_STOP}) desc, w.is_changed desc, w.due_at) as place
         from due w ${WITH_GROUP} order by place limit $1::integer
       ), taken as (
-        update group_wakes set ${TAKEN}
+        update group_wakes w set ${GROUP_PLANS.renew('w')}
         where id = any (array(
           select w.id from next join group_wakes w using (account_id, group_id)
-          where ${IS_DUE} for update of w skip locked))
+          where ${GROUP_PLANS.isDue('w')} for update of w skip locked))
         returning account_id, group_id
       )
       select account_id as "accountId", group_id as "groupId" from next
@@ -132,7 +151,7 @@ const ARE_CLOSES_RUSHING = `exists (
   where stop_venues <> '{}' and accepted_at between now() - interval '${PACE_WINDOW_MS} ms' and now()
   having count(*) filter (where status = 'OPEN') > ${MIN_PLACES / 2})`;
 const MAX_SHOW_DELAY = `interval '5 min'`;
-const SHOWN_UNTIL = `now() - case when ${ARE_CLOSES_RUSHING} then ${MAX_SHOW_DELAY} else '0' end`;
+const SHOWN_UNTIL = `case when ${ARE_CLOSES_RUSHING} then now() - ${MAX_SHOW_DELAY} else 'infinity' end`;
 
 /** Takes the groups whose workflows have a change to show, unless others have to plan, or a rush of closes needs the time. */
 export function takeUnshownGroups(queryable: Queryable, limit: number): Promise<UnshownGroup[]> {
@@ -140,11 +159,11 @@ export function takeUnshownGroups(queryable: Queryable, limit: number): Promise<
     name: 'take-unshown-groups',
     text: `
       with next as materialized (
-        select account_id, group_id from group_wakes
-        where due_at <= (select ${SHOWN_UNTIL}) and cause = 'workflow' and not ${hasDuePlans()} and ${ARE_BOOKS_COMPLETE}
+        select account_id, group_id from group_wakes w
+        where ${GROUP_PAGES.isDue('w')} and due_at <= (select ${SHOWN_UNTIL}) and not ${hasDuePlans()}
         order by due_at limit $1::integer for update skip locked
       ), taken as (
-        update group_wakes set ${TAKEN}
+        update group_wakes w set ${GROUP_PAGES.renew('w')}
         where id = any (array(
           select w.id from next join group_wakes w using (account_id, group_id) where w.cause = 'workflow' for update of w skip locked))
         returning id, account_id, group_id
