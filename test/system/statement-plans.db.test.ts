@@ -292,8 +292,8 @@ describe('no statement of a hot path scans a table:', () => {
     const commands = await claimCommands(pool, 1);
     await markPublished(pool, commands, 1);
     await findResumableOrder(pool, commands[0]!.order);
-    await forgetSettledCommands(pool);
-    await takeHandOvers(pool, 1, 1);
+    await forgetSettledCommands(pool, DEADLINE_RULES);
+    await takeHandOvers(pool, 1, DEADLINE_RULES);
     await endHandOvers(pool, commands);
     await takeUnshownGroups(pool, 1);
     await forgetShownChanges(pool, [{ wakeIds: [] }]);

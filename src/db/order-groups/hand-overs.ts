@@ -1,8 +1,10 @@
+import type { DeadlineRules } from '../../domain/deadlines';
 import type { OrderKey, ReplaceRequest } from '../../domain/order';
 import { IS_UNSENT_COMMAND } from '../books';
 import { FOLLOWS_COMMAND } from '../orders/cancels';
 import { IS_OPEN } from '../orders/open-orders';
-import { allRows, firstRow, growingPause, type Queryable } from '../pool';
+import { allRows, firstRow, type Queryable } from '../pool';
+import { defineQueue } from '../queue';
 import { reportsWait } from '../orders/backlogs';
 import {
   IS_UNANSWERED,
@@ -27,16 +29,28 @@ export interface HandOver extends CommandKey {
   readonly isUnsent: boolean;
 }
 
+export const COMMAND_HAND_OVERS = defineQueue({
+  table: 'group_commands',
+  time: 'hand_over_at',
+  lease: { firstMs: 5_000, doubling: { counter: 'hand_overs', mostMs: 60_000 } },
+  duringRecovery: 'goes on',
+});
+
+/** A replacement is handed over when one of these times is over. */
+type Limits = Pick<DeadlineRules, 'sendWindowMs' | 'answerTimeoutMs'>;
+
 /** Deletes the commands that need nothing from a workflow. */
-export async function forgetSettledCommands(queryable: Queryable): Promise<void> {
+export async function forgetSettledCommands(queryable: Queryable, limits: Limits): Promise<void> {
   await queryable.query({
     name: 'forget-group-commands',
     text: `
       with settled as materialized (
         select c.order_id, c.command, c.attempt from ${WITH_ORDER}
-        where c.hand_over_at <= now() and c.publish_at is null and not ${NEEDS_WORKFLOW} for update of c skip locked
+        where ${COMMAND_HAND_OVERS.isDue('c', '$1::integer')} and c.publish_at is null and not ${NEEDS_WORKFLOW}
+        for update of c skip locked
       )
       delete from group_commands c using settled s where ${KEY} = (s.order_id, s.command, s.attempt)`,
+    values: [limits.sendWindowMs + limits.answerTimeoutMs],
   });
 }
 
@@ -44,7 +58,7 @@ const NEEDS_WORKFLOW = `
   case c.command when 'NEW_ORDER' then o.${IS_OPEN} or o.status = 'REFUSED' when 'REPLACE' then ${IS_UNANSWERED} else false end`;
 
 /** A new workflow begins by publishing a pending cancel, so the hand-over waits as long as that cancel does. */
-const IS_DUE = `c.hand_over_at <= now() and not (o.cancel_requested_at is not null and ${FOLLOWS_COMMAND})`;
+const AWAITS_CANCEL = `(o.cancel_requested_at is not null and ${FOLLOWS_COMMAND})`;
 
 /**
  * Takes the next hand-overs. Unpublished and overdue commands come first. The others wait while groups have to plan or reports wait
@@ -53,7 +67,7 @@ const IS_DUE = `c.hand_over_at <= now() and not (o.cancel_requested_at is not nu
 export function takeHandOvers(
   queryable: Queryable,
   limit: number,
-  answerTimeoutMs: number,
+  { sendWindowMs, answerTimeoutMs }: Limits,
 ): Promise<HandOver[]> {
   return allRows<HandOver>(queryable, {
     name: 'take-hand-overs',
@@ -62,12 +76,11 @@ export function takeHandOvers(
         select c.order_id, c.command, c.attempt, o.account_id, o.client_order_id, o.status
         from ${WITH_ORDER},
              lateral (select (c.published_at > now() - $2::integer * interval '1 ms') is not true and ${IS_UNANSWERED}) u (is_urgent)
-        where ${IS_DUE} and ${NEEDS_WORKFLOW} and (is_urgent or not ${hasDuePlans()})
-          and (c.published_at is null or not ${reportsWait('o.venue', 'c.hand_over_at')})
+        where ${COMMAND_HAND_OVERS.isDue('c', '$3::integer')} and not ${AWAITS_CANCEL} and ${NEEDS_WORKFLOW}
+          and (is_urgent or not ${hasDuePlans()}) and (c.published_at is null or not ${reportsWait('o.venue', 'c.hand_over_at')})
         order by is_urgent desc, c.hand_over_at limit $1::integer for update of c skip locked
       )
-      update group_commands c
-      set hand_over_at = now() + ${growingPause('c.hand_overs', 5_000, 60_000)}, hand_overs = c.hand_overs + 1
+      update group_commands c set ${COMMAND_HAND_OVERS.renew('c')}
       from next o where ${KEY} = (o.order_id, o.command, o.attempt)
       returning c.order_id::text as "orderId", c.command as "command", c.attempt as "attempt",
                 json_build_object('accountId', o.account_id, 'clientOrderId', o.client_order_id) as "order",
@@ -76,7 +89,7 @@ export function takeHandOvers(
                  where c.command = 'REPLACE'
                    and (r.account_id, r.client_order_id, r.attempt) = (o.account_id, o.client_order_id, c.attempt)) as "replacement",
                 ${NEEDS_ACCEPTANCE} as "needsAcceptance", ${IS_UNSENT_COMMAND} as "isUnsent"`,
-    values: [limit, answerTimeoutMs],
+    values: [limit, answerTimeoutMs, sendWindowMs + answerTimeoutMs],
   });
 }
 
@@ -110,7 +123,8 @@ export async function areGroupsBehind(queryable: Queryable): Promise<boolean> {
     text: `
       select where ${hasDuePlans(LATE_AFTER)}
         or exists (select from ${WITH_ORDER} where c.publish_at < now() - ${LATE_AFTER} and c.tries = 0 and ${IS_UNANSWERED})
-        or exists (select from ${WITH_ORDER} where ${IS_DUE} and c.command = 'NEW_ORDER' offset ${MAX_WAITING_STARTS - 1})`,
+        or exists (select from ${WITH_ORDER}
+                   where c.hand_over_at <= now() and not ${AWAITS_CANCEL} and c.command = 'NEW_ORDER' offset ${MAX_WAITING_STARTS - 1})`,
   });
   return row !== undefined;
 }

@@ -67,8 +67,8 @@ export function tellWorkflows(parts: GroupWorkflowParts): () => Promise<void> {
     if (last !== undefined && performance.now() < last.untilMs && (await parts.isInQueue(last.workflowId)))
       return;
     last = undefined;
-    await forgetSettledCommands(pool);
-    const commands = await takeHandOvers(pool, WORKFLOWS_PER_BATCH, rules.answerTimeoutMs);
+    await forgetSettledCommands(pool, rules);
+    const commands = await takeHandOvers(pool, WORKFLOWS_PER_BATCH, rules);
     const groups = await takeUnshownGroups(pool, WORKFLOWS_PER_BATCH);
     const handedOver: HandOver[] = [];
     const shown: UnshownGroup[] = [];
