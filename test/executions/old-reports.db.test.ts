@@ -45,7 +45,7 @@ async function publishCancels(
   answerTimeoutMs = HOUR_MS,
   sendableMs = 0,
 ): Promise<number[]> {
-  await forgetSettledCancels(api.pool);
+  await forgetSettledCancels(api.pool, 3_600_000);
   const cancels = await takeUnpublishedCancels(api.pool, { sendableMs, retryAfterMs: HOUR_MS });
   await markCancelsPublished(api.pool, cancels, answerTimeoutMs);
   return cancels.filter(({ order }) => order.accountId === accountId).map(({ attempt }) => attempt);

@@ -149,7 +149,7 @@ export async function setup(body: object = BRACKET) {
     cancels: async () => {
       const rules = { sendableMs: 600_000, retryAfterMs: 600_000 };
       const published = (await takeUnpublishedCancels(pool, rules)).map(({ order }) => order);
-      const told = await takeCancelsForWorkflows(pool, 100);
+      const told = await takeCancelsForWorkflows(pool, 100, 3_600_000);
       return [...published, ...told]
         .filter((each) => each.accountId === accountId)
         .map((each) => each.clientOrderId);

@@ -54,7 +54,7 @@ describe('a recorded cancel', () => {
     await order.cancel();
     await settle(order);
     expect(await takenIds(0)).toEqual([]);
-    expect(await takeCancelsForWorkflows(pool, 10)).toEqual([]);
+    expect(await takeCancelsForWorkflows(pool, 10, 3_600_000)).toEqual([]);
   });
 
   test('of an ended order that may be live is published, but goes to no workflow afterwards', async () => {
@@ -64,7 +64,7 @@ describe('a recorded cancel', () => {
     const taken = await take(0);
     expect(taken).toMatchObject([{ orderId: order.id }]);
     await markCancelsPublished(pool, taken, 0);
-    expect(await takeCancelsForWorkflows(pool, 10)).toEqual([]);
+    expect(await takeCancelsForWorkflows(pool, 10, 3_600_000)).toEqual([]);
   });
 
   test.each([
@@ -156,7 +156,9 @@ test.each<[string, (order: Order) => Promise<void>, string]>([
       settled.id,
       offset,
     ]);
-    expect(await takeCancelsForWorkflows(connection, 10)).toEqual([{ ...overdue.key, attempt: 1 }]);
+    expect(await takeCancelsForWorkflows(connection, 10, 3_600_000)).toEqual([
+      { ...overdue.key, attempt: 1 },
+    ]);
   });
 });
 

@@ -101,7 +101,7 @@ describe('a cancel', () => {
         'create temporary view orders as select o.* from public.orders o, pg_advisory_xact_lock(1)',
       );
       await blocking.query('select pg_advisory_lock(1)');
-      const forgotten = forgetSettledCancels(forgetting);
+      const forgotten = forgetSettledCancels(forgetting, 3_600_000);
       const waiting = `select from pg_stat_activity where wait_event = 'advisory' and datname = current_database()`;
       await waitFor('the statement', async () => (await pool.query(waiting)).rowCount === 1);
       await cancel(order);
@@ -112,7 +112,7 @@ describe('a cancel', () => {
     } finally {
       for (const connection of [forgetting, blocking]) connection.release(true);
     }
-    expect(await takeCancelsForWorkflows(pool, 10)).toEqual([{ ...keyOf(order), attempt: 2 }]);
+    expect(await takeCancelsForWorkflows(pool, 10, 3_600_000)).toEqual([{ ...keyOf(order), attempt: 2 }]);
   });
 
   test('of an order that has ended is neither recorded nor published', async () => {
@@ -186,7 +186,7 @@ describe('the workflow of an acknowledged order', () => {
       await database.pool.query('update pending_cancels set tell_at = now()');
       await inTransaction(database.pool, async (connection) => {
         await connection.query('update orders set cancel_requested_at = now() - $1::interval', [age]);
-        await takeCancelsForWorkflows(connection, 1);
+        await takeCancelsForWorkflows(connection, 1, 3_600_000);
         const { rows } = await connection.query<{ seconds: number }>(
           'select extract(epoch from tell_at - now())::integer as seconds from pending_cancels',
         );
@@ -201,9 +201,9 @@ describe('the workflow of an acknowledged order', () => {
     await cancel(inTime);
     await publish();
     await cancel(overdue);
-    expect(await forgetSettledCancels(database.pool)).toBe(false);
+    expect(await forgetSettledCancels(database.pool, 3_600_000)).toBe(false);
     await publish(0);
-    expect(await forgetSettledCancels(database.pool)).toBe(true);
+    expect(await forgetSettledCancels(database.pool, 3_600_000)).toBe(true);
     expect(await forWorkflows()).toEqual([overdue.request.clientOrderId]);
     const joined = await recordCancelRequest(database.pool, { ...keyOf(overdue), attempt: 1 });
     expect(Date.parse(joined.answerBy!)).toBeLessThanOrEqual(Date.now());
@@ -224,10 +224,10 @@ describe('the workflow of an acknowledged order', () => {
         offset,
       ]);
     await bookedAt('1 hour');
-    await forgetSettledCancels(database.pool);
+    await forgetSettledCancels(database.pool, 3_600_000);
     expect(await forWorkflows()).toEqual([old.request.clientOrderId]);
     await bookedAt('-1 hour');
-    await forgetSettledCancels(database.pool);
+    await forgetSettledCancels(database.pool, 3_600_000);
     expect(await forWorkflows()).toEqual([waiting.request.clientOrderId]);
     expect((await database.pool.query('select from pending_cancels')).rowCount).toBe(2);
   });

@@ -45,7 +45,7 @@ export const take = async (rules = RULES) =>
 export const publish = async (answerTimeoutMs = HOUR_MS) =>
   markCancelsPublished(database.pool, await take(), answerTimeoutMs);
 export const forWorkflows = async () =>
-  (await takeCancelsForWorkflows(database.pool, 10)).map(({ clientOrderId }) => clientOrderId);
+  (await takeCancelsForWorkflows(database.pool, 10, 3_600_000)).map(({ clientOrderId }) => clientOrderId);
 export const requestsOf = async (order: Order) =>
   (await listOrderEvents(database.pool, keyOf(order), { afterSequence: 0, limit: 20 }))
     .filter(({ type }) => type === 'CANCEL_REQUESTED')

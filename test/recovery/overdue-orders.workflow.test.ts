@@ -42,7 +42,7 @@ scenario('a cancel that only a lost task has repeated is sent', async (orders) =
   const key = keyOf(order);
   await recordCancels(orders.pool, [(await findOrder(orders.pool, key))!.id]);
   const givenUp = await recordGivenUp(orders.pool, { ...key, command: 'CANCEL', attempt: 1, sent: true });
-  expect([givenUp.nextCancel, await forgetSettledCancels(orders.pool)]).toEqual([2, false]);
+  expect([givenUp.nextCancel, await forgetSettledCancels(orders.pool, 3_600_000)]).toEqual([2, false]);
   await orders.awaitRest(order);
   await orders.lookAtOverdue();
   await waitFor('the cancel', async () => (await orders.commandsOf(order)).includes('CANCEL 2'));

@@ -245,7 +245,7 @@ describe('no statement of a hot path scans a table:', () => {
     await listExpiredOrders(pool);
     await takeMassCancels(pool);
     await takeUnpublishedCancels(pool, { sendableMs: 1, retryAfterMs: 1 });
-    await forgetSettledCancels(pool);
+    await forgetSettledCancels(pool, 3_600_000);
     await requireWritable(pool);
     await listAccountsWithNews(pool, 0);
     await findPosition(pool, { accountId: order.request.accountId, symbol: order.request.symbol });

@@ -6,6 +6,7 @@ import type { Routed } from '../../domain/venue';
 import { BOOKS_STATE } from '../books';
 import { isolateBatch, isolateInTurn } from '../isolation';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
+import { defineQueue } from '../queue';
 import { isUnpaused } from '../task-failures';
 import { IS_OPEN, MAY_BE_LIVE } from './open-orders';
 import { ROUTE } from './orders';
@@ -18,10 +19,19 @@ import { ROUTE } from './orders';
 /** Maximum number of orders in one statement. */
 export const CANCELS_PER_BATCH = 250;
 
-/** The workflow is told about an attempt that isn't published within this time, and again until it has taken it over. */
-const TELL_AFTER = `interval '10 s'`;
-/** The pause grows with the age of the cancel, because the last message may only be waiting in Temporal's queue. */
-const MAX_TELL_PAUSE = `interval '2 minutes'`;
+const TELL_AFTER_MS = 10_000;
+const MAX_TELL_PAUSE_MS = 120_000;
+const TELL_AFTER = `interval '${TELL_AFTER_MS} ms'`;
+
+/** The workflow is told about an attempt that isn't published within the lease, and again until it has taken it over. */
+export const CANCEL_HAND_OVERS = defineQueue({
+  table: 'pending_cancels',
+  time: 'tell_at',
+  lease: { firstMs: TELL_AFTER_MS },
+  furthestMs: MAX_TELL_PAUSE_MS,
+  duringRecovery: 'goes on',
+});
+
 const IS_ACKNOWLEDGED = `status in ('NEW', 'PARTIALLY_FILLED')`;
 /** True if the row `c` of `pending_cancels` still counts for the row `o` of `orders`. An ended order has no workflow to pursue it. */
 const IS_PENDING = `
@@ -108,7 +118,7 @@ export function recordCancels(
         insert into pending_cancels (order_id, attempt, tell_at)
         -- From tell_at on, a process of 0.7.0 deletes the row of an ended order.
         select id, cancel_attempt,
-               clock_timestamp() + case when ${IS_ACKNOWLEDGED} then ${TELL_AFTER} when ${IS_OPEN} then '0' else ${MAX_TELL_PAUSE} end
+               clock_timestamp() + case when ${IS_ACKNOWLEDGED} then ${TELL_AFTER} when ${IS_OPEN} then '0' else '${MAX_TELL_PAUSE_MS} ms' end
         from pending
         on conflict (order_id) do update ${TAKES_NEW_ATTEMPT}
       ), early as (
@@ -342,24 +352,28 @@ export async function findAnswerDeadline(queryable: Queryable, key: OrderKey): P
 const IS_JUST_ANSWERED = `
   o.cancel_attempt = c.attempt and not (${IS_PENDING}) and o.updated_at > now() - interval '3 s'`;
 
+/** The first parameter is the venue's time for an answer. */
+const IS_TO_TELL = CANCEL_HAND_OVERS.isDue('c', '$1::integer');
+
 /** Deletes the rows that count no more. Returns true if the workflow of a remaining one is to be told. */
-export async function forgetSettledCancels(queryable: Queryable): Promise<boolean> {
+export async function forgetSettledCancels(queryable: Queryable, answerTimeoutMs: number): Promise<boolean> {
   const row = await firstRow(queryable, {
     name: 'forget-settled-cancels',
     text: `
       with due as (
         select c.order_id, c.attempt, ${IS_PENDING} as is_pending, ${IS_JUST_ANSWERED} as is_just_answered
         from pending_cancels c left join lateral (select * from orders where id = c.order_id offset 0) o on true
-        where c.tell_at <= now()
+        where ${IS_TO_TELL}
       ), forgotten as (
         -- The lock returns the latest version of a row, which may have a new attempt.
         delete from pending_cancels where order_id = any (array(
           select c.order_id from due, lateral (
-            select order_id from pending_cancels
-            where order_id = due.order_id and attempt = due.attempt and tell_at <= now() for update skip locked) c
+            select order_id from pending_cancels c
+            where order_id = due.order_id and attempt = due.attempt and ${IS_TO_TELL} for update skip locked) c
           where (is_pending or is_just_answered) is not true))
       )
       select from due where is_pending limit 1`,
+    values: [answerTimeoutMs],
   });
   return row !== undefined;
 }
@@ -372,7 +386,10 @@ export async function forgetSettledCancels(queryable: Queryable): Promise<boolea
 export function takeCancelsForWorkflows(
   queryable: Queryable,
   limit: number,
+  answerTimeoutMs: number,
 ): Promise<(OrderKey & Pick<RecordedCancel, 'attempt'>)[]> {
+  // The lease is half of the cancel's age, because the last message may only be waiting in Temporal's queue.
+  const halfAgeMs = `least(500 * extract(epoch from now() - next.cancel_requested_at), ${MAX_TELL_PAUSE_MS})`;
   return allRows(queryable, {
     text: `
       with backlog as (
@@ -382,14 +399,13 @@ export function takeCancelsForWorkflows(
       ), next as (
         select c.order_id, o.account_id, o.client_order_id, o.cancel_requested_at
         from pending_cancels c, lateral (select * from orders where id = c.order_id offset 0) o
-        where c.tell_at <= now() and ${IS_PENDING} and not ${FOLLOWS_COMMAND}
+        where ${IS_TO_TELL} and ${IS_PENDING} and not ${FOLLOWS_COMMAND}
           and (c.answer_by >= (select since from backlog)) is not true
-        order by c.tell_at limit $1::integer for update of c skip locked
+        order by c.tell_at limit $2::integer for update of c skip locked
       )
-      update pending_cancels c
-      set tell_at = now() + least(greatest(${TELL_AFTER}, (now() - next.cancel_requested_at) / 2), ${MAX_TELL_PAUSE})
+      update pending_cancels c set ${CANCEL_HAND_OVERS.renew('c', `greatest(${halfAgeMs} - ${TELL_AFTER_MS}, 0)`)}
       from next where c.order_id = next.order_id
       returning next.account_id as "accountId", next.client_order_id as "clientOrderId", c.attempt as "attempt"`,
-    values: [limit],
+    values: [answerTimeoutMs, limit],
   });
 }

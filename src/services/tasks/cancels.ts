@@ -70,7 +70,7 @@ export function startCancelPublisher(lifecycle: Lifecycle, parts: CancelPublishe
     followUp: (workflows) => {
       startTask(lifecycle, parts, 'cancel_follow_ups', async () => {
         await repeatEarlyCancels(pool);
-        await handToWorkflows(pool, workflows);
+        await handToWorkflows(pool, workflows, config.VENUE_ANSWER_TIMEOUT_MS);
       });
       startTask(lifecycle, parts, 'cancelled_orders', (stopping) =>
         endCancelledOrders(pool, workflows, stopping),
@@ -114,10 +114,14 @@ function createCancelPublisher(pool: Pool, { config, producer }: CancelPublisher
 }
 
 /** A workflow that can't be reached holds up no other, and is told again later. */
-async function handToWorkflows(pool: Pool, workflows: Pick<OrderWorkflows, 'requestCancel'>): Promise<void> {
-  if (!(await forgetSettledCancels(pool))) return;
+async function handToWorkflows(
+  pool: Pool,
+  workflows: Pick<OrderWorkflows, 'requestCancel'>,
+  answerTimeoutMs: number,
+): Promise<void> {
+  if (!(await forgetSettledCancels(pool, answerTimeoutMs))) return;
   for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
-    const cancels = await takeCancelsForWorkflows(pool, PARALLEL_WORKFLOWS);
+    const cancels = await takeCancelsForWorkflows(pool, PARALLEL_WORKFLOWS, answerTimeoutMs);
     if (batch === 0 && cancels.length === 0) return pause(BACKLOG_PAUSE_MS);
     await isolateAtOnce(pool, 'cancel_follow_ups', cancels, ({ attempt, ...key }) =>
       workflows.requestCancel(key, attempt, undefined),
