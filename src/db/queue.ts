@@ -65,7 +65,7 @@ export function defineQueue(definition: QueueDefinition): Queue {
       !definition.isDueWithoutTime && `${row}.${time} >= '-infinity'`,
       `${isWaiting(dueAt, `${furthestMs} + ${settingMs}`)} is not true`,
       isScheduled && `not (${isScheduled(row)} and ${dueAt} > now())`,
-      definition.duringRecovery === 'waits' && `(${exceptFor(row)} or ${ARE_BOOKS_COMPLETE})`,
+      definition.duringRecovery === 'waits' && `(${ARE_BOOKS_COMPLETE} or ${exceptFor(row)})`,
     ];
     return `(${conditions.filter(Boolean).join(' and ')})`;
   };

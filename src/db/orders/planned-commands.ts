@@ -12,6 +12,7 @@ import { IS_OPEN } from './open-orders';
 import { listOrdersById } from './orders';
 import { GROUP_LINK, orderRequestOf } from './resumable-orders';
 import { allRows, firstRow, growingPause, type Queryable } from '../pool';
+import { defineQueue } from '../queue';
 
 /**
  * The rows of `group_commands`, which closes, close-outs and all status requests outside an order's workflow use as well.
@@ -61,9 +62,22 @@ export const MAX_UNPUBLISHED = 64;
 
 /** A replacement that may be on its way is published again, so that its cancel needn't wait until its time is over. */
 const IS_WANTED = `${IS_IN_TIME} and (not ${IS_CANCELLED} or c.command = 'REPLACE' and c.claims > 0)`;
-/** A question does no harm while the books may be incomplete, and a recovery needs its answer. */
-const MAY_LEAVE = `(c.command = 'STATUS_REQUEST' or ${ARE_BOOKS_COMPLETE})`;
-const IS_SENDABLE = `${IS_WANTED} and ${MAY_LEAVE}`;
+const IS_SENDABLE = `${IS_WANTED} and (c.command = 'STATUS_REQUEST' or ${ARE_BOOKS_COMPLETE})`;
+const MAX_FAILURE_PAUSE_MS = 5_000;
+
+/**
+ * The outbox of commands. The lease is this much longer than Kafka's time limit. During a recovery, a status request is sent, because it
+ * does no harm, and a command whose order is cancelled is closed.
+ */
+export const COMMAND_OUTBOX = defineQueue({
+  table: 'group_commands',
+  time: 'publish_at',
+  lease: { firstMs: 1_000 },
+  furthestMs: MAX_FAILURE_PAUSE_MS,
+  duringRecovery: 'waits',
+  exceptFor: (row) =>
+    `${row}.command = 'STATUS_REQUEST' or (select cancel_requested_at is not null from orders where id = ${row}.order_id)`,
+});
 
 /**
  * The names of the venues whose commands can't be published at present, as SQL. Only commands that will be published again count,
@@ -152,9 +166,9 @@ interface ClaimedRow extends CommandKey {
 /**
  * Claims the next commands to publish, and closes those that are late, answered or cancelled. An order that may be on its way stays open
  * until its time is over, so that a cancel waits for it. If an earlier claim is in doubt, the order's workflow sends it as well.
- * @param retryAfterMs the commands can be claimed again after this time
+ * @param timeoutMs Kafka's time limit
  */
-export async function claimCommands(queryable: Queryable, retryAfterMs: number): Promise<ClaimedCommand[]> {
+export async function claimCommands(queryable: Queryable, timeoutMs: number): Promise<ClaimedCommand[]> {
   const rows = await allRows<ClaimedRow>(queryable, {
     name: 'claim-group-commands',
     text: `
@@ -167,7 +181,7 @@ export async function claimCommands(queryable: Queryable, retryAfterMs: number):
                 where c.command = 'REPLACE'
                   and (r.account_id, r.client_order_id, r.attempt) = (o.account_id, o.client_order_id, c.attempt)) as terms
         from ${WITH_ORDER}
-        where c.publish_at <= now() and (${MAY_LEAVE} or ${IS_CANCELLED})
+        where ${COMMAND_OUTBOX.isDue('c', '$1::integer')}
           and not (c.command = 'NEW_ORDER' and c.claims > 0 and ${IS_CANCELLED} and ${IS_IN_TIME})
         order by c.publish_at limit ${COMMANDS_PER_BATCH} for update of c skip locked
       ), closed as (
@@ -175,12 +189,12 @@ export async function claimCommands(queryable: Queryable, retryAfterMs: number):
         from due where ${KEY} = (due.order_id, due.command, due.attempt) and not due.is_sendable
       )
       update group_commands c
-      set publish_at = now() + $1::integer * interval '1 ms', tries = c.tries + 1, claims = c.claims + 1,
+      set ${COMMAND_OUTBOX.renew('c', '$1::integer')}, tries = c.tries + 1, claims = c.claims + 1,
           hand_over_at = case when c.command = 'NEW_ORDER' and c.claims = 1 then now() else c.hand_over_at end
       from due where ${KEY} = (due.order_id, due.command, due.attempt) and due.is_sendable
       returning c.order_id::text as "orderId", c.command as "command", c.attempt as "attempt", c.send_by as "sendBy",
                 due.terms as "terms", due.link as "group", due.close_link as "close"`,
-    values: [retryAfterMs],
+    values: [timeoutMs],
   });
   if (rows.length === 0) return [];
   const ids = rows.map(({ orderId }) => orderId);
@@ -228,7 +242,7 @@ export async function markFailed(queryable: Queryable, commands: readonly Failed
     text: `
       update group_commands c
       set claims = c.claims - f.is_certain::integer, is_topic_down = f.is_topic_down,
-          publish_at = case when c.publish_at is not null then now() + ${growingPause('c.tries - 1', 200, 5_000)} end
+          publish_at = case when c.publish_at is not null then now() + ${growingPause('c.tries - 1', 200, MAX_FAILURE_PAUSE_MS)} end
       from unnest($1::bigint[], $2::text[], $3::integer[], $4::boolean[], $5::boolean[])
            as f (order_id, command, attempt, is_certain, is_topic_down)
       where c.order_id = any ($1::bigint[]) and ${KEY} = (f.order_id, f.command, f.attempt)`,

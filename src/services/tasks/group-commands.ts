@@ -8,7 +8,7 @@ import {
 import type { Pool } from '../../db/pool';
 import { venueOf } from '../../domain/venue';
 import { outgoingCommand, type SymbolFinders, type VenueCommandProducer } from '../../kafka/venue-commands';
-import { createBatchPublisher, RETRY_MARGIN_MS, type BatchPublisher } from './batch-publisher';
+import { createBatchPublisher, type BatchPublisher } from './batch-publisher';
 
 const MAX_BATCHES = 10;
 
@@ -24,7 +24,7 @@ export function createCommandPublisher(parts: CommandPublisherParts): BatchPubli
   return createBatchPublisher(producer, {
     rowsPerBatch: COMMANDS_PER_BATCH,
     maxBatches: MAX_BATCHES,
-    take: () => claimCommands(pool, config.KAFKA_PUBLISH_TIMEOUT_MS + RETRY_MARGIN_MS),
+    take: () => claimCommands(pool, config.KAFKA_PUBLISH_TIMEOUT_MS),
     commandsOf: async (claimed) => {
       const commands = [];
       for (const { command, attempt, sendBy, order } of claimed)
