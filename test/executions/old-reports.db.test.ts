@@ -46,7 +46,7 @@ async function publishCancels(
   sendableMs = 0,
 ): Promise<number[]> {
   await forgetSettledCancels(api.pool, 3_600_000);
-  const cancels = await takeUnpublishedCancels(api.pool, { sendableMs, retryAfterMs: HOUR_MS });
+  const cancels = await takeUnpublishedCancels(api.pool, { sendableMs, timeoutMs: HOUR_MS });
   await markCancelsPublished(api.pool, cancels, answerTimeoutMs);
   return cancels.filter(({ order }) => order.accountId === accountId).map(({ attempt }) => attempt);
 }

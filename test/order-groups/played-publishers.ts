@@ -147,7 +147,7 @@ export async function setup(body: object = BRACKET) {
       }),
     /** The cancels that would be published, and those that would go to their workflows. */
     cancels: async () => {
-      const rules = { sendableMs: 600_000, retryAfterMs: 600_000 };
+      const rules = { sendableMs: 600_000, timeoutMs: 600_000 };
       const published = (await takeUnpublishedCancels(pool, rules)).map(({ order }) => order);
       const told = await takeCancelsForWorkflows(pool, 100, 3_600_000);
       return [...published, ...told]

@@ -22,7 +22,7 @@ const HOUR_MS = 3_600_000;
 
 beforeEach(() => pool.query('delete from pending_cancels; delete from early_cancels'));
 
-const take = (sendableMs = HOUR_MS) => takeUnpublishedCancels(pool, { sendableMs, retryAfterMs: HOUR_MS });
+const take = (sendableMs = HOUR_MS) => takeUnpublishedCancels(pool, { sendableMs, timeoutMs: HOUR_MS });
 const takenIds = async (sendableMs?: number) => (await take(sendableMs)).map(({ orderId }) => orderId);
 
 /** Runs the work in a transaction that is rolled back. `now()` stands still in it. */

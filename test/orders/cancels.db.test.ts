@@ -126,7 +126,7 @@ describe('a cancel', () => {
   test('is taken by one process, and again if that does not publish it in time', async () => {
     const order = await anOrder();
     await cancel(order);
-    expect(await take({ ...RULES, retryAfterMs: 0 })).toHaveLength(1);
+    expect(await take({ ...RULES, timeoutMs: 0 })).toHaveLength(1);
     expect((await Promise.all([take(), take(), take()])).flat()).toHaveLength(1);
   });
 

@@ -14,7 +14,7 @@ import { createTestDatabase, type TestDatabase } from '../support/test-database'
 
 export const SENDER = { keyId: 'a-key', requestId: 'a-request' };
 export const HOUR_MS = 3_600_000;
-export const RULES = { sendableMs: HOUR_MS, retryAfterMs: HOUR_MS };
+export const RULES = { sendableMs: HOUR_MS, timeoutMs: HOUR_MS };
 
 export let database: TestDatabase;
 beforeEach(async () => {

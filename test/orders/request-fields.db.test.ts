@@ -120,7 +120,7 @@ describe.each(FIELDS)("an order's %s", (field) => {
       anExecutionOf(accepted, 'NEW', { source: row.route!.venue.toUpperCase() }),
     );
     await recordCancels(api.pool, [row.id]);
-    const [cancel] = await takeUnpublishedCancels(api.pool, { sendableMs: 0, retryAfterMs: 3_600_000 });
+    const [cancel] = await takeUnpublishedCancels(api.pool, { sendableMs: 0, timeoutMs: 3_600_000 });
     expect(messageOf({ ...NEW_ORDER, ...cancel!.order })).toEqual(
       messageOf({ ...NEW_ORDER, ...accepted.request }),
     );

@@ -244,7 +244,7 @@ describe('no statement of a hot path scans a table:', () => {
     await numberEvents(pool);
     await listExpiredOrders(pool);
     await takeMassCancels(pool);
-    await takeUnpublishedCancels(pool, { sendableMs: 1, retryAfterMs: 1 });
+    await takeUnpublishedCancels(pool, { sendableMs: 1, timeoutMs: 1 });
     await forgetSettledCancels(pool, 3_600_000);
     await requireWritable(pool);
     await listAccountsWithNews(pool, 0);

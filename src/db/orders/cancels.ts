@@ -6,7 +6,7 @@ import type { Routed } from '../../domain/venue';
 import { BOOKS_STATE } from '../books';
 import { isolateBatch, isolateInTurn } from '../isolation';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
-import { defineQueue } from '../queue';
+import { defineQueue, isWaiting } from '../queue';
 import { isUnpaused } from '../task-failures';
 import { IS_OPEN, MAY_BE_LIVE } from './open-orders';
 import { ROUTE } from './orders';
@@ -29,6 +29,14 @@ export const CANCEL_HAND_OVERS = defineQueue({
   time: 'tell_at',
   lease: { firstMs: TELL_AFTER_MS },
   furthestMs: MAX_TELL_PAUSE_MS,
+  duringRecovery: 'goes on',
+});
+
+/** The outbox of cancels. The lease is this much longer than Kafka's time limit. */
+export const CANCEL_OUTBOX = defineQueue({
+  table: 'pending_cancels',
+  time: 'publish_at',
+  lease: { firstMs: 1_000 },
   duringRecovery: 'goes on',
 });
 
@@ -243,13 +251,13 @@ export interface UnpublishedCancel extends RecordedCancel {
 interface PublicationRules {
   /** The longest time from the acceptance of an order to its `sendBy`. */
   readonly sendableMs: number;
-  /** The cancels can be taken again after this time. */
-  readonly retryAfterMs: number;
+  /** Kafka's time limit. */
+  readonly timeoutMs: number;
 }
 
 /** True while a replacement of the row `o` may be on its way to Kafka. None sets out after a cancel, so that is only a moment. */
 const MAY_OVERTAKE_REPLACEMENT = `
-  o.requested_quantity is not null and o.cancel_requested_at > now() - interval '1 s' and (
+  o.requested_quantity is not null and ${isWaiting(`o.cancel_requested_at + interval '1 s'`, 1_000)} and (
     select r.status from order_replacements r
     where (r.account_id, r.client_order_id) = (o.account_id, o.client_order_id) and r.attempt is not null
     order by r.attempt desc limit 1) is not distinct from 'PENDING'`;
@@ -257,7 +265,7 @@ const MAY_OVERTAKE_REPLACEMENT = `
 /** Takes the next cancels to publish. Each waits until it can't overtake its order or a replacement any more. */
 export async function takeUnpublishedCancels(
   queryable: Queryable,
-  { sendableMs, retryAfterMs }: PublicationRules,
+  { sendableMs, timeoutMs }: PublicationRules,
 ): Promise<UnpublishedCancel[]> {
   const rows = await allRows<UnpublishedCancel>(queryable, {
     name: 'take-unpublished-cancels',
@@ -269,15 +277,16 @@ export async function takeUnpublishedCancels(
                  'limitPrice', trim_scale(o.limit_price)::text, 'stopPrice', trim_scale(o.stop_price)::text,
                  'expireAt', ${rfc3339('o.expire_at')}, 'route', ${ROUTE})) as "order"
         from pending_cancels c, lateral (select * from orders where id = c.order_id offset 0) o
-        where c.publish_at <= now() and ${IS_PENDING} and not ${FOLLOWS_COMMAND} and not (${MAY_OVERTAKE_REPLACEMENT})
+        where ${CANCEL_OUTBOX.isDue('c', '$2::integer')} and ${IS_PENDING} and not ${FOLLOWS_COMMAND}
+          and not (${MAY_OVERTAKE_REPLACEMENT})
           and (o.${IS_ACKNOWLEDGED} or o.venue_reports #> '{answers,LIVE}' is not null
                or o.accepted_at < now() - $1::integer * interval '1 ms')
         order by c.publish_at limit ${CANCELS_PER_BATCH} for update of c skip locked
       )
-      update pending_cancels c set publish_at = now() + $2::integer * interval '1 ms'
+      update pending_cancels c set ${CANCEL_OUTBOX.renew('c', '$2::integer')}
       from next where c.order_id = next.order_id
       returning c.order_id::text as "orderId", c.attempt as "attempt", next."order"`,
-    values: [sendableMs, retryAfterMs],
+    values: [sendableMs, timeoutMs],
   });
   return rows.map(({ order, ...cancel }) => {
     const expireAt = order.expireAt === undefined ? undefined : canonicalTimestamp(order.expireAt);
@@ -296,15 +305,11 @@ function keyValues(cancels: readonly RecordedCancel[]): unknown[] {
   return [cancels.map(({ orderId }) => orderId), cancels.map(({ attempt }) => attempt)];
 }
 
-/** Lets cancels that were taken be taken again this much earlier. */
-export async function hastenCancels(
-  queryable: Queryable,
-  cancels: readonly RecordedCancel[],
-  byMs: number,
-): Promise<void> {
+/** Ends the lease of cancels as soon as Kafka's time limit is over. */
+export async function hastenCancels(queryable: Queryable, cancels: readonly RecordedCancel[]): Promise<void> {
   await queryable.query({
-    text: `update pending_cancels set publish_at = publish_at - $3::integer * interval '1 ms' where ${IS_AMONG_GIVEN}`,
-    values: [...keyValues(cancels), byMs],
+    text: `update pending_cancels set publish_at = publish_at - interval '${CANCEL_OUTBOX.lease.firstMs} ms' where ${IS_AMONG_GIVEN}`,
+    values: keyValues(cancels),
   });
 }
 

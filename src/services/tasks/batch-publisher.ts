@@ -3,8 +3,6 @@ import type { OutgoingCommand, VenueCommandProducer } from '../../kafka/venue-co
 import { settleWithin } from '../../platform/deadline';
 import { coalesced, finishAll } from '../../platform/limiter';
 
-/** Rows that a process has taken wait this much longer than the time limit of Kafka before they are taken again. */
-export const RETRY_MARGIN_MS = 1_000;
 /**
  * The next batch waits at most this long for the answers to a batch. They usually all come within this time, and one statement
  * records them.

@@ -24,7 +24,7 @@ import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import type { OrderWorkflows } from '../../temporal/interfaces';
 import { openPool } from '../shared/process-resources';
-import { createBatchPublisher, RETRY_MARGIN_MS, type BatchPublisher } from './batch-publisher';
+import { createBatchPublisher, type BatchPublisher } from './batch-publisher';
 import { endCancelledOrders } from './cancelled-orders';
 import { startTask } from './start-task';
 
@@ -90,7 +90,7 @@ function createCancelPublisher(pool: Pool, { config, producer }: CancelPublisher
   const findInstruments = createNameFinder(pool);
   const rules = {
     sendableMs: config.ORDER_ACCEPT_WINDOW_MS + config.ORDER_SEND_WINDOW_MS,
-    retryAfterMs: config.KAFKA_PUBLISH_TIMEOUT_MS + RETRY_MARGIN_MS,
+    timeoutMs: config.KAFKA_PUBLISH_TIMEOUT_MS,
   };
   const commandOf = async ({ order, attempt }: UnpublishedCancel): Promise<OutgoingCommand> => {
     const sendBy = new Date(Date.now() + PATIENT_WINDOW_MS).toISOString();
@@ -108,7 +108,7 @@ function createCancelPublisher(pool: Pool, { config, producer }: CancelPublisher
       const unsent = failed.flatMap(({ row, isCertain }) =>
         isCertain && !producer.isTopicDown(venueOf(row.order)) ? [row] : [],
       );
-      if (unsent.length > 0) await hastenCancels(pool, unsent, RETRY_MARGIN_MS);
+      if (unsent.length > 0) await hastenCancels(pool, unsent);
     },
   });
 }
