@@ -4,7 +4,8 @@ import type { GateVerdict } from '../../src/domain/quote-gate';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
-import { startMarginTasks } from '../../src/services/tasks/margin';
+import { createMarginTurns } from '../../src/services/tasks/margin';
+import { startTask } from '../../src/services/tasks/start-task';
 import { samplePrices } from '../../src/services/tasks/margin-prices';
 import { seeded } from '../../test/support/seeded';
 import { benchPool, databaseAt, migrateBench } from './bench-postgres';
@@ -176,12 +177,14 @@ export function measureValuation(url: string, postgres: number, accounts = ACCOU
     const lifecycle = new Lifecycle(logger);
     defer(() => lifecycle.stop());
     const startedAtMs = performance.now();
-    startMarginTasks(
-      lifecycle,
-      { logger, metrics: createMetrics() },
+    const parts = { logger, metrics: createMetrics() };
+    const { prices, levels } = createMarginTurns(
+      parts,
       pool,
       samplePrices(pool, quotesOf, { tradingDayEnd }),
     );
+    startTask(lifecycle, parts, 'margin_prices', prices);
+    startTask(lifecycle, parts, 'margin_levels', levels);
     await untilNone(pool, 'select from margin_marks');
     const round = {
       'the first valuation of all, s': (performance.now() - startedAtMs) / 1_000,

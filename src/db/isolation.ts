@@ -2,13 +2,7 @@ import { types } from 'node:util';
 import type { Logger } from '../platform/logger';
 import { databaseFault, isDatabaseOutage } from './errors';
 import type { Pool, Queryable } from './pool';
-import {
-  clearFailures,
-  recordFailure,
-  type Failure,
-  type FailureKey,
-  type IsolatedTask,
-} from './task-failures';
+import { clearFailures, recordFailure, type Failure, type FailureKey } from './task-failures';
 
 /**
  * What fails for one account is recorded for that account, and the others go on. An outage of a server is recorded for nobody, and
@@ -16,7 +10,7 @@ import {
  */
 
 /** An account's id, an order, a group, or something else that belongs to an account. */
-type Item =
+export type Item =
   | string
   | FailureKey
   | Readonly<Record<'accountId' | 'clientOrderId', string>>
@@ -41,7 +35,7 @@ export function logFailures(pool: Pool, logger: Logger): void {
  */
 export async function isolateBatch<T extends Item>(
   queryable: Queryable,
-  task: IsolatedTask,
+  task: string,
   items: readonly T[],
   work: (items: readonly T[]) => unknown,
 ): Promise<Failure[]> {
@@ -60,7 +54,7 @@ export async function isolateBatch<T extends Item>(
 /** Works on one item after the other. `work` can return `'stop'`, as in `isolateBatch`. */
 export async function isolateInTurn<T extends Item>(
   queryable: Queryable,
-  task: IsolatedTask,
+  task: string,
   items: readonly T[],
   work: (item: T) => unknown,
 ): Promise<Failure[]> {
@@ -89,7 +83,7 @@ export async function isolateInTurn<T extends Item>(
  */
 export async function isolateAtOnce<T extends Item>(
   queryable: Queryable,
-  task: IsolatedTask,
+  task: string,
   items: readonly T[],
   work: (item: T) => Promise<unknown>,
   onEnded: () => unknown = () => undefined,
@@ -105,12 +99,7 @@ function isOutage(error: unknown): boolean {
   return isDatabaseOutage(error) || (types.isNativeError(error) && TEMPORAL_OUTAGES.has(error.name));
 }
 
-async function record(
-  queryable: Queryable,
-  task: IsolatedTask,
-  item: Item,
-  error: unknown,
-): Promise<Failure> {
+async function record(queryable: Queryable, task: string, item: Item, error: unknown): Promise<Failure> {
   if (isOutage(error)) throw error;
   const key = keyOf(item);
   loggers
@@ -125,7 +114,7 @@ async function record(
 /** Several items can share a key. Its record stays while one of them fails. */
 function clear(
   queryable: Queryable,
-  task: IsolatedTask,
+  task: string,
   done: readonly Item[],
   failures: readonly Failure[],
 ): Promise<void> {

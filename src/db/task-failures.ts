@@ -3,29 +3,7 @@ import { assert } from '../domain/assert';
 import { allRows, firstRow, growingPause, type Queryable } from './pool';
 import { isWaiting } from './queue';
 
-/** The rows of `task_failures`. Tasks write them through `isolation.ts`. */
-
-/** The night, the command `close-day`, and names from the list of background tasks. */
-export type IsolatedTask =
-  | 'mass_cancels'
-  | 'expiries'
-  | 'cancel_follow_ups'
-  | 'cancelled_orders'
-  | 'group_wakes'
-  | 'group_workflows'
-  | 'group_markets'
-  | 'protection'
-  | 'margin_levels'
-  | 'plan_changes'
-  | 'close_outs'
-  | 'closes'
-  | 'submission_wakes'
-  | 'repairs'
-  | 'long_stops'
-  | 'overdue_replacements'
-  | 'late_fills'
-  | 'close_day'
-  | 'night';
+/** The rows of `task_failures`. A task is `night`, `close_day`, or a name in the list of background tasks. They write through `isolation.ts`. */
 
 export interface FailureKey {
   readonly accountId: string;
@@ -45,12 +23,12 @@ const FIRST_PAUSE_MS = 1_000;
 const MAX_PAUSE_MS = 30_000;
 const MAX_CAUSE_LENGTH = 300;
 /** These come back to an account until they succeed. The work of the others can end in another way, as when an order fills. */
-const PERSISTENT: ReadonlySet<IsolatedTask> = new Set(['margin_levels', 'plan_changes', 'night']);
+const PERSISTENT: ReadonlySet<string> = new Set(['margin_levels', 'plan_changes', 'night']);
 const LAPSES_AFTER = `interval '5 minutes'`;
 
 export async function recordFailure(
   queryable: Queryable,
-  task: IsolatedTask,
+  task: string,
   { accountId, item }: FailureKey,
   error: unknown,
 ): Promise<Failure> {
@@ -74,7 +52,7 @@ export async function recordFailure(
 /** While the task has no failure, this reads one entry of an index and writes nothing. */
 export async function clearFailures(
   queryable: Queryable,
-  task: IsolatedTask,
+  task: string,
   keys: readonly FailureKey[],
 ): Promise<void> {
   if (keys.length === 0) return;
@@ -116,16 +94,16 @@ export async function countFailingAccounts(queryable: Queryable): Promise<number
 const IS_PAUSED = isWaiting('retry_at', MAX_PAUSE_MS);
 
 /** SQL that is true unless an item pauses after a failure. A task with a limited batch needs it, or failing items could fill the batch. */
-export function isUnpaused(task: IsolatedTask, accountId: string, item: string): string {
+export function isUnpaused(task: string, accountId: string, item: string): string {
   return `(${accountId}, ${item}) not in (select account_id, item from task_failures where task = '${task}' and ${IS_PAUSED})`;
 }
 
 /** SQL that selects the accounts for which a task has failed. */
-export function failedAccounts(task: IsolatedTask): string {
+export function failedAccounts(task: string): string {
   return `select account_id from task_failures where task = '${task}'`;
 }
 
 /** SQL that selects those whose pause is over, the longest waiting first. */
-export function accountsToRetry(task: IsolatedTask, limit: number): string {
+export function accountsToRetry(task: string, limit: number): string {
   return `${failedAccounts(task)} and not (${IS_PAUSED}) order by retry_at limit ${limit}`;
 }

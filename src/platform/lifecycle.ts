@@ -48,6 +48,18 @@ export class Lifecycle {
   }
 }
 
+/** Returns a function that creates a part when a process first needs it, and gives that one to every later caller. */
+export function perLifecycle<Parts extends { readonly lifecycle: Lifecycle }, Part>(
+  create: (parts: Parts) => Part,
+): (parts: Parts) => Part {
+  const created = new WeakMap<Lifecycle, Part>();
+  return (parts) => {
+    const part = created.get(parts.lifecycle) ?? create(parts);
+    created.set(parts.lifecycle, part);
+    return part;
+  };
+}
+
 /**
  * Starts the parts of a process, runs until SIGINT, SIGTERM or a call of `fail`, then stops them and exits. A second
  * signal ends the process at once. If the start fails, the parts that have started are stopped and the exit code is 1.

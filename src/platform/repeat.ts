@@ -40,6 +40,11 @@ export function repeat(
   };
 }
 
+/** Runs `batch` until it returns false. `maxBatches` bounds a turn, so that the process can stop in between. */
+export async function inBatches(maxBatches: number, batch: () => Promise<boolean>): Promise<void> {
+  for (let left = maxBatches; left > 0 && (await batch());) left -= 1;
+}
+
 export interface PollLimits {
   readonly timeoutMs: number;
   /** The pause between two tries. */

@@ -12,7 +12,6 @@ import {
   type OrderRunId,
 } from '../db/orders/failing-runs';
 import { beginRepair, listStoppedRuns, takeOverRepairs, type Repair } from '../db/orders/repairs';
-import type { IsolatedTask } from '../db/task-failures';
 import { orderWorkflowId, type OrderKey } from '../domain/order';
 import { FAILURES_OF_A_STOP, HELD_REASONS, REPAIR_RATE, REPAIRS_OF_A_WORKFLOW } from '../domain/repair';
 import type { Logger } from '../platform/logger';
@@ -59,7 +58,7 @@ export async function repairStoppedRuns(parts: RoundParts): Promise<boolean> {
 /** Works on orders whose workflows are stuck. A call to one of those can time out while Temporal is well, so that fails no turn. */
 export async function forEachOrder<T extends OrderKey>(
   { pool, logger }: RoundParts,
-  task: IsolatedTask,
+  task: string,
   orders: readonly T[],
   work: (order: T) => Promise<unknown>,
 ): Promise<void> {

@@ -14,6 +14,7 @@ import { createMetrics } from '../platform/metrics';
 import { packageRoot } from '../platform/package-root';
 import { connectClient } from '../temporal/connection';
 import { startBooksGuard } from '../recovery/books-guard';
+import { CONSOLE_CONNECTIONS } from './shared/connection-budget';
 import { connectOperatorParts } from './shared/operator-connections';
 import { connectOrderWorkflows } from './shared/order-workflows';
 import { openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
@@ -22,7 +23,6 @@ import { startTemporalReadiness } from './shared/temporal-readiness';
 import { temporalServer } from './shared/temporal-server';
 import { storesOf } from './shared/stores';
 
-const CONNECTIONS = 8;
 const REQUEST_DEADLINE_MS = 15_000;
 
 /** Serves the operators' console. It has its own process, so it also works while order-api is down. */
@@ -46,7 +46,7 @@ export async function runConsole(): Promise<void> {
       },
     );
     const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil console', {
-      size: CONNECTIONS,
+      size: CONSOLE_CONNECTIONS,
     });
     const temporal = await connectClient(temporalServer(config), logger, { metrics });
     lifecycle.started('temporal connection', () => temporal.close());

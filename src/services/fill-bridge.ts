@@ -32,9 +32,9 @@ import { connectExecutionDelivery } from './shared/order-workflows';
 import { databaseCheck, openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
 import { temporalCheck, temporalWorkCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
-import { watchAnswerTimes } from './tasks/answer-times';
-import { startBookingHeartbeats } from './tasks/booking-heartbeats';
+import { answersOf } from './tasks/answer-times';
 import { startLagSampling } from './tasks/lag-sampling';
+import { startTasks } from './tasks/start-task';
 import { watchDeliveries, type WatchedDelivery } from './tasks/waiting-executions';
 
 /** A process that waits longer for Kafka opens its admin port meanwhile, so that probes find it alive and not ready. */
@@ -59,11 +59,9 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
     });
     const temporal = await connectClient(temporalServer(config), logger, { metrics });
     lifecycle.started('temporal connection', () => temporal.close());
-    const delivery = watchDeliveries(
-      lifecycle,
-      { pool, metrics, logger },
-      connectExecutionDelivery(config, temporal.client, pool),
-    );
+    const own = { lifecycle, config, logger, metrics, mainPool: pool };
+    const delivery = watchDeliveries(own, connectExecutionDelivery(config, temporal.client, pool));
+    startTasks('fill-bridge at once', own);
     const kafka = createKafkaClient(config, logger, 'tekil-fill-bridge');
     const feeds = executionFeeds(config);
     const deadLetters = createDeadLetterProducer(kafka, {
@@ -72,7 +70,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
     });
     lifecycle.started('dead letter producer', () => deadLetters.close());
     const duplicates = openDuplicateLog(lifecycle, pool, logger);
-    const noteAnswer = watchAnswerTimes(lifecycle, { pool, metrics, logger });
+    const noteAnswer = answersOf(own).note;
     const ports = { ...connectExecutionPorts(pool, delivery, deadLetters, duplicates, logger), noteAnswer };
     const options = {
       parallelOrders: config.FILL_BRIDGE_PARALLEL_ORDERS,
@@ -105,7 +103,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
         await Promise.all([...consumers, ...movements].map((consumer) => consumer.stop()));
       });
       await Promise.all(consumers.map((consumer) => awaitServers(() => consumer.start(), logger)));
-      startBookingHeartbeats(lifecycle, { pool, kafka, checkTemporal, metrics, logger }, readFeeds);
+      startTasks('fill-bridge', { ...own, kafka, checkTemporal, feeds: readFeeds });
     };
     const starting = startReading();
     await settleWithin(starting, QUIET_START_MS, () => undefined);

@@ -12,7 +12,7 @@ import { startBooksGuard } from '../recovery/books-guard';
 import { awaitInstallation } from './shared/await-installation';
 import { connectOperatorParts } from './shared/operator-connections';
 import { connectOrderWorkflows } from './shared/order-workflows';
-import { openAdminServer, openDatabase, openDuplicateLog, openPool } from './shared/process-resources';
+import { openAdminServer, openDatabase, openDuplicateLog, poolOf } from './shared/process-resources';
 import { temporalCheck, temporalWorkCheck } from './shared/temporal-client';
 import { startTemporalReadiness } from './shared/temporal-readiness';
 import { temporalServer } from './shared/temporal-server';
@@ -20,9 +20,10 @@ import { startOrderWorker } from './shared/start-order-worker';
 import { storesOf } from './shared/stores';
 import { startSubmissions } from './shared/submissions';
 import { startVenueCommands } from './shared/venue-commands';
+import { cancelPublisherOf } from './tasks/cancels';
+import { commandPublisherOf } from './tasks/group-commands';
+import { startTasks } from './tasks/start-task';
 
-/** API keys are cached, so a few connections are enough to look them up. */
-const KEY_CONNECTIONS = 2;
 /** An order on a quiet system finds an open connection, also while a check uses one. */
 const KEPT_CONNECTIONS = 2;
 
@@ -46,13 +47,9 @@ export async function runOrderApi(
     const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil order-api', {
       kept: KEPT_CONNECTIONS,
     });
-    const keyPool = openPool(lifecycle, config, logger, 'tekil order-api keys', {
-      size: KEY_CONNECTIONS,
-      kept: 1,
-    });
-    const commands = config.ORDER_API_WORKER
-      ? startVenueCommands(lifecycle, { config, logger, metrics }, 'order-api')
-      : undefined;
+    const own = { lifecycle, config, logger, metrics, mainPool: pool };
+    const keyPool = poolOf(own, 'order-api keys');
+    const commands = config.ORDER_API_WORKER ? startVenueCommands(own, 'order-api') : undefined;
     const temporal = await connectWorker(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());
     const answers = new AnswerBoard();
@@ -79,8 +76,8 @@ export async function runOrderApi(
       keyPool,
       ...connectOperatorParts(lifecycle, config, temporal.client, pool, logger),
       ...(commands && {
-        publishCancels: commands.cancels.publish,
-        publishGroupCommands: commands.groups.publish,
+        publishCancels: cancelPublisherOf(commands).publish,
+        publishGroupCommands: commandPublisherOf(commands).publish,
       }),
       quotesOf: createQuoteReader({ url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS }),
       workflows,
@@ -93,6 +90,7 @@ export async function runOrderApi(
     lifecycle.started('api server', () => server.close());
     logger.info({ host: config.API_HOST, port: server.port }, 'API server started');
     await startSubmissions(lifecycle, { config, temporal, api: server.deps }, fail);
+    startTasks('order-api', { ...(commands ?? own), temporal });
     const others = { ...workerChecks, temporal: temporalWorkCheck(temporal.client, config) };
     const checkReach = temporalCheck(temporal.client, config);
     const checks = startTemporalReadiness(lifecycle, { config, logger }, 'order-api', checkReach);

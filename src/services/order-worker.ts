@@ -4,33 +4,21 @@ import { runProcess } from '../platform/lifecycle';
 import { createLogger } from '../platform/logger';
 import { createMetrics } from '../platform/metrics';
 import { connectWorker } from '../temporal/worker-connection';
-import { discardNoticesOfLateFills } from '../db/executions/late-fills';
-import { numberMoneyEntries } from '../db/money/money-events';
-import { copyNextBatch, retryFailedMembers } from '../db/plans/members';
-import { storeDayEnd } from '../db/trading-days';
-import { storeGuardSetting } from '../db/valuation/guard';
 import { AnswerBoard } from '../http/orders/answer-board';
 import { createTaskSlots, installRuntime } from '../temporal/worker';
 import { startBacklogSampling } from './tasks/backlog-sampling';
-import { startMarginWatch } from './tasks/margin';
-import { startOrderChecks } from './tasks/order-checks';
-import { startTask } from './tasks/start-task';
-import { startProtectionCheck } from './tasks/protection';
-import { startEventPublisher } from './tasks/event-publisher';
+import { startTasks } from './tasks/start-task';
+import { eventPublisherOf } from './tasks/event-publisher';
 import { startForeignSampling } from './tasks/foreign-sampling';
 import { startLossSampling } from '../recovery/loss-sampling';
 import { awaitInstallation } from './shared/await-installation';
 import { startMaintenance } from './shared/maintenance';
-import { startQuoteRecorder } from './tasks/quote-recorder';
 import { databaseCheck, openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
-import { startRepairs } from './tasks/repairs';
 import { temporalWorkCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
 import { storesOf } from './shared/stores';
 import { startVenueCommands } from './shared/venue-commands';
-import { startBacklogWatch } from './tasks/venue-backlogs';
-import { startVenueHealth } from './tasks/venue-health';
 
 /**
  * Runs the order workflows, the scheduled workflows and their activities. Start more of these processes if one can't
@@ -50,11 +38,9 @@ export async function runOrderWorker(
     const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil order-worker', {
       kept: 1,
     });
-    startTask(lifecycle, { metrics, logger }, 'settings', async () => {
-      await storeDayEnd(pool, config.TRADING_DAY_END);
-      await storeGuardSetting(pool, config.STRICT_CLOSE_OUT_GUARD);
-    });
-    const commands = startVenueCommands(lifecycle, { config, logger, metrics });
+    const own = { lifecycle, config, logger, metrics, mainPool: pool };
+    startTasks('order-worker at once', own);
+    const commands = startVenueCommands(own, 'order-worker');
     const temporal = await connectWorker(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());
     const answers = new AnswerBoard();
@@ -70,22 +56,11 @@ export async function runOrderWorker(
     // The last worker to start, and so the first to stop, because it comes with eager starts of workflows. For each of them, the SDK
     // waits for `taskSlots` with a lock that starting or stopping a worker needs on this thread: the process would hang for good.
     const workerChecks = await startOrderWorker(lifecycle, { ...parts, mark }, fail);
-    const tasks = { ...parts, watch: commands.watch, claimTurn: commands.claimTurn };
-    const load = startRepairs(lifecycle, { ...maintenance, claimTurn: commands.claimTurn }, taskSlots);
-    startOrderChecks(lifecycle, { ...parts, producer: commands.producer, load });
-    startBacklogSampling(lifecycle, pool, parts);
-    startBacklogWatch(lifecycle, parts);
-    startProtectionCheck(lifecycle, tasks);
-    startMarginWatch(lifecycle, tasks);
-    startTask(lifecycle, tasks, 'plan_changes', async () => {
-      if (!(await copyNextBatch(pool))) await retryFailedMembers(pool);
-    });
-    startTask(lifecycle, tasks, 'money_events', () => numberMoneyEntries(pool));
-    startTask(lifecycle, tasks, 'late_fills', () => discardNoticesOfLateFills(pool));
-    startVenueHealth(lifecycle, config, metrics, logger);
-    startQuoteRecorder(lifecycle, config, metrics, logger);
+    const tasks = { ...commands, temporal, taskSlots };
+    startTasks('order-worker', tasks);
+    startBacklogSampling(own);
     const servers = { temporal: temporal.client, metrics, logger };
-    const guard = startEventPublisher(lifecycle, config, { ...servers, watch: commands.watch });
+    const { guard } = eventPublisherOf(tasks);
     const stores = storesOf(config, 'tekil-losses', { ...servers, pool });
     startLossSampling(lifecycle, { ...stores, guard, intervalMs: config.SAMPLE_INTERVAL_MS });
     startForeignSampling(lifecycle, { ...servers, config, pool });

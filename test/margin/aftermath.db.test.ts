@@ -1,4 +1,4 @@
-import { findDueWork } from '../../src/db/due-work';
+import { findDueWork, WORK } from '../../src/db/due-work';
 import { checkAftermath } from '../../src/db/margin/aftermath';
 import { countAttention } from '../../src/db/operators/backlog';
 import { markOrderSeen } from '../../src/db/orders/attention';
@@ -97,14 +97,14 @@ describe.each([
     await market.hold({ EURUSD: '1.1' });
     expect([await desk.round(), await flagged(3_600_000), await flagged()]).toEqual([[], [], [stop]]);
     await desk.rest('half', '100000', { side, stopPrice });
-    expect([await flagged(), await findDueWork(market.pool)]).toEqual([
+    expect([await flagged(), await findDueWork(market.pool, [WORK.aftermath])]).toEqual([
       [stop],
-      expect.arrayContaining(['aftermath']),
+      expect.arrayContaining([WORK.aftermath]),
     ]);
     await desk.rest('rest', '100000', { side, stopPrice });
-    expect([await flagged(), await findDueWork(market.pool)]).toEqual([
+    expect([await flagged(), await findDueWork(market.pool, [WORK.aftermath])]).toEqual([
       [],
-      expect.not.arrayContaining(['aftermath']),
+      expect.not.arrayContaining([WORK.aftermath]),
     ]);
   });
 
@@ -214,7 +214,7 @@ test.each([
     expect(await flagged()).toEqual([]);
     if (filled !== '0') await account.report('entry', 'FILL', { quantity: filled, price: '1.1' });
     expect(await flagged()).toEqual(ids);
-    expect((await findDueWork(market.pool)).includes('aftermath')).toBe(ids.length > 0);
+    expect((await findDueWork(market.pool, [WORK.aftermath])).includes(WORK.aftermath)).toBe(ids.length > 0);
   },
 );
 
@@ -302,7 +302,7 @@ test.each([
     expect(await flagged()).toEqual([]);
     const { clientOrderId, executionId } = { exit, purchase }[busted];
     await account.report(clientOrderId, 'BUST', { refExecutionId: executionId });
-    expect((await findDueWork(market.pool)).includes('aftermath')).toBe(ids.length > 0);
+    expect((await findDueWork(market.pool, [WORK.aftermath])).includes(WORK.aftermath)).toBe(ids.length > 0);
     expect(await flagged()).toEqual(ids);
   },
 );

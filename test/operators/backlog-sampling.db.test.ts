@@ -32,7 +32,7 @@ function startSampling(mainPool = database.pool): Metrics {
     DEDUP_WINDOW_DAYS: '30',
     SAMPLE_INTERVAL_MS: '20',
   });
-  startBacklogSampling(lifecycle, mainPool, { config, metrics, logger: silentLogger() });
+  startBacklogSampling({ lifecycle, mainPool, config, metrics, logger: silentLogger() });
   return metrics;
 }
 

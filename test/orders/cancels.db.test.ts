@@ -23,7 +23,8 @@ import type { VenueCommandProducer } from '../../src/kafka/venue-commands';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
-import { startCancelPublisher } from '../../src/services/tasks/cancels';
+import { cancelPublisherOf } from '../../src/services/tasks/cancels';
+import { startTask } from '../../src/services/tasks/start-task';
 import { keyOf } from '../support/orders';
 import { waitFor } from '../support/wait-for';
 import {
@@ -62,8 +63,9 @@ async function publishUntil(
   const logger = silentLogger();
   const config = loadConfig({ ...process.env, DATABASE_URL: database.url, ...env });
   const lifecycle = new Lifecycle(logger);
-  const parts = { config, logger, metrics: createMetrics() };
-  startCancelPublisher(lifecycle, { ...parts, producer: { isTopicDown: () => false, ...producer } });
+  const parts = { lifecycle, config, logger, metrics: createMetrics(), mainPool: database.pool };
+  const { turn } = cancelPublisherOf({ ...parts, producer: { isTopicDown: () => false, ...producer } });
+  startTask(lifecycle, parts, 'cancels', turn);
   try {
     await waitFor('the cancels', condition);
   } finally {

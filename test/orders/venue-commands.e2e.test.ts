@@ -2,7 +2,8 @@ import { ConfigResourceTypes } from 'kafkajs';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { findOrder } from '../../src/db/orders/orders';
 import { orderWorkflowId } from '../../src/domain/order';
-import { SAMPLES, TASKS } from '../../src/services/tasks/task-list';
+import { TASKS } from '../../src/services/tasks/task-list';
+import { listedSamples } from '../support/listed-samples';
 import { anAcknowledgement, anEvent } from '../support/execution-events';
 import { replayTaskQueue } from '../support/replay-histories';
 import { aBody, startSystem, type ApiClient, type TestSystem } from '../support/system';
@@ -365,7 +366,11 @@ describe('an order', () => {
     const hasRun = async (sample: string) => (await worker.metric('tekil_samples_total', { sample })) > 0;
     // No venue has an address to check.
     for (const [name, task] of Object.entries(TASKS).filter(([each]) => each !== 'venue_health'))
-      expect([name, await hasRun(name)]).toEqual([name, ['worker', 'order-worker'].includes(task.process)]);
-    for (const name of SAMPLES['order-worker']) await waitFor(`the sample ${name}`, () => hasRun(name));
+      expect([name, await hasRun(name)]).toEqual([name, task.process.includes('worker')]);
+    const listed = listedSamples('order-worker');
+    for (const name of listed) await waitFor(`the sample ${name}`, () => hasRun(name));
+    const metrics = await (await fetch(`http://127.0.0.1:${worker.adminPort}/metrics`)).text();
+    const taken = Array.from(metrics.matchAll(/^tekil_samples_total\{sample="(.+?)"/gm), ([, name]) => name!);
+    expect(taken.filter((name) => !(name in TASKS) && !listed.includes(name))).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-import { findDueWork } from '../../src/db/due-work';
+import { findDueWork, WORK } from '../../src/db/due-work';
 import { judgeLevels } from '../../src/db/margin/levels';
 import { listSchedules } from '../../src/db/money/commission-schedules';
 import { BATCH_ACCOUNTS, copyNextBatch } from '../../src/db/plans/members';
@@ -97,7 +97,7 @@ test('changes that were interrupted are finished, and spare the terms that accou
   await succeed('trading set', { accountId: 'z1250', reservePercent: '1', state: 'HALTED' });
   expect(await ruleOf({ accountId: 'z1248' })).toMatchObject({ reservePercent: '1' });
   expect(await listPlans(pool, plan)).toMatchObject([{ isCopying: true }]);
-  expect(await findDueWork(pool)).toContain('planChanges');
+  expect(await findDueWork(pool, [WORK.planChanges])).toContain(WORK.planChanges);
   await Promise.all([succeed('setPlan', { plan, reservePercent: '3' }), copyNextBatch(pool)]);
   expect((await listTradingRules(pool)).filter(({ reservePercent }) => reservePercent !== '3')).toMatchObject(
     [
@@ -106,7 +106,7 @@ test('changes that were interrupted are finished, and spare the terms that accou
       { accountId: 'z1250', reservePercent: '1', state: 'HALTED' },
     ],
   );
-  expect(await findDueWork(pool)).not.toContain('planChanges');
+  expect(await findDueWork(pool, [WORK.planChanges])).not.toContain(WORK.planChanges);
 });
 
 test("a plan's commission counts after those of the account, and before the general ones", async () => {

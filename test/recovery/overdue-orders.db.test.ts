@@ -1,3 +1,4 @@
+import { loadConfig } from '../../src/config/config';
 import { forgetHandledExecutions, recordWaitingExecutions } from '../../src/db/executions/waiting-executions';
 import { noteOverdueOrders, takeOverdueOrders } from '../../src/db/recovery/overdue-orders';
 import { storeReplacement } from '../../src/db/orders/replacements';
@@ -7,6 +8,7 @@ import type { OrderRequest } from '../../src/domain/order';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
+import { startTasks } from '../../src/services/tasks/start-task';
 import { watchDeliveries } from '../../src/services/tasks/waiting-executions';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -147,8 +149,15 @@ test('fill-bridge records what its workflows have not booked, and the rest of it
   const fillOf = (executionId: string) => anExecutionOf(order, 'FILL', { executionId });
   const [booked, waiting] = [fillOf('booked'), fillOf('waiting')];
   const lifecycle = new Lifecycle(silentLogger());
-  const parts = { pool, metrics: createMetrics(), logger: silentLogger() };
-  const delivery = watchDeliveries(lifecycle, parts, { deliver: () => Promise.resolve('order') });
+  const parts = {
+    lifecycle,
+    config: loadConfig(),
+    mainPool: pool,
+    metrics: createMetrics(),
+    logger: silentLogger(),
+  };
+  const delivery = watchDeliveries(parts, { deliver: () => Promise.resolve('order') });
+  startTasks('fill-bridge at once', parts);
   const recorded = async () =>
     (
       await pool.query<{ id: string }>('select execution_id as id from waiting_executions order by 1')

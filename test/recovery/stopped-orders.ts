@@ -13,7 +13,8 @@ import { orderWorkflowId } from '../../src/domain/order';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
-import { startFailureLog } from '../../src/services/tasks/repairs';
+import { createFailureLog } from '../../src/recovery/failure-log';
+import { startTask } from '../../src/services/tasks/start-task';
 import { watchLongStops } from '../../src/recovery/long-stops';
 import { lookAfterOverdueOrders } from '../../src/recovery/overdue-orders';
 import { repairStoppedRuns, type RoundParts } from '../../src/recovery/repair-round';
@@ -80,7 +81,8 @@ export async function startStoppedOrders() {
   // A timer that fires makes Temporal count a task's attempts from 1 again, as a signal does.
   const patient = loadConfig({ ...env, VENUE_ANSWER_TIMEOUT_MS: '3600000' });
   const lifecycle = new Lifecycle(logger);
-  const recordFailure = startFailureLog(lifecycle, parts, pool);
+  const { add: recordFailure, store } = createFailureLog(pool);
+  startTask(lifecycle, parts, 'workflow_failures', store);
   const { publishCommand, commandsOf } = recordPublications(harness.client);
   const dependencies: ActivityDependencies = {
     pool,

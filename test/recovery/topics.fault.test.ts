@@ -15,7 +15,8 @@ import { createMetrics } from '../../src/platform/metrics';
 import { BooksGuard } from '../../src/recovery/books-guard';
 import { lossChecks, startLossSampling } from '../../src/recovery/loss-sampling';
 import { recover } from '../../src/recovery/recovery';
-import { startEventPublisher } from '../../src/services/tasks/event-publisher';
+import { eventPublisherOf } from '../../src/services/tasks/event-publisher';
+import { startTask } from '../../src/services/tasks/start-task';
 import { connectOrderWorkflows } from '../../src/services/shared/order-workflows';
 import { connectClient } from '../../src/temporal/connection';
 import { TESTER } from '../support/author';
@@ -210,11 +211,9 @@ test('publishing counts as failed while a silent Temporal keeps the books from b
   relay.freeze();
   await anAcceptedOrder(pool);
   const metrics = createMetrics();
-  const guard = startEventPublisher(lifecycle, configWith({ TEMPORAL_RPC_TIMEOUT_MS: '1000' }), {
-    temporal,
-    metrics,
-    logger,
-  });
+  const config = configWith({ TEMPORAL_RPC_TIMEOUT_MS: '1000' });
+  const { guard, publish } = eventPublisherOf({ lifecycle, config, logger, temporal: { client: temporal } });
+  startTask(lifecycle, { metrics, logger }, 'order-events', publish);
   const { labels } = await waitFor('a sample', async () =>
     (await metrics.samplesTaken.get()).values.find(
       (each) => each.labels.sample === 'order-events' && each.value > 0,

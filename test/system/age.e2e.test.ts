@@ -7,7 +7,8 @@ import { importInstruments } from '../../src/db/trading/instruments';
 import { run } from '../../src/dev/programs/commands';
 import { silentLogger } from '../../src/platform/logger';
 import { packageRoot } from '../../src/platform/package-root';
-import { SAMPLES, TASKS } from '../../src/services/tasks/task-list';
+import { TASKS } from '../../src/services/tasks/task-list';
+import { listedSamples } from '../support/listed-samples';
 import {
   ageBooks,
   BUSY_ACCOUNT,
@@ -95,7 +96,7 @@ async function findExpensive(measure: () => Promise<StatementCost[]>, maxBuffers
 const NOT_AWAITED = ['venue_health', 'dedup_window'];
 
 async function awaitEachTask(): Promise<void> {
-  const names = [...Object.keys(TASKS), ...SAMPLES['order-worker'], ...SAMPLES['fill-bridge']];
+  const names = [...Object.keys(TASKS), ...['order-worker', 'fill-bridge'].flatMap(listedSamples)];
   const nowSeconds = Date.now() / 1_000;
   for (const sample of names.filter((name) => !NOT_AWAITED.includes(name)))
     await waitFor(`a turn of ${sample}`, async () => {

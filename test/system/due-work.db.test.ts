@@ -6,18 +6,17 @@ import { wakeGroups } from '../../src/db/order-groups/wakes';
 import { numberEvents, publishNextEvents } from '../../src/db/orders/event-stream';
 import { storeOperatorsCancel } from '../../src/db/orders/mass-cancels';
 import { publishNextActions } from '../../src/db/recovery/published-actions';
+import { awaitedWork } from '../../src/services/tasks/start-task';
 import { TASKS } from '../../src/services/tasks/task-list';
 import { Market } from '../margin/market';
 import { anOrder, cancel, database, SENDER } from '../orders/recorded-cancels';
 
 async function awakeTasks(): Promise<string[]> {
-  const due = await findDueWork(database.pool);
-  const ofApi = Object.values(TASKS).flatMap((task): readonly string[] =>
-    task.process === 'worker' && 'awaits' in task ? task.awaits : [],
-  );
-  expect(await findDueWork(database.pool, 'order-api')).toEqual(due.filter((work) => ofApi.includes(work)));
-  return Object.entries(TASKS).flatMap(([name, task]) =>
-    'awaits' in task && task.awaits.some((work) => due.includes(work)) ? name : [],
+  const due = await findDueWork(database.pool, awaitedWork('order-worker'));
+  const ofApi = awaitedWork('order-api');
+  expect(await findDueWork(database.pool, ofApi)).toEqual(due.filter((work) => ofApi.includes(work)));
+  return Object.entries(TASKS).flatMap(([name, { awaits = [] }]) =>
+    awaits.some((work) => due.includes(work)) ? name : [],
   );
 }
 

@@ -1,4 +1,3 @@
-import type { Work } from '../../src/db/due-work';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
@@ -22,7 +21,7 @@ afterEach(() => jest.useRealTimers());
 async function setup(name: TaskName = 'cancels') {
   const logger = silentLogger();
   const lifecycle = new Lifecycle(logger);
-  const findDue = jest.fn((): Promise<readonly Work[]> => Promise.resolve([]));
+  const findDue = jest.fn((): Promise<readonly string[]> => Promise.resolve([]));
   const run = jest.fn(() => Promise.resolve());
   const watch = startWorkWatch(lifecycle, logger, findDue);
   const { hurry } = startTask(lifecycle, { logger, metrics: createMetrics(), watch }, name, run);
@@ -35,11 +34,11 @@ async function setup(name: TaskName = 'cancels') {
   return { lifecycle, findDue, run, turnsIn, hurry, watch };
 }
 
-const AWAITED = Object.entries(TASKS).flatMap(([name, task]) =>
-  'awaits' in task ? task.awaits.map((work) => [name as TaskName, work] as const) : [],
+const AWAITED = Object.entries(TASKS).flatMap(([name, { awaits = [] }]) =>
+  awaits.map((work, index) => [name as TaskName, index, work] as const),
 );
 
-test.each(AWAITED)('%s begins within its own pause when there are %s', async (name, work) => {
+test.each(AWAITED)('%s begins within its own pause when its condition %i is true', async (name, _, work) => {
   const { findDue, turnsIn } = await setup(name);
   for (let phaseMs = 0; phaseMs < 100; phaseMs += 7) {
     findDue.mockResolvedValue([work]);
@@ -54,7 +53,7 @@ test('a task that is hurried skips one pause, unless it rests', async () => {
   const { findDue, turnsIn, hurry } = await setup('closes');
   hurry();
   expect(await turnsIn(500)).toBe(0);
-  findDue.mockResolvedValue(['closes']);
+  findDue.mockResolvedValue(TASKS.closes.awaits!);
   await turnsIn(500);
   hurry();
   expect([await turnsIn(0), await turnsIn(99), await turnsIn(1)]).toEqual([1, 0, 1]);
@@ -63,7 +62,7 @@ test('a task that is hurried skips one pause, unless it rests', async () => {
 describe('a task without work', () => {
   test('takes a turn every ten seconds, whatever the others have to do', async () => {
     const { findDue, turnsIn } = await setup();
-    findDue.mockResolvedValue(['wakes']);
+    findDue.mockResolvedValue(TASKS.group_wakes.awaits!);
     expect(await turnsIn(60_000)).toBe(6);
   });
 
@@ -90,7 +89,7 @@ describe('a task without work', () => {
   test('takes that turn at another time than the others, so that one connection is enough', async () => {
     const { watch, turnsIn } = await setup();
     const rests = [1, 2, 3].map(() =>
-      watch.rest(TASKS.cancels, new AbortController().signal).then(() => Date.now()),
+      watch.rest({ awaits: [], ...TASKS.cancels }, new AbortController().signal).then(() => Date.now()),
     );
     await turnsIn(11_000);
     expect(new Set(await Promise.all(rests)).size).toBe(3);

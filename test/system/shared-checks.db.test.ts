@@ -4,7 +4,7 @@ import { claimTurn } from '../../src/db/turns';
 import { beginSample } from '../../src/db/valuation/prices';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
-import { shareSamples } from '../../src/services/tasks/shared-samples';
+import { shareSamples, type SharedSample } from '../../src/services/tasks/shared-samples';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 
@@ -69,16 +69,14 @@ describe('a shared sample', () => {
   /** A process whose own measurements all have this value. It has had its first round. */
   async function aProcess(value: number) {
     const { openGroups, marginAccounts } = createMetrics();
-    const take = jest.fn(() => {
-      openGroups.set(value);
-      marginAccounts.set({ level: 'UNKNOWN' }, value);
-      return Promise.resolve();
-    });
+    const take = jest.fn<ReturnType<SharedSample[2]>, []>(() =>
+      Promise.resolve([value, [[{ level: 'UNKNOWN' }, value]]]),
+    );
     const gauges = [openGroups, marginAccounts];
-    const other = { name: 'other', gauges: [], take: () => Promise.resolve() };
+    const other = ['other', [], () => Promise.resolve([])] as const;
     const { samples, round } = shareSamples(
       database.pool,
-      [{ name: 'groups', gauges, take }, other],
+      [['groups', gauges, take], other],
       HOUR_MS,
       silentLogger(),
     );

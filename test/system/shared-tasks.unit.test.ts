@@ -3,9 +3,10 @@ import { judgeLevels } from '../../src/db/margin/levels';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
-import { startMarginTasks } from '../../src/services/tasks/margin';
+import { createMarginTurns } from '../../src/services/tasks/margin';
 import { claimOrAssume, type ClaimTurn } from '../../src/services/tasks/shared-turns';
-import { startTask, type TaskParts } from '../../src/services/tasks/start-task';
+import { startTask } from '../../src/services/tasks/start-task';
+import type { TaskParts } from '../../src/services/tasks/task';
 import { TASKS, type TaskName } from '../../src/services/tasks/task-list';
 
 // Jest's clock doesn't reach this module by itself.
@@ -136,7 +137,13 @@ test.each([
     const judge = jest.mocked(judgeLevels).mockResolvedValue(false);
     const pools = [new Pool(), new Pool(), new Pool()];
     await startProcesses((lifecycle, parts, index) => {
-      startMarginTasks(lifecycle, parts, pools[index]!, index === 2 ? sample : () => Promise.resolve(false));
+      const { prices, levels } = createMarginTurns(
+        parts,
+        pools[index]!,
+        index === 2 ? sample : () => Promise.resolve(false),
+      );
+      startTask(lifecycle, parts, 'margin_prices', prices);
+      startTask(lifecycle, parts, 'margin_levels', levels);
     });
     judge.mockClear();
     await jest.advanceTimersByTimeAsync(10_000);

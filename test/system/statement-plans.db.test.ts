@@ -76,6 +76,7 @@ import { hashExecution } from '../../src/domain/content-hash';
 import { fixedPoint } from '../../src/domain/decimal';
 import { silentLogger } from '../../src/platform/logger';
 import { packageRoot } from '../../src/platform/package-root';
+import { awaitedWork } from '../../src/services/tasks/start-task';
 import { Market } from '../margin/market';
 import { aFee } from '../money/movements';
 import {
@@ -174,7 +175,7 @@ describe('no statement of a hot path scans a table:', () => {
 
   const runIdleSecond = async (): Promise<void> => {
     const { pool } = database;
-    await findDueWork(pool, 'order-api');
+    await findDueWork(pool, awaitedWork('order-api'));
     await claimTurn(pool, 'protection', 1);
     await findPublicationState(pool);
     await wakeByPositions(pool);
@@ -240,7 +241,7 @@ describe('no statement of a hot path scans a table:', () => {
     const duplicates = new DuplicateLog(pool, silentLogger());
     duplicates.add({ ...keyOf(order), type: 'RETRY' });
     await duplicates.close();
-    await findDueWork(pool);
+    await findDueWork(pool, awaitedWork('order-worker'));
     await numberEvents(pool);
     await listExpiredOrders(pool);
     await takeMassCancels(pool);

@@ -1,11 +1,12 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { packageRoot } from '../../src/platform/package-root';
+import { POOLS } from '../../src/services/shared/connection-budget';
 import { startTask } from '../../src/services/tasks/start-task';
-import { SAMPLES, TASKS } from '../../src/services/tasks/task-list';
+import { TASKS } from '../../src/services/tasks/task-list';
 import { alertRules } from '../support/deployed-rules';
 import { waitFor } from '../support/wait-for';
 
@@ -59,10 +60,43 @@ describe('the list of tasks', () => {
   test('is the table of the manual', () => {
     const rows = manual.matchAll(/^\| `([\w-]+)` \| ([\w-]+) \| (page|ticket|none) \|/gm);
     expect([...rows].map((row) => row.slice(1))).toEqual(
-      tasks.map(([name, { process, alert }]) => [name, process, alert]),
+      tasks.map(([name, { process, alert }]) => [name, process.replace(' at once', ''), alert]),
     );
-    for (const [process, names] of Object.entries(SAMPLES))
-      expect(manual).toContain(`| ${process} | \`${names.join('`, `')}\` |`);
+  });
+
+  const sourcesOf = (folder: string): string =>
+    readdirSync(join(packageRoot(), folder), { recursive: true, encoding: 'utf8' })
+      .filter((file) => file.endsWith('.ts'))
+      .map((file) => readFileSync(join(packageRoot(), folder, file), 'utf8'))
+      .join();
+
+  test('has every task that is declared', () => {
+    const declared = Array.from(sourcesOf('src').matchAll(/(\w+) = defineTask\(/g), ([, name]) => name!);
+    const listed = readFileSync(join(packageRoot(), 'src/services/tasks/task-list.ts'), 'utf8').split(
+      'TASKS = ',
+    )[1];
+    expect(declared.filter((name) => !new RegExp(`\\b${name},`).test(listed!))).toEqual([]);
+  });
+
+  test('has every name under which a failure is recorded', () => {
+    const calls =
+      /\b(?:isolate\w+|workThrough|forEachOrder)\(\s*[\w.]+,\s*'(.+?)'|\b(?:isUnpaused|failedAccounts|accountsToRetry)\('(.+?)'/g;
+    const names = new Set(
+      Array.from(sourcesOf('src').matchAll(calls), ([, first, second]) => first ?? second!),
+    );
+    expect([...names].filter((name) => !(name in TASKS)).toSorted()).toEqual(['close_day', 'night']);
+  });
+
+  test('uses only pools that the budget of its programs counts', () => {
+    const uncounted = tasks.filter(([, { process, pool }]) => {
+      const programs = process.startsWith('worker')
+        ? ['order-api', 'order-worker']
+        : [process.replace(' at once', '')];
+      return (
+        pool !== undefined && !programs.every((program) => POOLS[pool].programs.includes(program as never))
+      );
+    });
+    expect(uncounted.map(([name]) => name)).toEqual([]);
   });
 
   test('says for which tasks TaskStalled pages', () => {

@@ -12,7 +12,8 @@ import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { planByKey } from '../../src/platform/postgres-pool';
-import { startVenueHealth } from '../../src/services/tasks/venue-health';
+import { startTask } from '../../src/services/tasks/start-task';
+import { checkHealth, venueHealth } from '../../src/services/tasks/venue-health';
 import { anOrder, startHttpApi, type HttpApi } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, anOrderCommand, applyTo } from '../support/orders';
 import { waitFor } from '../support/wait-for';
@@ -109,7 +110,8 @@ describe('with one venue', () => {
       DATABASE_URL: api.pool.options.connectionString,
       VENUE_HEALTH_URLS: `main=${url}/none,main=${url}/readyz`,
     });
-    startVenueHealth(lifecycle, config, parts.metrics, parts.logger, 10);
+    const check = checkHealth({ ...parts, config, pool: api.pool, venue: 'main' });
+    startTask(lifecycle, parts, 'venue_health', check, { ...venueHealth, pauseMs: 10 });
     const routeWhen = async (health: string): Promise<string> => {
       await waitFor(health, async () => (await listVenues(api.pool))[0]?.health === health);
       return new RoutedAccount(api.pool).route();

@@ -1,6 +1,7 @@
 import { hashExecution, type HashedExecution } from '../../domain/content-hash';
 import type { Execution } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
+import { inBatches } from '../../platform/repeat';
 import { IS_NOTICED } from '../orders/booking-delay';
 import { allRows, type Queryable } from '../pool';
 import { findAlreadyHandled } from './dedup';
@@ -46,13 +47,12 @@ export async function recordWaitingExecutions(
 /** Deletes the rows of executions that have been booked or set aside since. */
 export async function forgetHandledExecutions(queryable: Queryable): Promise<void> {
   let afterId = '0';
-  for (let batch = 0; batch < MAX_COMPARED_BATCHES; batch += 1) {
+  await inBatches(MAX_COMPARED_BATCHES, async () => {
     const page = await listWaiting(queryable, 'id > $1::bigint', [afterId]);
     await withoutHandled(queryable, page);
-    const last = page[WAITING_PER_BATCH - 1];
-    if (last === undefined) return;
-    afterId = last.id;
-  }
+    afterId = page.at(-1)?.id ?? afterId;
+    return page.length === WAITING_PER_BATCH;
+  });
 }
 
 /** The same for the oldest rows that count for the delay of booking. Returns true if some of those may be left. */

@@ -1,4 +1,5 @@
 import type { MoneyEvent } from '../../contracts/balances';
+import { inBatches } from '../../platform/repeat';
 import type { EventFeed } from '../event-feed';
 import { takesTurn, TURNS } from '../locks';
 import { allRows, firstRow, type Pool, type Queryable } from '../pool';
@@ -27,10 +28,10 @@ const NUMBER_BATCH = `
 
 /** Numbers the entries that have been committed since the last call. Does nothing while another process is doing it. */
 export async function numberMoneyEntries(pool: Pool): Promise<void> {
-  for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
-    const numbered = await inTransaction(pool, numberBatch, { readsByKey: true });
-    if (numbered < ENTRIES_PER_BATCH) return;
-  }
+  await inBatches(
+    MAX_BATCHES,
+    async () => (await inTransaction(pool, numberBatch, { readsByKey: true })) >= ENTRIES_PER_BATCH,
+  );
 }
 
 async function numberBatch(connection: Queryable): Promise<number> {

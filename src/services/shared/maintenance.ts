@@ -1,5 +1,4 @@
 import { createMaintenanceActivities, type MaintenanceDependencies } from '../../../activities';
-import { checkDedupWindow } from '../../../activities/purge-dedup-rows';
 import type { Config } from '../../config/config';
 import { QUOTE_HISTORY_DAYS } from '../../contracts/quote-history';
 import type { PurgePlan } from '../../db/retention/purge-run';
@@ -13,16 +12,11 @@ import { findForciblyEndedRuns } from '../../temporal/ended-runs';
 import { createMaintenanceWorker } from '../../temporal/maintenance-worker';
 import { maintenanceTaskQueue } from '../../temporal/schedules';
 import { runWorker, workflowBundlePath } from '../../temporal/worker';
-import { startTask } from '../tasks/start-task';
 import { createKafkaClient, executionFeeds } from './kafka-settings';
 import { connectExecutionDelivery } from './order-workflows';
-import { openPool } from './process-resources';
+import { poolOf } from './process-resources';
 
 const DAY_MS = 86_400_000;
-/** Each activity uses one connection at a time; the last one replaces one that broke. */
-const POOL_SIZE = 7;
-/** Long enough for the verification to read a page of fills. The purge sets shorter timeouts itself. */
-const STATEMENT_TIMEOUT_MS = 60_000;
 
 /** The longest batch and the pause after it, which can be as long, together take less than the heartbeat timeout. */
 export const PURGE_SESSION = { lockTimeoutMs: 1_000, statementTimeoutMs: 10_000 };
@@ -32,7 +26,7 @@ const PURGE_MAX_RUN_MS = 10 * 60_000;
 /** Positions verified per activity call; a failed attempt repeats at most one page. */
 const PAGE_POSITIONS = 500;
 
-export interface Maintenance {
+interface Maintenance {
   readonly config: Config;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -41,19 +35,13 @@ export interface Maintenance {
   readonly wrap?: (deps: MaintenanceDependencies) => MaintenanceDependencies;
 }
 
-/** Starts the worker of the scheduled workflows, and a regular check of the dedup window. */
+/** Starts the worker of the scheduled workflows. */
 export async function startMaintenance(
   lifecycle: Lifecycle,
   { config, logger, metrics, temporal, wrap = (deps) => deps }: Maintenance,
   fail: (error: unknown) => void,
 ): Promise<void> {
-  const pool = openPool(
-    lifecycle,
-    { ...config, DATABASE_POOL_SIZE: POOL_SIZE, DATABASE_STATEMENT_TIMEOUT_MS: STATEMENT_TIMEOUT_MS },
-    logger,
-    'tekil maintenance',
-    { kept: 0 },
-  );
+  const pool = poolOf({ lifecycle, config, logger }, 'maintenance');
   const delivery = connectExecutionDelivery(config, temporal.client, pool);
   const deps = wrap({
     pool,
@@ -73,7 +61,6 @@ export async function startMaintenance(
       ),
     deliver: (batch) => delivery.deliver(batch),
   });
-  startTask(lifecycle, deps, 'dedup_window', () => checkDedupWindow(deps));
   const worker = await createMaintenanceWorker({
     connection: temporal.connection,
     dataConverter: temporal.dataConverter,
@@ -90,7 +77,7 @@ export async function startMaintenance(
   lifecycle.started('maintenance worker', () => running.stop());
 }
 
-function retentionReader(config: Config, logger: Logger): MaintenanceDependencies['readRetention'] {
+export function retentionReader(config: Config, logger: Logger): MaintenanceDependencies['readRetention'] {
   const kafka = createKafkaClient(config, logger, 'tekil-maintenance');
   const executions = executionFeeds(config).map(({ topic }) => topic);
   const { deadLetters } = topicNames(config.KAFKA_TOPIC_PREFIX);

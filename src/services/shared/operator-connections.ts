@@ -15,11 +15,10 @@ import { readVenueMessages } from '../../venues/kit/stored-messages';
 import { readFixSessions } from './fix-sessions';
 import { readQuotes } from './gate-board';
 import { connectExecutionDelivery, orderWorkflowSettings } from './order-workflows';
-import { openPool } from './process-resources';
+import { openPool, poolOf } from './process-resources';
 import { checkSystem } from './system-checks';
 import { temporalCheck } from './temporal-client';
 
-const CANCEL_CONNECTIONS = 3;
 const MAX_CLOSE_WAIT_MS = 4_000;
 
 type Connected = Omit<OperatorDeps, keyof OrderDeps | 'eventStreams'>;
@@ -44,7 +43,7 @@ export function connectOperatorParts(
     adjustmentsNeedFunds: config.API_ADJUSTMENTS_NEED_FUNDS,
     marginNeedsFunds: config.API_MARGIN_NEEDS_FUNDS,
     firmName: config.FIRM_NAME,
-    cancelPool: openPool(lifecycle, config, logger, 'tekil cancel requests', { size: CANCEL_CONNECTIONS }),
+    cancelPool: poolOf({ lifecycle, config, logger }, 'cancel requests'),
     publishCancels: () => Promise.resolve(),
     askGate: createGateClient({ url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS })
       .askGate,

@@ -9,14 +9,14 @@ import { checkDedupLayout } from '../../db/retention/dedup-layout';
 import { requireSessionPooling } from '../../db/session-pooling';
 import { requireAllVenues } from '../../db/venues/register-venues';
 import { startAdminServer, watchChecks, type Checks } from '../../platform/admin-server';
-import type { Lifecycle } from '../../platform/lifecycle';
+import { perLifecycle, type Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { CONNECTION_CHECK_INTERVAL_MS, type PoolOptions } from '../../platform/postgres-pool';
 import { showProbeIn } from '../../platform/probe/show-result';
 import { startProbe } from '../../platform/probe/watch';
 import { repeat } from '../../platform/repeat';
-import { warnOfFewConnections } from './connection-budget';
+import { POOLS, warnOfFewConnections, type PoolName } from './connection-budget';
 import { ProcessGuard } from './installation-pin';
 
 const DATABASE_CHECK_INTERVAL_MS = 5_000;
@@ -28,8 +28,24 @@ const guards = new WeakMap<Lifecycle, ProcessGuard>();
 
 type PoolChoices = Partial<Pick<PoolOptions, 'size' | 'readsByKey' | 'kept' | 'idleMs'>>;
 
-/** The pool of shared tasks is only open in the process that has their turns. It outlasts the rest of a task without work. */
-export const WHILE_IN_TURN = { kept: 0, idleMs: 15_000 };
+export interface PoolParts {
+  readonly lifecycle: Lifecycle;
+  readonly config: Config;
+  readonly logger: Logger;
+}
+
+const smallPools = perLifecycle(() => new Map<PoolName, Pool>());
+
+/** Returns a pool of `POOLS`. The first call in a process opens it. */
+export function poolOf(parts: PoolParts, name: PoolName, choices: PoolChoices = {}): Pool {
+  const { lifecycle, config, logger } = parts;
+  const { programs, ...options } = POOLS[name];
+  const pool =
+    smallPools(parts).get(name) ??
+    openPool(lifecycle, config, logger, `tekil ${name}`, { ...options, ...choices });
+  smallPools(parts).set(name, pool);
+  return pool;
+}
 
 /** Creates a connection pool that is closed when the process stops. */
 export function openPool(

@@ -18,9 +18,10 @@ import {
   type OrderWorkerOptions,
 } from '../../temporal/worker';
 import { watchTaskFailures } from '../../temporal/worker-failures';
-import { startGroupWorkflows } from '../tasks/group-workflows';
-import { startFailureLog } from '../tasks/repairs';
-import { connectGroupActivities, connectOrderWorkflows } from './order-workflows';
+import { publisherOfPlans } from '../tasks/order-groups';
+import { failureLogOf } from '../tasks/repairs';
+import { startTasks } from '../tasks/start-task';
+import { connectGroupActivities } from './order-workflows';
 import type { VenueCommands } from './venue-commands';
 
 export interface OrderWorkerParts {
@@ -51,7 +52,8 @@ export async function startOrderWorker(
 ): Promise<Checks> {
   const { config, logger, metrics, pool, answers, duplicates, temporal } = parts;
   const wrap = parts.wrap ?? ((deps: ActivityDependencies) => deps);
-  const { producer, cancels, watch } = parts.commands;
+  const { commands } = parts;
+  const { producer } = commands;
   // Prometheus sees no increase in the first value of a series.
   for (const at of ['tekil', 'adapter']) metrics.ordersExpiredUnsent.inc({ at }, 0);
   const gate = createGateClient({
@@ -79,7 +81,7 @@ export async function startOrderWorker(
   );
   const groups = connectGroupActivities(config, temporal.client, pool, {
     askGate: gate.askGate,
-    publishMeanwhile: parts.commands.groups.publishMeanwhile,
+    publishMeanwhile: publisherOfPlans(commands),
   });
   const worker = await createOrderWorker({
     connection: temporal.connection,
@@ -97,10 +99,9 @@ export async function startOrderWorker(
     shutdownGraceMs: config.WORKER_SHUTDOWN_GRACE_MS,
     shutdownForceMs: config.WORKER_SHUTDOWN_FORCE_MS,
   });
-  watchTaskFailures(worker, startFailureLog(lifecycle, parts, pool));
+  watchTaskFailures(worker, failureLogOf(commands).add);
   const running = runWorker(worker, fail);
   lifecycle.started('worker', () => running.stop());
-  cancels.followUp(connectOrderWorkflows(config, temporal.client, pool));
-  startGroupWorkflows(lifecycle, { ...parts, watch }, temporal.client);
+  startTasks('worker', { ...commands, temporal });
   return { kafka: () => producer.check() };
 }

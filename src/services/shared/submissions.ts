@@ -7,7 +7,7 @@ import { ParentCancels } from '../../temporal/parent-cancels';
 import { createSubmissionWorker } from '../../temporal/submission-worker';
 import { runWorker, workflowBundlePath } from '../../temporal/worker';
 import type { TemporalWorkerConnection } from '../../temporal/worker-connection';
-import { startSubmissionWakes } from '../tasks/submission-wakes';
+import { submissionWakesOf } from '../tasks/submission-wakes';
 
 interface SubmissionParts {
   readonly config: Config;
@@ -26,13 +26,7 @@ export async function startSubmissions(
   const accounts = config.TEMPORAL_SUBMISSION_ACCOUNTS;
   if (accounts.length === 0) return;
   const { pool, metrics, logger } = api;
-  const wakeAtEnd = startSubmissionWakes(lifecycle, {
-    pool,
-    metrics,
-    logger,
-    temporal: temporal.client,
-    rpcTimeoutMs: config.TEMPORAL_RPC_TIMEOUT_MS,
-  });
+  const { wakeAtEnd } = submissionWakesOf({ lifecycle, config, mainPool: pool, metrics, logger, temporal });
   const parentCancels = new ParentCancels(temporal.client, config.TEMPORAL_RPC_TIMEOUT_MS, logger);
   const options = {
     connection: temporal.connection,

@@ -4,7 +4,7 @@ import { failureOf, type Checks } from '../../platform/admin-server';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import { repeat } from '../../platform/repeat';
-import { databaseCheck, openPool } from './process-resources';
+import { databaseCheck, poolOf } from './process-resources';
 
 const CHECK_INTERVAL_MS = 2_000;
 
@@ -19,10 +19,10 @@ const CHECK_INTERVAL_MS = 2_000;
 export function startTemporalReadiness(
   lifecycle: Lifecycle,
   { config, logger }: { readonly config: Config; readonly logger: Logger },
-  program: string,
+  program: 'order-api' | 'console',
   checkTemporal: () => Promise<void>,
 ): Record<'database' | 'temporal', Checks[string]> {
-  const pool = openPool(lifecycle, config, logger, `tekil ${program} readiness`, { size: 1 });
+  const pool = poolOf({ lifecycle, config, logger }, `${program} readiness`);
   const checkDatabase = databaseCheck(pool);
   let isOtherBetter = false;
   const watch = repeat(async () => {

@@ -1,25 +1,31 @@
 import { recordAnswerTime } from '../../db/closes/answer-times';
-import type { Pool } from '../../db/pool';
 import type { TimedAnswer } from '../../domain/execution';
-import type { Lifecycle } from '../../platform/lifecycle';
-import { startTask, type TaskParts } from './start-task';
+import { perLifecycle } from '../../platform/lifecycle';
+import { defineTask } from './task';
 
 /** Enough that a single quick or slow answer decides nothing. */
 const KEPT_ANSWERS = 15;
 
-/** Starts to store how long each venue takes for its answers. Returns the function that is told about them. */
-export function watchAnswerTimes(
-  lifecycle: Lifecycle,
-  parts: TaskParts & { readonly pool: Pool },
-): (venue: string, answer: TimedAnswer) => void {
+/** The latest answers of each venue, and the venues that have new ones. */
+export const answersOf = perLifecycle(() => {
   const latest = new Map<string, readonly TimedAnswer[]>();
   const changed = new Set<string>();
-  startTask(lifecycle, parts, 'answer_times', async () => {
-    for (const [venue, answers] of latest)
-      if (changed.delete(venue)) await recordAnswerTime(parts.pool, venue, answers);
-  });
-  return (venue, answer) => {
+  const note = (venue: string, answer: TimedAnswer): void => {
     latest.set(venue, [...(latest.get(venue) ?? []), answer].slice(-KEPT_ANSWERS));
     changed.add(venue);
   };
-}
+  return { latest, changed, note };
+});
+
+export const answerTimes = defineTask({
+  process: 'fill-bridge at once',
+  work: 'record how long venues take to answer',
+  pauseMs: 1_000,
+  maxPauseMs: 8_000,
+  alert: 'ticket',
+  create: (parts) => async () => {
+    const { latest, changed } = answersOf(parts);
+    for (const [venue, answers] of latest)
+      if (changed.delete(venue)) await recordAnswerTime(parts.pool, venue, answers);
+  },
+});

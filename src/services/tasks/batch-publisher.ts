@@ -2,6 +2,7 @@ import { isCertainlyUnpublished } from '../../kafka/producers';
 import type { OutgoingCommand, VenueCommandProducer } from '../../kafka/venue-commands';
 import { settleWithin } from '../../platform/deadline';
 import { coalesced, finishAll } from '../../platform/limiter';
+import { inBatches } from '../../platform/repeat';
 
 /**
  * The next batch waits at most this long for the answers to a batch. They usually all come within this time, and one statement
@@ -15,10 +16,9 @@ export interface FailedRow<Row> {
   readonly isCertain: boolean;
 }
 
-/** Commands that wait in a table. */
+/** An outbox: commands that wait in a table. */
 export interface StoredCommands<Row> {
   readonly rowsPerBatch: number;
-  /** Maximum number of batches in one turn, so that the process can stop in between. */
   readonly maxBatches: number;
   readonly take: () => Promise<Row[]>;
   /** Returns one command for each row, in the same order. */
@@ -44,18 +44,17 @@ export function createBatchPublisher<Row>(producer: Producer, stored: StoredComm
   let unreported: Promise<void> | undefined;
   /** The batches that each call of `publish` waits for. One that has begun earlier may have the caller's command. */
   const awaited = new Set<Promise<void>[]>();
-  const sendAll = coalesced(async () => {
-    for (let batch = 0; batch < stored.maxBatches; batch += 1) {
-      const rows = await stored.take();
-      if (rows.length === 0) return;
-      const { prompt, finished } = await sendBatch(producer, stored, rows);
-      unfinished.add(finished);
-      for (const batches of awaited) batches.push(finished);
-      void finished.catch(() => void (unreported = finished)).finally(() => unfinished.delete(finished));
-      await prompt;
-      if (rows.length < stored.rowsPerBatch) return;
-    }
-  });
+  const sendNext = async (): Promise<boolean> => {
+    const rows = await stored.take();
+    if (rows.length === 0) return false;
+    const { prompt, finished } = await sendBatch(producer, stored, rows);
+    unfinished.add(finished);
+    for (const batches of awaited) batches.push(finished);
+    void finished.catch(() => void (unreported = finished)).finally(() => unfinished.delete(finished));
+    await prompt;
+    return rows.length >= stored.rowsPerBatch;
+  };
+  const sendAll = coalesced(() => inBatches(stored.maxBatches, sendNext));
   return {
     publish: async () => {
       const batches = [...unfinished];

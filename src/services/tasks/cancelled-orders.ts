@@ -1,19 +1,33 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import {
+  CANCELLED_ORDERS,
   forgetCancelledOrders,
   takeCancelledOrders,
-  type CancelledOrder,
 } from '../../db/executions/cancel-confirmations';
-import { isolateAtOnce } from '../../db/isolation';
 import type { Pool } from '../../db/pool';
 import type { OrderWorkflows } from '../../temporal/interfaces';
+import { connectOrderWorkflows } from '../shared/order-workflows';
+import { defineTask } from './task';
+import { workThrough } from './work-through';
 
 /** Nothing waits for these workflows, so a process adds only a few tasks to Temporal's queue. */
 const WORKFLOWS_PER_BATCH = 4;
-/** Maximum number of batches in one turn. */
 const MAX_BATCHES = 40;
-/** After a full batch, the task rests this many times as long as the batch took. So it slows down when the workers are busy. */
+/** After a batch, the task rests this many times as long as the batch took. So it slows down when the workers are busy. */
 const REST_FACTOR = 2;
+
+export const cancelledOrders = defineTask({
+  process: 'worker',
+  pool: 'cancels',
+  work: 'end the workflows of cancelled orders',
+  pauseMs: 200,
+  alert: 'ticket',
+  awaits: [CANCELLED_ORDERS.hasWork],
+  create: ({ pool, mainPool, config, temporal }) => {
+    const workflows = connectOrderWorkflows(config, temporal.client, mainPool);
+    return (stopping) => endCancelledOrders(pool, workflows, stopping);
+  },
+});
 
 /** Ends the workflows of orders whose cancels fill-bridge has booked. A workflow that is told of a cancel reads its order, and sees the end. */
 export async function endCancelledOrders(
@@ -21,18 +35,20 @@ export async function endCancelledOrders(
   workflows: Pick<OrderWorkflows, 'requestCancel'>,
   stopping: AbortSignal,
 ): Promise<void> {
-  for (let batch = 0; batch < MAX_BATCHES && !stopping.aborted; batch += 1) {
-    const startedAtMs = performance.now();
-    const orders = await takeCancelledOrders(pool, WORKFLOWS_PER_BATCH);
-    const told: CancelledOrder[] = [];
-    const tell = async (order: CancelledOrder): Promise<void> => {
-      const { accountId, clientOrderId, attempt } = order;
-      await workflows.requestCancel({ accountId, clientOrderId }, attempt, undefined);
-      told.push(order);
-    };
-    await isolateAtOnce(pool, 'cancelled_orders', orders, tell, () => forgetCancelledOrders(pool, told));
-    if (orders.length < WORKFLOWS_PER_BATCH) return;
-    const restMs = REST_FACTOR * (performance.now() - startedAtMs);
-    await pause(restMs, undefined, { signal: stopping }).catch(() => undefined);
-  }
+  let startedAtMs = 0;
+  await workThrough(pool, 'cancelled_orders', {
+    take: async () => {
+      startedAtMs = performance.now();
+      return stopping.aborted ? [] : takeCancelledOrders(pool, WORKFLOWS_PER_BATCH);
+    },
+    maxBatches: MAX_BATCHES,
+    parallel: WORKFLOWS_PER_BATCH,
+    each: ({ accountId, clientOrderId, attempt }) =>
+      workflows.requestCancel({ accountId, clientOrderId }, attempt, undefined),
+    afterBatch: async (told) => {
+      await forgetCancelledOrders(pool, told);
+      const restMs = REST_FACTOR * (performance.now() - startedAtMs);
+      await pause(restMs, undefined, { signal: stopping }).catch(() => undefined);
+    },
+  });
 }

@@ -1,8 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Config } from '../../config/config';
 import { messageOf } from '../../contracts/venue-command';
-import { isolateAtOnce } from '../../db/isolation';
+import { WORK } from '../../db/due-work';
 import {
+  CANCEL_HAND_OVERS,
+  CANCEL_OUTBOX,
   cancelExpiredOrders,
   CANCELS_PER_BATCH,
   forgetSettledCancels,
@@ -13,80 +14,103 @@ import {
   takeUnpublishedCancels,
   type UnpublishedCancel,
 } from '../../db/orders/cancels';
-import { sweepDueMassCancels } from '../../db/orders/mass-cancels';
+import { MASS_CANCELS, sweepDueMassCancels } from '../../db/orders/mass-cancels';
 import type { Pool } from '../../db/pool';
 import { createNameFinder } from '../../db/trading/instrument-names';
 import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
 import { venueOf } from '../../domain/venue';
-import type { OutgoingCommand, VenueCommandProducer } from '../../kafka/venue-commands';
-import type { Lifecycle } from '../../platform/lifecycle';
-import type { Logger } from '../../platform/logger';
-import type { Metrics } from '../../platform/metrics';
-import type { OrderWorkflows } from '../../temporal/interfaces';
-import { openPool } from '../shared/process-resources';
+import type { OutgoingCommand } from '../../kafka/venue-commands';
+import { perLifecycle } from '../../platform/lifecycle';
+import { inBatches } from '../../platform/repeat';
+import { connectOrderWorkflows } from '../shared/order-workflows';
+import { poolOf } from '../shared/process-resources';
 import { createBatchPublisher, type BatchPublisher } from './batch-publisher';
-import { endCancelledOrders } from './cancelled-orders';
-import { startTask } from './start-task';
+import { defineTask, type SendingParts } from './task';
+import { workThrough } from './work-through';
 
 /** While the books are behind, overdue cancels only wait. Each look at thousands of them would take time from the books. */
 const BACKLOG_PAUSE_MS = 2_000;
-const POOL_SIZE = 3;
 const PARALLEL_WORKFLOWS = 16;
-/** Maximum number of batches in one turn of a loop, so that the process can stop in between. */
 const MAX_BATCHES = 40;
 
-export interface CancelPublisherParts {
-  readonly config: Config;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-  readonly producer: Pick<VenueCommandProducer, 'publish' | 'isTopicDown'>;
+/** The publisher of the outbox of cancels. */
+export const cancelPublisherOf = perLifecycle((parts: SendingParts) => {
+  const publisher = createCancelPublisher(poolOf(parts, 'cancels'), parts);
+  parts.lifecycle.started('cancels on their way', publisher.drain);
+  return publisher;
+});
+
+/** The next turn of the publisher tries again, and reports a failure. */
+function publishMeanwhile(parts: SendingParts): void {
+  cancelPublisherOf(parts)
+    .publish()
+    .catch(() => undefined);
 }
 
-export interface CancelPublisher {
-  /** Publishes the recorded cancels now. Rejects if some of them have to wait. */
-  readonly publish: () => Promise<void>;
-  /** Starts to hand cancels to the workflows of their orders. Nothing else needs Temporal. */
-  readonly followUp: (workflows: Pick<OrderWorkflows, 'requestCancel'>) => void;
-}
+export const cancels = defineTask({
+  process: 'worker at once',
+  pool: 'cancels',
+  work: 'publish cancels',
+  pauseMs: 200,
+  alert: 'page',
+  awaits: [CANCEL_OUTBOX.hasWork],
+  create: (parts) => cancelPublisherOf(parts).turn,
+});
 
-/** Starts to record the cancels of expiries and mass cancels, and to publish all that are recorded. */
-export function startCancelPublisher(lifecycle: Lifecycle, parts: CancelPublisherParts): CancelPublisher {
-  const { config, logger } = parts;
-  // Its connections are its own, so that no cancel waits for those of new orders.
-  const pool = openPool(lifecycle, config, logger, 'tekil cancels', {
-    size: POOL_SIZE,
-    kept: 1,
-    readsByKey: true,
-  });
-  const { publish, turn, drain } = createCancelPublisher(pool, parts);
-  lifecycle.started('cancels on their way', drain);
-  // The next turn tries again, and reports a failure.
-  const publishMeanwhile = (): void => void publish().catch(() => undefined);
-  startTask(lifecycle, parts, 'mass_cancels', () => sweepDueMassCancels(pool, publishMeanwhile));
-  startTask(lifecycle, parts, 'expiries', () => cancelAllExpired(pool, publishMeanwhile));
-  startTask(lifecycle, parts, 'cancels', turn);
-  return {
-    publish,
-    followUp: (workflows) => {
-      startTask(lifecycle, parts, 'cancel_follow_ups', async () => {
-        await repeatEarlyCancels(pool);
-        await handToWorkflows(pool, workflows, config.VENUE_ANSWER_TIMEOUT_MS);
+export const massCancels = defineTask({
+  process: 'worker at once',
+  pool: 'cancels',
+  work: 'record the cancels of cancel-all',
+  pauseMs: 200,
+  alert: 'page',
+  awaits: [MASS_CANCELS.hasWork],
+  create: (parts) => () =>
+    sweepDueMassCancels(parts.pool, () => {
+      publishMeanwhile(parts);
+    }),
+});
+
+export const expiries = defineTask({
+  process: 'worker at once',
+  pool: 'cancels',
+  work: 'cancel expired orders',
+  pauseMs: 200,
+  maxPauseMs: 1_000,
+  alert: 'page',
+  awaits: [WORK.expiries],
+  create: (parts) => () =>
+    inBatches(MAX_BATCHES, async () => {
+      if ((await cancelExpiredOrders(parts.pool)) === 0) return false;
+      publishMeanwhile(parts);
+      return true;
+    }),
+});
+
+export const cancelFollowUps = defineTask({
+  process: 'worker',
+  pool: 'cancels',
+  work: 'hand unanswered cancels to their workflows',
+  pauseMs: 500,
+  alert: 'page',
+  awaits: [CANCEL_HAND_OVERS.hasWork, WORK.earlyCancels],
+  create: ({ pool, mainPool, config, temporal }) => {
+    const workflows = connectOrderWorkflows(config, temporal.client, mainPool);
+    const { VENUE_ANSWER_TIMEOUT_MS: answerTimeoutMs } = config;
+    return async () => {
+      await repeatEarlyCancels(pool);
+      if (!(await forgetSettledCancels(pool, answerTimeoutMs))) return;
+      const hasTold = await workThrough(pool, 'cancel_follow_ups', {
+        take: () => takeCancelsForWorkflows(pool, PARALLEL_WORKFLOWS, answerTimeoutMs),
+        maxBatches: MAX_BATCHES,
+        parallel: PARALLEL_WORKFLOWS,
+        each: ({ attempt, ...key }) => workflows.requestCancel(key, attempt, undefined),
       });
-      startTask(lifecycle, parts, 'cancelled_orders', (stopping) =>
-        endCancelledOrders(pool, workflows, stopping),
-      );
-    },
-  };
-}
+      if (!hasTold) await pause(BACKLOG_PAUSE_MS);
+    };
+  },
+});
 
-async function cancelAllExpired(pool: Pool, onRecorded: () => void): Promise<void> {
-  for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
-    if ((await cancelExpiredOrders(pool)) === 0) return;
-    onRecorded();
-  }
-}
-
-function createCancelPublisher(pool: Pool, { config, producer }: CancelPublisherParts): BatchPublisher {
+function createCancelPublisher(pool: Pool, { config, producer }: SendingParts): BatchPublisher {
   const findInstruments = createNameFinder(pool);
   const rules = {
     sendableMs: config.ORDER_ACCEPT_WINDOW_MS + config.ORDER_SEND_WINDOW_MS,
@@ -111,21 +135,4 @@ function createCancelPublisher(pool: Pool, { config, producer }: CancelPublisher
       if (unsent.length > 0) await hastenCancels(pool, unsent);
     },
   });
-}
-
-/** A workflow that can't be reached holds up no other, and is told again later. */
-async function handToWorkflows(
-  pool: Pool,
-  workflows: Pick<OrderWorkflows, 'requestCancel'>,
-  answerTimeoutMs: number,
-): Promise<void> {
-  if (!(await forgetSettledCancels(pool, answerTimeoutMs))) return;
-  for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
-    const cancels = await takeCancelsForWorkflows(pool, PARALLEL_WORKFLOWS, answerTimeoutMs);
-    if (batch === 0 && cancels.length === 0) return pause(BACKLOG_PAUSE_MS);
-    await isolateAtOnce(pool, 'cancel_follow_ups', cancels, ({ attempt, ...key }) =>
-      workflows.requestCancel(key, attempt, undefined),
-    );
-    if (cancels.length < PARALLEL_WORKFLOWS) return;
-  }
 }

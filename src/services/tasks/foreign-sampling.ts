@@ -11,7 +11,7 @@ import {
   type ForeignClient,
 } from '../shared/foreign-clients';
 import { createKafkaClient } from '../shared/kafka-settings';
-import type { TaskParts } from './start-task';
+import type { TaskParts } from './task';
 
 /** Measures and logs the clients of other installations. */
 export function startForeignSampling(

@@ -1,26 +1,29 @@
-import type { Client } from '@temporalio/client';
-import type { Config } from '../../config/config';
 import { assert } from '../../domain/assert';
 import { isolateAtOnce } from '../../db/isolation';
 import {
+  COMMAND_HAND_OVERS,
   endHandOvers,
   forgetSettledCommands,
   takeHandOvers,
   type HandOver,
 } from '../../db/order-groups/hand-overs';
 import { childCommand } from '../../db/order-groups/place-child';
-import { forgetShownChanges, takeUnshownGroups, type UnshownGroup } from '../../db/order-groups/wakes';
+import {
+  GROUP_PAGES,
+  forgetShownChanges,
+  takeUnshownGroups,
+  type UnshownGroup,
+} from '../../db/order-groups/wakes';
 import { findResumableOrder } from '../../db/orders/resumable-orders';
 import type { Pool } from '../../db/pool';
 import type { DeadlineRules } from '../../domain/deadlines';
 import { orderWorkflowId } from '../../domain/order';
 import { groupWorkflowId } from '../../domain/order-groups/group';
 import { requestOf } from '../../domain/resumed-order';
-import type { Lifecycle } from '../../platform/lifecycle';
 import { isInQueue, startGroupWorkflow, wakeGroupWorkflow } from '../../temporal/group-workflows';
 import type { OrderWorkflows } from '../../temporal/interfaces';
 import { connectOrderWorkflows, orderWorkflowSettings } from '../shared/order-workflows';
-import { startTask, type TaskParts } from './start-task';
+import { defineTask } from './task';
 
 /** The work of groups that can wait: their orders get workflows, and their own workflows show what has changed. */
 
@@ -37,24 +40,25 @@ export interface GroupWorkflowParts {
   readonly isInQueue: (workflowId: string) => Promise<boolean>;
 }
 
-/** @param temporal shares its connection with a worker */
-export function startGroupWorkflows(
-  lifecycle: Lifecycle,
-  parts: TaskParts & { readonly config: Config; readonly pool: Pool },
-  temporal: Client,
-): void {
-  const { config, pool } = parts;
-  const rules = orderWorkflowSettings(config);
-  const turn = tellWorkflows({
-    pool,
-    rules,
-    orders: connectOrderWorkflows(config, temporal, pool, true),
-    wakeGroup: ({ request, isNew }) =>
-      (isNew ? startGroupWorkflow : wakeGroupWorkflow)(temporal, rules, request),
-    isInQueue: (workflowId) => isInQueue(temporal, rules.rpcTimeoutMs, workflowId),
-  });
-  startTask(lifecycle, parts, 'group_workflows', turn);
-}
+export const groupWorkflows = defineTask({
+  process: 'worker',
+  work: 'start the workflows of groups and their orders',
+  pauseMs: 250,
+  alert: 'page',
+  awaits: [COMMAND_HAND_OVERS.hasWork, GROUP_PAGES.hasWork],
+  create: ({ config, pool, temporal: { client } }) => {
+    const rules = orderWorkflowSettings(config);
+    return tellWorkflows({
+      pool,
+      rules,
+      // The client shares its connection with a worker.
+      orders: connectOrderWorkflows(config, client, pool, true),
+      wakeGroup: ({ request, isNew }) =>
+        (isNew ? startGroupWorkflow : wakeGroupWorkflow)(client, rules, request),
+      isInQueue: (workflowId) => isInQueue(client, rules.rpcTimeoutMs, workflowId),
+    });
+  },
+});
 
 /** Returns one turn. It takes the next batch once Temporal's queue has got to the end of the last one. */
 export function tellWorkflows(parts: GroupWorkflowParts): () => Promise<void> {

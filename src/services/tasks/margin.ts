@@ -1,23 +1,16 @@
 import { EventEmitter, once } from 'node:events';
-import type { Config } from '../../config/config';
 import { judgeLevels, PAGE_ACCOUNTS } from '../../db/margin/levels';
 import type { Pool } from '../../db/pool';
-import type { Lifecycle } from '../../platform/lifecycle';
+import { perLifecycle } from '../../platform/lifecycle';
 import { createQuoteReader } from '../../quotes/client/quote-reader';
-import { openPool } from '../shared/process-resources';
 import { samplePrices } from './margin-prices';
-import { startTask, type TaskParts } from './start-task';
-import { TASKS } from './task-list';
+import { defineTask, type OwnParts, type ProcessParts, type TaskParts, type TaskTurn } from './task';
 
 const PAGE_GROWTH = 10;
 
-/**
- * Starts to sample the prices that value accounts, and to judge the margin accounts that are due after each sample. Each of the two
- * has its own connection and loop, so that prices don't expire while many accounts are valued.
- */
-export function startMarginWatch(lifecycle: Lifecycle, parts: TaskParts & { readonly config: Config }): void {
-  const { config, logger, metrics } = parts;
-  const pool = openPool(lifecycle, config, logger, 'tekil margin', { size: 2 });
+/** Sampling and judging have a connection and a loop each, so that prices don't expire while many accounts are valued. */
+const turnsOf = perLifecycle((parts: ProcessParts & OwnParts) => {
+  const { config, metrics, pool } = parts;
   const gate = { url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS };
   const { MARGIN_MAX_JUMP_PERCENT: percent, MARGIN_JUMP_DOUBT_MS: doubtMs } = config;
   const maxJump = percent === undefined ? undefined : { percent, doubtMs };
@@ -28,23 +21,41 @@ export function startMarginWatch(lifecycle: Lifecycle, parts: TaskParts & { read
       metrics.priceAgeSeconds.set(ageMs / 1_000);
     },
   });
-  startMarginTasks(lifecycle, parts, pool, sample);
-}
+  return createMarginTurns(parts, pool, sample);
+});
+
+export const marginPrices = defineTask({
+  process: 'order-worker',
+  pool: 'margin',
+  work: 'sample the prices that value accounts',
+  pauseMs: 1_000,
+  alert: 'ticket',
+  create: (parts) => turnsOf(parts).prices,
+});
+
+export const marginLevels = defineTask({
+  process: 'order-worker',
+  pool: 'margin',
+  work: 'store the levels of margin accounts',
+  pauseMs: 50,
+  maxPauseMs: 2_000,
+  alert: 'page',
+  create: (parts) => turnsOf(parts).levels,
+});
 
 /** @param sample resolves with false if no price was due. All processes with that result share one turn of judging. */
-export function startMarginTasks(
-  lifecycle: Lifecycle,
+export function createMarginTurns(
   parts: TaskParts,
   pool: Pool,
   sample: () => Promise<boolean>,
-): void {
+): Record<'prices' | 'levels', TaskTurn> {
   let samples = 0;
   let judged = 0;
   /** The last sample after which this process has to judge. */
   let owed = 0;
   let pageSize = PAGE_ACCOUNTS;
   const sampling = new EventEmitter();
-  startTask(lifecycle, parts, 'margin_prices', async () => {
+  const prices = async (): Promise<void> => {
     // A sample that fails counts, too: prices expire then.
     let hasNews = true;
     try {
@@ -54,11 +65,10 @@ export function startMarginTasks(
       if (hasNews) owed = samples;
       sampling.emit('ended');
     }
-  });
+  };
   const isLeftToOthers = async (): Promise<boolean> =>
-    owed <= judged &&
-    (await parts.claimTurn?.('margin_levels', TASKS.margin_prices.pauseMs))?.isOurs === false;
-  startTask(lifecycle, parts, 'margin_levels', async (signal) => {
+    owed <= judged && (await parts.claimTurn?.('margin_levels', marginPrices.pauseMs))?.isOurs === false;
+  const levels: TaskTurn = async (signal) => {
     if (samples === judged) await once(sampling, 'ended', { signal }).catch(() => undefined);
     const latest = samples;
     if (latest === judged || (await isLeftToOthers())) {
@@ -73,5 +83,6 @@ export function startMarginTasks(
     });
     pageSize = Math.min(pageSize + PAGE_GROWTH, PAGE_ACCOUNTS);
     if (!hasMore) judged = latest;
-  });
+  };
+  return { prices, levels };
 }

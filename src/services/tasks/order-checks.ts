@@ -1,4 +1,3 @@
-import type { Config } from '../../config/config';
 import { hasPursuedDifference } from '../../db/order-checks/answers';
 import { listCheckedOrders, listingPauseMs, type CheckedVenue } from '../../db/order-checks/checked-orders';
 import { takeCheckTurn } from '../../db/order-checks/turn';
@@ -7,31 +6,36 @@ import type { Pool } from '../../db/pool';
 import { createNameFinder } from '../../db/trading/instrument-names';
 import { messageOf } from '../../contracts/venue-command';
 import type { VenueCommandProducer } from '../../kafka/venue-commands';
-import type { Lifecycle } from '../../platform/lifecycle';
-import type { Load } from './repairs';
-import { startTask, type TaskParts } from './start-task';
+import { repairsOf, type Load } from './repairs';
+import { defineTask, type TaskParts } from './task';
 
 /** An adapter that is behind drops a check instead of catching up. */
 const VALID_FOR_MS = 5_000;
 
 interface CheckParts extends TaskParts {
-  readonly config: Pick<Config, 'VENUE_CHECKS' | 'VENUE_CHECK_INTERVAL_MS'>;
   readonly pool: Pool;
   readonly producer: Pick<VenueCommandProducer, 'publish'>;
   readonly load: Load;
 }
 
-/** Starts to compare open orders with their venues. Each venue has its own loop. */
-export function startOrderChecks(lifecycle: Lifecycle, parts: CheckParts): void {
-  const { VENUE_CHECKS: rates = [], VENUE_CHECK_INTERVAL_MS: intervalMs } = parts.config;
-  for (const rate of rates.filter(({ perMinute }) => perMinute > 0)) {
-    const own = { ...parts, logger: parts.logger.child({ venue: rate.venue }) };
-    startTask(lifecycle, own, 'order_checks', createCheckTurn(own, { ...rate, intervalMs }));
-  }
-}
+export const orderChecks = defineTask({
+  process: 'order-worker',
+  work: 'check open orders with their venue',
+  pauseMs: 1_000,
+  maxPauseMs: 4_000,
+  alert: 'ticket',
+  venues: ({ VENUE_CHECKS: rates = [] }) =>
+    rates.flatMap(({ venue, perMinute }) => (perMinute > 0 ? venue : [])),
+  create: (parts) => {
+    const { VENUE_CHECKS: rates = [], VENUE_CHECK_INTERVAL_MS: intervalMs } = parts.config;
+    const { venue } = parts;
+    const perMinute = rates.find((rate) => rate.venue === venue)?.perMinute ?? 0;
+    return createCheckTurn({ ...parts, load: repairsOf(parts) }, { venue, perMinute, intervalMs });
+  },
+});
 
 export function createCheckTurn(
-  { pool, producer, load, metrics, logger }: Omit<CheckParts, 'config'>,
+  { pool, producer, load, metrics, logger }: CheckParts,
   checked: CheckedVenue,
 ): () => Promise<void> {
   const { venue, intervalMs } = checked;

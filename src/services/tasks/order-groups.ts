@@ -1,11 +1,11 @@
-import type { Config } from '../../config/config';
 import { advanceClose } from '../../db/closes/advance-close';
-import { takeDueCloses } from '../../db/closes/closes';
-import { isolateAtOnce } from '../../db/isolation';
+import { CLOSES, takeDueCloses } from '../../db/closes/closes';
+import { WORK } from '../../db/due-work';
 import { advanceCloseOut } from '../../db/margin/close-out';
-import { takeDueCloseOuts } from '../../db/margin/rounds';
+import { CLOSE_OUTS, takeDueCloseOuts } from '../../db/margin/rounds';
 import { advanceDueGroup, type GroupParts } from '../../db/order-groups/advance-group';
 import {
+  GROUP_PLANS,
   listTrailingSymbols,
   takeDueGroups,
   wakeByPositions,
@@ -13,134 +13,151 @@ import {
 } from '../../db/order-groups/wakes';
 import type { AskGate } from '../../db/order-groups/with-quotes';
 import type { Pool } from '../../db/pool';
-import { createNameFinder } from '../../db/trading/instrument-names';
-import { createTermsFinder } from '../../db/trading/terms-finder';
 import { findSteadyQuotes } from '../../db/valuation/steady-quotes';
-import type { Lifecycle } from '../../platform/lifecycle';
-import { createLimiter } from '../../platform/limiter';
-import type { Logger } from '../../platform/logger';
+import { perLifecycle } from '../../platform/lifecycle';
 import { keepIdleFor } from '../../platform/postgres-pool';
 import { createGateClient } from '../../quotes/client/gate-client';
 import { createQuoteReader, type QuoteReader } from '../../quotes/client/quote-reader';
+import { POOLS } from '../shared/connection-budget';
 import { orderWorkflowSettings } from '../shared/order-workflows';
-import { openPool } from '../shared/process-resources';
-import { createCommandPublisher, type CommandPublisherParts } from './group-commands';
-import { startTask, type TaskParts } from './start-task';
+import { poolOf } from '../shared/process-resources';
+import { cancelPublisherOf } from './cancels';
+import { commandPublisherOf } from './group-commands';
+import { defineTask, type OwnParts, type SendingParts, type TaskTurn } from './task';
+import { workThrough } from './work-through';
 
 /** The urgent work of groups and close-outs: plans, and their commands. It needs no Temporal, so it never waits in Temporal's queue. */
 
 /** The deadline of an order runs from its plan on, so no more groups plan than can be published at once. */
 const GROUPS_PER_BATCH = 32;
 const CLOSES_PER_BATCH = 64;
-const PARALLEL_PLANS = 3;
-/** One for a plan, and one for the single statements beside it. */
-const KEPT_CONNECTIONS = 2;
-/** The others stay for this long once the process has had work, because preparing their statements again would delay stop losses. */
+const PARALLEL_PLANS = POOLS.groups.size - 1;
+/** All connections stay for this long once the process has had work, because preparing their statements again would delay stop losses. */
 const WARM_FOR_MS = 3_600_000;
-/** Maximum number of batches in one turn, so that the process can stop in between. */
 const MAX_BATCHES = 10;
 
-export interface GroupPlanner {
-  /** Publishes the stored commands of groups now. Rejects if some of them have to wait. */
-  readonly publish: () => Promise<void>;
-  /** Publishes those and the recorded cancels, and leaves a failure to their tasks. */
-  readonly publishMeanwhile: () => void;
+const gateOf = ({ config }: SendingParts) => ({
+  url: config.QUOTE_GATE_URL,
+  timeoutMs: config.QUOTE_GATE_TIMEOUT_MS,
+});
+
+const planningOf = perLifecycle((parts: SendingParts): GroupParts => ({
+  pool: poolOf(parts, 'groups'),
+  askGate: createGateClient(gateOf(parts)).askGate,
+  rules: orderWorkflowSettings(parts.config),
+}));
+
+/** Returns a function that publishes both outboxes, and leaves a failure to their tasks. */
+export function publisherOfPlans(parts: SendingParts): () => void {
+  const publishers = [commandPublisherOf(parts), cancelPublisherOf(parts)];
+  return () => void Promise.allSettled(publishers.map(({ publish }) => publish()));
 }
 
-interface GroupPlannerParts extends TaskParts, Pick<CommandPublisherParts, 'producer'> {
-  readonly config: Config;
-  readonly publishCancels: () => Promise<void>;
+/** @param next the task that goes on at once. A close and its brackets take turns, and the position lacks an exit meanwhile */
+function planning(plan: typeof planDueGroups, next = ''): (parts: SendingParts & OwnParts) => TaskTurn {
+  return (parts) => {
+    const publishMeanwhile = publisherOfPlans(parts);
+    return () =>
+      plan(planningOf(parts), () => {
+        keepIdleFor(parts.pool, WARM_FOR_MS);
+        publishMeanwhile();
+        parts.hurry(next);
+      });
+  };
 }
 
-/** Groups have their own connections, so that no stop loss waits for those of bookings. Plans leave one for single statements. */
-export function openGroupPool(lifecycle: Lifecycle, config: Config, logger: Logger): Pool {
-  return openPool(lifecycle, config, logger, 'tekil groups', {
-    size: PARALLEL_PLANS + 1,
-    kept: KEPT_CONNECTIONS,
-    readsByKey: true,
+export const groupWakes = defineTask({
+  process: 'worker at once',
+  pool: 'groups',
+  work: 'advance the groups that are due',
+  pauseMs: 100,
+  alert: 'page',
+  awaits: [GROUP_PLANS.hasWork],
+  create: planning(planDueGroups, 'closes'),
+});
+
+export const closeOuts = defineTask({
+  process: 'worker at once',
+  pool: 'groups',
+  work: 'close out margin accounts',
+  pauseMs: 250,
+  alert: 'page',
+  awaits: [CLOSE_OUTS.hasWork],
+  create: planning(planCloseOuts),
+});
+
+export const closes = defineTask({
+  process: 'worker at once',
+  pool: 'groups',
+  work: 'close positions',
+  pauseMs: 100,
+  alert: 'page',
+  awaits: [CLOSES.hasWork],
+  create: planning(planCloses, 'group_wakes'),
+});
+
+export const groupMarkets = defineTask({
+  process: 'worker at once',
+  pool: 'groups',
+  work: 'compare groups with positions and quotes',
+  pauseMs: 1_000,
+  isShared: true,
+  alert: 'page',
+  awaits: [WORK.liveGroups],
+  create: (parts) => {
+    const quotesOf = createQuoteReader(gateOf(parts));
+    return () => watchMarkets(parts.pool, quotesOf);
+  },
+});
+
+function planDueGroups(parts: GroupParts, afterBatch: () => void): Promise<unknown> {
+  let batch = parts;
+  return workThrough(parts.pool, 'group_wakes', {
+    take: () => {
+      batch = { ...parts, askGate: sharedByBatch(parts.askGate) };
+      return takeDueGroups(parts.pool, GROUPS_PER_BATCH);
+    },
+    maxBatches: MAX_BATCHES,
+    parallel: PARALLEL_PLANS,
+    each: (key) => advanceDueGroup(batch, key),
+    afterBatch,
   });
 }
 
-export function startGroupPlanner(lifecycle: Lifecycle, pool: Pool, parts: GroupPlannerParts): GroupPlanner {
-  const { config, publishCancels } = parts;
-  const finders = { findInstruments: createNameFinder(pool), findTerms: createTermsFinder(pool) };
-  const { publish, turn, drain } = createCommandPublisher({ ...parts, ...finders, pool });
-  lifecycle.started('commands on their way', drain);
-  const publishMeanwhile = (): void => void Promise.allSettled([publish(), publishCancels()]);
-  const afterPlans = (): void => {
-    keepIdleFor(pool, WARM_FOR_MS);
-    publishMeanwhile();
-  };
-  const gate = { url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS };
-  const planning = { pool, askGate: createGateClient(gate).askGate, rules: orderWorkflowSettings(config) };
-  const quotesOf = createQuoteReader(gate);
-  // A close and its brackets take turns, and the position lacks an exit meanwhile.
-  const groups = startTask(lifecycle, parts, 'group_wakes', () =>
-    planDueGroups(planning, () => {
-      afterPlans();
-      closes.hurry();
-    }),
-  );
-  const closes = startTask(lifecycle, parts, 'closes', () =>
-    planCloses(planning, () => {
-      afterPlans();
-      groups.hurry();
-    }),
-  );
-  startTask(lifecycle, parts, 'group_commands', turn);
-  startTask(lifecycle, parts, 'group_markets', () => watchMarkets(pool, quotesOf));
-  startTask(lifecycle, parts, 'close_outs', () => planCloseOuts(planning, afterPlans));
-  return { publish, publishMeanwhile };
-}
-
-/** A group whose plan fails holds up no other, and is due again later. */
-export async function planDueGroups(parts: GroupParts, afterPlans: () => void): Promise<void> {
-  const limited = createLimiter(PARALLEL_PLANS);
-  for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
-    const due = await takeDueGroups(parts.pool, GROUPS_PER_BATCH);
-    if (due.length === 0) return;
-    const planning = { ...parts, askGate: sharedByBatch(parts.askGate) };
-    await isolateAtOnce(
-      parts.pool,
-      'group_wakes',
-      due,
-      (key) => limited(() => advanceDueGroup(planning, key)),
-      afterPlans,
-    );
-  }
-}
-
-/** Like `planDueGroups`. One price can put many accounts into close-out, so each round expects the symbol of the one before. */
-export async function planCloseOuts(parts: GroupParts, afterPlans: () => void): Promise<void> {
-  // A connection is left for the plans of groups.
-  const limited = createLimiter(PARALLEL_PLANS - 1);
+/** One price can put many accounts into close-out, so each round expects the symbol of the one before. */
+export function planCloseOuts(parts: GroupParts, afterBatch: () => void): Promise<unknown> {
+  let batch = parts;
   let likely: string[] = [];
-  for (let batch = 0; batch < MAX_BATCHES; batch += 1) {
-    const due = await takeDueCloseOuts(parts.pool, GROUPS_PER_BATCH);
-    if (due.length === 0) return;
-    const planning = { ...parts, askGate: sharedByBatch(parts.askGate) };
-    const round = async (accountId: string): Promise<void> => {
-      const symbol = await advanceCloseOut(planning, accountId, likely);
+  return workThrough(parts.pool, 'close_outs', {
+    take: () => {
+      batch = { ...parts, askGate: sharedByBatch(parts.askGate) };
+      return takeDueCloseOuts(parts.pool, GROUPS_PER_BATCH);
+    },
+    maxBatches: MAX_BATCHES,
+    // A connection is left for the plans of groups.
+    parallel: PARALLEL_PLANS - 1,
+    each: async (accountId) => {
+      const symbol = await advanceCloseOut(batch, accountId, likely);
       likely = symbol === undefined ? [] : [symbol];
-    };
-    await isolateAtOnce(parts.pool, 'close_outs', due, (id) => limited(() => round(id)), afterPlans);
-  }
+    },
+    afterBatch,
+  });
 }
 
 /** Plans one batch. Closes have their own task and leave connections free, so they hold up no close-out. */
-export async function planCloses(parts: GroupParts, afterPlans: () => void): Promise<void> {
-  const due = await takeDueCloses(parts.pool, CLOSES_PER_BATCH);
-  if (due.length === 0) return;
-  const limited = createLimiter(PARALLEL_PLANS - 1);
-  const planning = { ...parts, askGate: sharedByBatch(parts.askGate) };
-  const items = due.map((key) => ({ ...key, item: `close ${key.closeId}` }));
-  await isolateAtOnce(
-    parts.pool,
-    'closes',
-    items,
-    (key) => limited(() => advanceClose(planning, key, key.symbols)),
-    afterPlans,
-  );
+export function planCloses(parts: GroupParts, afterBatch: () => void): Promise<unknown> {
+  const batch = { ...parts, askGate: sharedByBatch(parts.askGate) };
+  return workThrough(parts.pool, 'closes', {
+    take: async () =>
+      (await takeDueCloses(parts.pool, CLOSES_PER_BATCH)).map((key) => ({
+        ...key,
+        item: `close ${key.closeId}`,
+      })),
+    maxBatches: 1,
+    parallel: PARALLEL_PLANS - 1,
+    each: (key) => advanceClose(batch, key, key.symbols),
+    afterBatch,
+  });
 }
 
 /** Plans that ask about a symbol within this time share the verdict. */

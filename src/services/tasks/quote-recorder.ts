@@ -1,18 +1,11 @@
-import type { Config } from '../../config/config';
 import { gateBoard, type GateBoard } from '../../contracts/quote-gate';
 import { listActiveSymbols, storeQuoteMinutes } from '../../db/operators/quote-minutes';
 import type { Pool } from '../../db/pool';
 import { QuoteMinutes, type Observation, type QuoteMinute } from '../../domain/quote-minutes';
 import { settleWithin } from '../../platform/deadline';
-import type { Lifecycle } from '../../platform/lifecycle';
-import type { Logger } from '../../platform/logger';
-import type { Metrics } from '../../platform/metrics';
 import { GateAnswerError, GateInstances } from '../../quotes/client/gate-instances';
-import { openPool } from '../shared/process-resources';
-import { startTask } from './start-task';
+import { defineTask } from './task';
 
-/** It is only used twice a minute. */
-const CONNECTION = { size: 1, kept: 0, idleMs: 1_000 };
 const GATE_TIMEOUT_MS = 1_000;
 /** Symbols in one question, so that the answer stays below the limit of the gate's clients. */
 const SYMBOLS_PER_QUESTION = 50;
@@ -26,16 +19,17 @@ const MAX_UNSAVED_ROWS = 10 * MAX_SYMBOLS;
  * Stores what the quote gate shows, one row for each minute and symbol. A feed with few symbols is recorded whole, of a larger one
  * only what is traded. Every order-worker does it, and the first one that stores a minute wins.
  */
-export function startQuoteRecorder(
-  lifecycle: Lifecycle,
-  config: Config,
-  metrics: Metrics,
-  logger: Logger,
-): void {
-  const pool = openPool(lifecycle, config, logger, 'tekil quote recorder', CONNECTION);
-  const recorder = new QuoteRecorder(pool, config.QUOTE_GATE_URL);
-  startTask(lifecycle, { metrics, logger }, 'quote_minutes', () => recorder.record(Date.now()));
-}
+export const quoteMinutes = defineTask({
+  process: 'order-worker',
+  pool: 'quote recorder',
+  work: 'record quotes',
+  pauseMs: 1_000,
+  alert: 'ticket',
+  create: ({ pool, config }) => {
+    const recorder = new QuoteRecorder(pool, config.QUOTE_GATE_URL);
+    return () => recorder.record(Date.now());
+  },
+});
 
 export class QuoteRecorder {
   readonly #pool: Pool;

@@ -1,20 +1,16 @@
 import { areWorkersBusy } from '../../db/executions/booking-heartbeats';
-import type { Pool } from '../../db/pool';
-import type { Lifecycle } from '../../platform/lifecycle';
-import { createFailureLog, type FailureLog } from '../../recovery/failure-log';
+import { perLifecycle } from '../../platform/lifecycle';
+import { createFailureLog } from '../../recovery/failure-log';
 import { watchLongStops } from '../../recovery/long-stops';
 import { lookAfterOverdueOrders } from '../../recovery/overdue-orders';
-import { repairStoppedRuns } from '../../recovery/repair-round';
+import { repairStoppedRuns, type RoundParts } from '../../recovery/repair-round';
 import { isQueueLong } from '../../temporal/run-tasks';
-import type { TaskSlots } from '../../temporal/task-slots';
 import { workflowBundlePath } from '../../temporal/worker';
 import { replayRuns } from '../../temporal/worker-failures';
-import type { Maintenance } from '../shared/maintenance';
 import { connectRepairs } from '../shared/order-workflows';
-import { openPool, WHILE_IN_TURN } from '../shared/process-resources';
-import { startTask, type TaskParts } from './start-task';
+import { poolOf } from '../shared/process-resources';
+import { defineTask, type PartsOf, type ProcessParts } from './task';
 
-const POOL_SIZE = 2;
 /** Tekil counts as behind for this long after a task of this process's worker has timed out. */
 const CALM_AFTER_MS = 15_000;
 
@@ -26,39 +22,65 @@ export interface Load {
   readonly isBehind: () => Promise<boolean>;
 }
 
-/** Starts to look after stopped workflows and overdue orders. It is no workflow itself, because it has to work when those don't. */
-export function startRepairs(
-  lifecycle: Lifecycle,
-  { config, temporal, ...task }: Pick<Maintenance, 'config' | 'temporal'> & TaskParts,
-  taskSlots: TaskSlots,
-): Load {
-  const pool = openPool(lifecycle, config, task.logger, 'tekil repairs', {
-    size: POOL_SIZE,
-    ...WHILE_IN_TURN,
-  });
-  const parts = { ...connectRepairs(config, temporal.client, pool), ...task };
-  const code = {
-    workflowBundle: { codePath: config.WORKFLOW_BUNDLE_PATH ?? workflowBundlePath() },
-    dataConverter: temporal.dataConverter,
-  };
+/** What looks after stopped workflows and overdue orders. It is no workflow itself, because it has to work when those don't. */
+export const repairsOf = perLifecycle((parts: PartsOf['order-worker']): RoundParts & Load => {
+  const { config, temporal, taskSlots, metrics, logger } = parts;
+  const own = connectRepairs(config, temporal.client, poolOf(parts, 'repairs'));
   const hasTimedOut = (): boolean => taskSlots.hasTimedOut(CALM_AFTER_MS);
   // Temporal's statistics leave out the workers' sticky queues, where an execution waits for its first ten seconds.
   const isBehind = async (): Promise<boolean> =>
-    hasTimedOut() || (await areWorkersBusy(pool)) || isQueueLong(parts);
-  const longStops = watchLongStops(
-    parts,
-    (runs) => replayRuns(code, runs, config.WORKFLOW_SANDBOX),
-    isBehind,
-  );
-  startTask(lifecycle, parts, 'repairs', () => repairStoppedRuns(parts));
-  startTask(lifecycle, parts, 'long_stops', longStops);
-  startTask(lifecycle, parts, 'overdue_replacements', () => lookAfterOverdueOrders({ ...parts, isBehind }));
-  return { hasTimedOut, isBehind };
-}
+    hasTimedOut() || (await areWorkersBusy(own.pool)) || isQueueLong(own);
+  return { ...own, metrics, logger, hasTimedOut, isBehind };
+});
 
-/** Returns a function that records a failed workflow task of this process's worker. */
-export function startFailureLog(lifecycle: Lifecycle, parts: TaskParts, pool: Pool): FailureLog['add'] {
-  const { add, store } = createFailureLog(pool);
-  startTask(lifecycle, parts, 'workflow_failures', store);
-  return add;
-}
+/** The failed workflow tasks of this process's worker. */
+export const failureLogOf = perLifecycle(({ mainPool }: ProcessParts) => createFailureLog(mainPool));
+
+export const workflowFailures = defineTask({
+  process: 'worker at once',
+  work: 'record failed workflow tasks',
+  pauseMs: 250,
+  maxPauseMs: 2_000,
+  alert: 'ticket',
+  create: (parts) => failureLogOf(parts).store,
+});
+
+export const repairs = defineTask({
+  process: 'order-worker',
+  pool: 'repairs',
+  work: 'repair stopped workflows',
+  pauseMs: 1_000,
+  maxPauseMs: 2_000,
+  isShared: true,
+  alert: 'page',
+  create: (parts) => () => repairStoppedRuns(repairsOf(parts)),
+});
+
+export const longStops = defineTask({
+  process: 'order-worker',
+  pool: 'repairs',
+  work: 'examine workflows that keep failing',
+  pauseMs: 5_000,
+  maxPauseMs: 30_000,
+  alert: 'ticket',
+  create: (parts) => {
+    const { config, temporal } = parts;
+    const code = {
+      workflowBundle: { codePath: config.WORKFLOW_BUNDLE_PATH ?? workflowBundlePath() },
+      dataConverter: temporal.dataConverter,
+    };
+    const own = repairsOf(parts);
+    return watchLongStops(own, (runs) => replayRuns(code, runs, config.WORKFLOW_SANDBOX), own.isBehind);
+  },
+});
+
+export const overdueOrders = defineTask({
+  process: 'order-worker',
+  pool: 'repairs',
+  work: 'look after overdue orders',
+  pauseMs: 2_500,
+  maxPauseMs: 10_000,
+  isShared: true,
+  alert: 'page',
+  create: (parts) => () => lookAfterOverdueOrders(repairsOf(parts)),
+});

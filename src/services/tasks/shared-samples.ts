@@ -11,10 +11,12 @@ import type { Queryable } from '../../db/pool';
 import type { Logger } from '../../platform/logger';
 import type { Sample, SamplerRound } from '../../platform/sampler';
 
-/** A sample whose values depend only on PostgreSQL, so they are the same in every process. */
-export interface SharedSample extends Pick<Sample, 'name' | 'take'> {
-  readonly gauges: readonly Gauge[];
-}
+/** A sample whose values depend only on PostgreSQL, so they are the same in every process. `take` returns those of each gauge. */
+export type SharedSample = readonly [
+  name: string,
+  gauges: readonly Gauge[],
+  take: () => Promise<(number | GaugeValues)[]>,
+];
 
 /** The share of an interval that another process gets to store its next result. */
 const GRACE_SHARE = 0.1;
@@ -36,19 +38,19 @@ export function shareSamples(
   const warn = (error: unknown): undefined => {
     logger.warn({ err: error }, 'could not share measurements with the other processes');
   };
-  const takeOrCopy = async ({ name, gauges, take }: SharedSample): Promise<void> => {
+  const takeOrCopy = async ([name, gauges, take]: SharedSample): Promise<void> => {
     const stored = found?.samples[name];
-    if (stored === undefined) {
-      await take();
-      taken[name] = await Promise.all(gauges.map(valuesOf));
-    } else show(gauges, stored);
+    const values =
+      stored ?? (await take()).map((each): GaugeValues => (typeof each === 'number' ? [[{}, each]] : each));
+    if (stored === undefined) taken[name] = values;
+    show(gauges, values);
   };
   return {
     samples: samples.map((sample) => ({
-      name: sample.name,
+      name: sample[0],
       take: () => takeOrCopy(sample),
       forget: () => {
-        show(sample.gauges, []);
+        show(sample[1], []);
       },
     })),
     round: async (takeAll) => {
@@ -61,10 +63,6 @@ export function shareSamples(
       return intervalMs;
     },
   };
-}
-
-async function valuesOf(gauge: Gauge): Promise<GaugeValues> {
-  return (await gauge.get()).values.map(({ labels, value }) => [labels, value]);
 }
 
 function show(gauges: readonly Gauge[], values: readonly GaugeValues[]): void {

@@ -1,7 +1,6 @@
 import type { Turn } from '../../db/turns';
 import { settleWithin } from '../../platform/deadline';
 import type { Logger } from '../../platform/logger';
-import type { TaskName } from './task-list';
 
 const CLAIM_TIMEOUT_MS = 250;
 /** A timer may fire a little early. */
@@ -9,7 +8,7 @@ const TIMER_MARGIN_MS = 5;
 /** The share of a task's pause in which the process in charge has to finish. The rest is the interval, so a takeover is still in time. */
 const GRACE_SHARE = 0.1;
 
-export type ClaimTurn = (task: TaskName, intervalMs: number) => Promise<Turn>;
+export type ClaimTurn = (task: string, intervalMs: number) => Promise<Turn>;
 
 /** Makes a claim that fails or is slow count as won: a check may run twice, but must not be left out. */
 export function claimOrAssume(claim: ClaimTurn, logger: Logger): ClaimTurn {

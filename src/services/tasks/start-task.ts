@@ -1,31 +1,43 @@
-import type { Lifecycle } from '../../platform/lifecycle';
-import type { Logger } from '../../platform/logger';
-import type { Metrics } from '../../platform/metrics';
+import { perLifecycle, type Lifecycle } from '../../platform/lifecycle';
 import { repeat, type HurriedRepetition } from '../../platform/repeat';
-import { shareTurns, type ClaimTurn } from './shared-turns';
-import { TASKS, type TaskDeclaration, type TaskName } from './task-list';
-import type { WorkWatch } from './work-watch';
+import { poolOf } from '../shared/process-resources';
+import { shareTurns } from './shared-turns';
+import type { PartsOf, Task, TaskPace, TaskParts, TaskTurn } from './task';
+import { TASKS, type TaskName } from './task-list';
 
-export interface TaskParts {
-  readonly metrics: Metrics;
-  readonly logger: Logger;
-  /** Without it, no task rests. */
-  readonly watch?: WorkWatch;
-  /** Without it, the process takes every turn of a shared task. */
-  readonly claimTurn?: ClaimTurn;
+const runningTasks = perLifecycle(() => new Map<string, Pick<HurriedRepetition, 'hurry'>>());
+
+/** Starts the tasks that are declared for a process. */
+export function startTasks<Process extends keyof PartsOf>(process: Process, parts: PartsOf[Process]): void {
+  const { lifecycle, config, mainPool } = parts;
+  const hurry = (name: string): void => runningTasks(parts).get(name)?.hurry();
+  for (const name of Object.keys(TASKS) as TaskName[]) {
+    const task = TASKS[name] as unknown as Task<Process>;
+    if (task.process !== process || task.isOff?.(config) === true) continue;
+    for (const venue of new Set(task.venues?.(config) ?? [''])) {
+      const pool = task.pool === undefined ? mainPool : poolOf(parts, task.pool);
+      const logger = venue === '' ? parts.logger : parts.logger.child({ venue });
+      const own = { ...parts, logger, pool, venue, hurry };
+      runningTasks(parts).set(name, startTask(lifecycle, own, name, task.create(own)));
+    }
+  }
 }
 
-/**
- * Repeats a task until the process stops. Each task has its own loop, so one that hangs holds up no other.
- * @param run one turn. It limits its own time and work, and rejects if some of the work had to be left. That of a shared task
- * resolves with true if it has found work with which the other processes should help.
- */
+/** The conditions that the tasks of a program await. */
+export function awaitedWork(program: 'order-api' | 'order-worker'): string[] {
+  const isOwn = (process: string): boolean => process.startsWith('worker') || process.startsWith(program);
+  return [
+    ...new Set(Object.values(TASKS).flatMap(({ process, awaits = [] }) => (isOwn(process) ? awaits : []))),
+  ];
+}
+
+/** Repeats a task until the process stops. Each task has its own loop, so one that hangs holds up no other. */
 export function startTask(
   lifecycle: Lifecycle,
   { metrics, logger, watch, claimTurn }: TaskParts,
   name: TaskName,
-  run: (stopping: AbortSignal) => Promise<unknown>,
-  { work, awaits, isShared, alert, pauseMs, maxPauseMs = pauseMs }: TaskDeclaration = TASKS[name],
+  run: TaskTurn,
+  { work, awaits, isShared, alert, pauseMs, maxPauseMs = pauseMs }: TaskPace = TASKS[name],
 ): Pick<HurriedRepetition, 'hurry'> {
   const markAlive = (): void => {
     if (alert !== 'none') metrics.sampleTimestampSeconds.setToCurrentTime({ sample: name });

@@ -1,45 +1,41 @@
-import type { Config } from '../../config/config';
 import { recordVenueHealth } from '../../db/venues/venues';
 import { UNCHECKED, withHealthCheck } from '../../domain/venue';
 import { TRADING_CHECK_HEADER } from '../../platform/admin-server';
-import type { Lifecycle } from '../../platform/lifecycle';
-import type { Logger } from '../../platform/logger';
-import type { Metrics } from '../../platform/metrics';
-import { openPool } from '../shared/process-resources';
-import { startTask } from './start-task';
-import { TASKS } from './task-list';
+import { defineTask, type OwnParts, type ProcessParts, type TaskTurn } from './task';
 
 const CHECK_TIMEOUT_MS = 2_000;
 
-/** Checks the readiness addresses of the venues, and stores the results for the statement that accepts orders. */
-export function startVenueHealth(
-  lifecycle: Lifecycle,
-  config: Config,
-  metrics: Metrics,
-  logger: Logger,
-  pauseMs: number = TASKS.venue_health.pauseMs,
-): void {
-  const addresses = config.VENUE_HEALTH_URLS;
-  if (addresses === undefined) return;
-  const pool = openPool(lifecycle, config, logger, 'tekil venue health', { size: 1 });
-  for (const venue of new Set(addresses.map((each) => each.venue))) {
-    const urls = addresses.filter((each) => each.venue === venue).map(({ url }) => url);
-    let health = UNCHECKED;
-    const check = async (): Promise<void> => {
-      const wasUp = health.isUp;
-      const faults = await Promise.all(urls.map(findFault));
-      health = withHealthCheck(health, faults.includes(undefined));
-      const { isUp } = health;
-      if (isUp === undefined) return;
-      metrics.venueUp.set({ venue }, Number(isUp));
-      if (isUp && wasUp !== true) logger.info({ venue }, 'the venue is up');
-      if (!isUp && wasUp !== false)
-        logger.warn({ venue, faults }, 'the venue is down and gets no new orders');
-      await recordVenueHealth(pool, venue, isUp);
-    };
-    const parts = { metrics, logger: logger.child({ venue }) };
-    startTask(lifecycle, parts, 'venue_health', check, { ...TASKS.venue_health, pauseMs });
-  }
+export const venueHealth = defineTask({
+  process: 'order-worker',
+  pool: 'venue health',
+  work: 'store the health of a venue',
+  pauseMs: 1_000,
+  alert: 'ticket',
+  venues: ({ VENUE_HEALTH_URLS: addresses = [] }) => addresses.map(({ venue }) => venue),
+  create: checkHealth,
+});
+
+/** Checks the readiness addresses of a venue, and stores the result for the statement that accepts orders. */
+export function checkHealth({
+  config,
+  metrics,
+  logger,
+  pool,
+  venue,
+}: Omit<ProcessParts & OwnParts, 'lifecycle' | 'mainPool' | 'hurry'>): TaskTurn {
+  const urls = (config.VENUE_HEALTH_URLS ?? []).flatMap((each) => (each.venue === venue ? each.url : []));
+  let health = UNCHECKED;
+  return async () => {
+    const wasUp = health.isUp;
+    const faults = await Promise.all(urls.map(findFault));
+    health = withHealthCheck(health, faults.includes(undefined));
+    const { isUp } = health;
+    if (isUp === undefined) return;
+    metrics.venueUp.set({ venue }, Number(isUp));
+    if (isUp && wasUp !== true) logger.info('the venue is up');
+    if (!isUp && wasUp !== false) logger.warn({ faults }, 'the venue is down and gets no new orders');
+    await recordVenueHealth(pool, venue, isUp);
+  };
 }
 
 /** Returns undefined if the adapter is ready. */

@@ -3,12 +3,12 @@ import {
   recordWaitingExecutions,
   WAITING_PER_BATCH,
 } from '../../db/executions/waiting-executions';
-import type { Pool } from '../../db/pool';
+import { NOTICED_AFTER_MS } from '../../domain/backpressure';
 import type { Execution } from '../../domain/execution';
 import { orderWorkflowId, type OrderKey } from '../../domain/order';
-import type { Lifecycle } from '../../platform/lifecycle';
+import { perLifecycle } from '../../platform/lifecycle';
 import type { ExecutionDelivery } from '../../temporal/interfaces';
-import { startTask, type TaskParts } from './start-task';
+import { defineTask, type ProcessParts } from './task';
 
 /** While PostgreSQL is away, fill-bridge delivers nothing, so this is only reached if the task itself keeps failing. */
 const MAX_REMEMBERED = 100_000;
@@ -18,16 +18,14 @@ export interface WatchedDelivery extends ExecutionDelivery {
   readonly withoutRecent: <T extends { readonly execution: OrderKey }>(reports: readonly T[]) => T[];
 }
 
+type DeliveryParts = Pick<ProcessParts, 'lifecycle' | 'mainPool'>;
+
 /**
- * Returns a delivery that remembers its executions. One turn later, a single statement finds those that their workflows haven't
+ * Remembers the executions that fill-bridge delivers. One turn later, a single statement finds those that their workflows haven't
  * booked, and only they are recorded. So a fill that is booked in time costs no write.
  * If fill-bridge is killed before that, within 2 s, the execution does not make its order overdue.
  */
-export function watchDeliveries(
-  lifecycle: Lifecycle,
-  parts: TaskParts & { readonly pool: Pool },
-  delivery: ExecutionDelivery,
-): WatchedDelivery {
+const deliveriesOf = perLifecycle(({ lifecycle, mainPool: pool }: DeliveryParts) => {
   const remembered: Execution[] = [];
   /** The number of executions that were delivered before the previous turn. */
   let due = 0;
@@ -35,7 +33,7 @@ export function watchDeliveries(
   const record = async (): Promise<void> => {
     while (due > 0) {
       const count = Math.min(due, WAITING_PER_BATCH);
-      const recorded = await recordWaitingExecutions(parts.pool, remembered.slice(0, count));
+      const recorded = await recordWaitingExecutions(pool, remembered.slice(0, count));
       areWaiting ||= recorded.length > 0;
       remembered.splice(0, count);
       due -= count;
@@ -46,11 +44,26 @@ export function watchDeliveries(
     due = remembered.length;
     return record();
   });
-  startTask(lifecycle, parts, 'waiting_executions', async () => {
+  const turn = async (): Promise<void> => {
     // The rows give the delay of booking, so they must not wait for order-worker to delete them.
-    if (areWaiting) areWaiting = await forgetRecentlyHandled(parts.pool);
+    if (areWaiting) areWaiting = await forgetRecentlyHandled(pool);
     await record();
-  });
+  };
+  return { remembered, turn };
+});
+
+export const waitingExecutions = defineTask({
+  process: 'fill-bridge at once',
+  work: 'record the executions that wait in workflows',
+  pauseMs: NOTICED_AFTER_MS,
+  maxPauseMs: 8_000,
+  alert: 'ticket',
+  create: (parts) => deliveriesOf(parts).turn,
+});
+
+/** Returns a delivery that remembers its executions. */
+export function watchDeliveries(parts: DeliveryParts, delivery: ExecutionDelivery): WatchedDelivery {
+  const { remembered } = deliveriesOf(parts);
   return {
     withoutRecent: (reports) => {
       const recent = new Set(remembered.map((execution) => orderWorkflowId(execution)));

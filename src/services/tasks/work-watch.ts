@@ -1,4 +1,3 @@
-import type { Work } from '../../db/due-work';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import { repeat } from '../../platform/repeat';
@@ -13,7 +12,7 @@ const AWAKE_MS = 1_000;
 const MAX_REST_MS = 10_000;
 
 interface RestingTask {
-  readonly awaits: readonly Work[];
+  readonly awaits: readonly string[];
   readonly pauseMs: number;
 }
 
@@ -26,9 +25,9 @@ export interface WorkWatch {
 export function startWorkWatch(
   lifecycle: Lifecycle,
   logger: Logger,
-  findDue: () => Promise<readonly Work[]>,
+  findDue: () => Promise<readonly string[]>,
 ): WorkWatch {
-  const awakeUntilMs = new Map<Work, number>();
+  const awakeUntilMs = new Map<string, number>();
   const resting = new Map<() => void, RestingTask & { readonly untilMs: number }>();
   let answerAgeMs = Infinity;
   const mayRest = ({ awaits, pauseMs }: RestingTask): boolean =>

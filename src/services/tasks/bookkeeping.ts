@@ -1,0 +1,62 @@
+import { WORK } from '../../db/due-work';
+import { discardNoticesOfLateFills } from '../../db/executions/late-fills';
+import { numberMoneyEntries } from '../../db/money/money-events';
+import { copyNextBatch, retryFailedMembers } from '../../db/plans/members';
+import { storeDayEnd } from '../../db/trading-days';
+import { storeGuardSetting } from '../../db/valuation/guard';
+import { defineTask } from './task';
+
+/** The tasks that only run a statement or two. */
+
+export const planChanges = defineTask({
+  process: 'order-worker',
+  work: 'copy a changed plan into its accounts',
+  pauseMs: 200,
+  maxPauseMs: 8_000,
+  alert: 'ticket',
+  awaits: [WORK.planChanges],
+  create:
+    ({ pool }) =>
+    async () => {
+      if (!(await copyNextBatch(pool))) await retryFailedMembers(pool);
+    },
+});
+
+export const moneyEvents = defineTask({
+  process: 'order-worker',
+  work: 'number the entries of balances',
+  pauseMs: 250,
+  maxPauseMs: 2_000,
+  alert: 'ticket',
+  awaits: [WORK.moneyEvents],
+  create:
+    ({ pool }) =>
+    () =>
+      numberMoneyEntries(pool),
+});
+
+export const lateFills = defineTask({
+  process: 'order-worker',
+  work: 'discard the notices of missing fills that have arrived',
+  pauseMs: 5_000,
+  maxPauseMs: 30_000,
+  isShared: true,
+  alert: 'ticket',
+  create:
+    ({ pool }) =>
+    () =>
+      discardNoticesOfLateFills(pool),
+});
+
+export const settings = defineTask({
+  process: 'order-worker at once',
+  work: 'store the settings that commands and the API follow',
+  pauseMs: 10_000,
+  alert: 'ticket',
+  create:
+    ({ pool, config }) =>
+    async () => {
+      await storeDayEnd(pool, config.TRADING_DAY_END);
+      await storeGuardSetting(pool, config.STRICT_CLOSE_OUT_GUARD);
+    },
+});
