@@ -17,6 +17,7 @@ export interface Break extends Edit {
 
 const CLOSE_OUT = 'src/db/margin/close-out.ts';
 const CLOSE = 'src/db/closes/advance-close.ts';
+const CLOSING_ORDER = 'src/db/closes/closing-order.ts';
 /** It lasts until the margin accounts have met each wrong price, and no outage hides one. */
 const QUIET_RUN = ['--rate', '1', '--faults', 'repeat signals'];
 
@@ -194,7 +195,7 @@ export const BREAKS: readonly Break[] = [
     to: `tryHoldings(planning, accountId, { ...situation, orders: situation.orders.filter(({ kind }) => kind !== 'closing') })`,
     also: [
       {
-        file: CLOSE_OUT,
+        file: CLOSING_ORDER,
         from: 'checkedDecision(verdict, verdictOf)',
         to: '{ evidence: verdict, forgotten: { decidedAt: undefined } }',
       },
@@ -229,9 +230,9 @@ export const BREAKS: readonly Break[] = [
   {
     name: 'a close is doubled',
     file: CLOSE,
-    from: 'const sale of sales',
-    to: 'const sale of [...sales, ...sales]',
-    also: [{ file: CLOSE, from: ', reduceOnly: true', to: '' }],
+    from: 'of plan.sales)',
+    to: 'of [...plan.sales, ...plan.sales])',
+    also: [{ file: CLOSING_ORDER, from: ', reduceOnly: true', to: '' }],
     rule: 'no close sells twice',
     options: QUIET_RUN,
   },

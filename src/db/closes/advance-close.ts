@@ -1,30 +1,18 @@
-import { assert } from '../../domain/assert';
 import { CLOSE_OUT_REASONS, withoutReason, withReasons } from '../../domain/attention';
 import { saleIdPrefix, type CloseKey } from '../../domain/closes/close';
-import {
-  planClose,
-  planSettling,
-  type ClosePlan,
-  type Sale,
-  type SeenOrder,
-} from '../../domain/closes/round';
+import { planClose, planSettling, type ClosePlan, type SeenOrder } from '../../domain/closes/round';
 import type { GroupParts, Planning } from '../order-groups/advance-group';
-import { checkedDecision, childCommand, findFreeId } from '../order-groups/place-child';
 import { withQuotes } from '../order-groups/with-quotes';
-import { gateRefusal, storeOrder } from '../orders/accept-order';
+import { gateRefusal } from '../orders/accept-order';
 import { storeAttention } from '../orders/attention';
 import { recordCancels } from '../orders/cancels';
 import { lockAcceptedOrder } from '../orders/order-updates';
-import { findOrder } from '../orders/orders';
 import { statusRequestOf, storeCommands } from '../orders/planned-commands';
 import type { PoolClient } from '../pool';
-import { setSavepoint } from '../transaction';
 import { addSale, lockUnsettledClose, storeRound, type CloseRow } from './closes';
+import { storeClosingOrder } from './closing-order';
 import { cancelSells, listStopsInTheWay, outdateBrackets, wakeBrackets } from './other-orders';
 import { readCloseSituation, type StoredSituation } from './situation';
-
-/** Clients may use the ids of sales themselves. */
-const MAX_SKIPPED_IDS = 100;
 
 /**
  * Runs one round of a close in one transaction, so any number of processes may run rounds at once. Only storing a sale takes the
@@ -94,15 +82,29 @@ async function askVenue(
   return requests.length > 0;
 }
 
-/** Returns why one of them is refused, if it is. */
+/**
+ * Stores the planned orders. The next round tries again if the gate is silent, or another order has just taken an id or the room.
+ * @returns why one of them is refused, if it is
+ */
 async function storeSales(
   planning: Planning,
   close: CloseRow,
-  situation: StoredSituation,
-  { sales }: ClosePlan,
+  { venues, sales, nowMs }: StoredSituation,
+  plan: ClosePlan,
 ): Promise<string | undefined> {
+  const { request, side, sentBy } = close;
+  const { accountId, closeId, symbol } = request;
+  const origin = { prefix: saleIdPrefix(closeId), last: sales.length, nowMs, sentBy };
   let refusal: string | undefined;
-  for (const sale of sales) refusal = (await storeSale(planning, close, sale, situation)) ?? refusal;
+  for (const { venue, quantity } of plan.sales) {
+    if (planning.verdictOf(symbol) === undefined) break;
+    const order = { accountId, symbol, side, quantity, ...(venues.length > 1 && { venue }), close };
+    const { clientOrderId, stored, result } = await storeClosingOrder(planning, order, origin);
+    if (!stored) continue;
+    if (result.outcome === 'accepted') await addSale(planning.connection, close, clientOrderId);
+    else if (result.code !== 'REDUCE_ONLY')
+      refusal = `its order was refused with ${result.code}: ${result.reason}`;
+  }
   return refusal;
 }
 
@@ -165,42 +167,4 @@ async function watchSales(
   );
   await mark(overdue, withReasons);
   return true;
-}
-
-/**
- * Stores a sale with its command. It is checked like any other order. The next round tries again if the gate is silent, or another order
- * has just taken its id or its room.
- * @returns why it is refused, if it is
- */
-async function storeSale(
-  { connection, rules, verdictOf }: Planning,
-  close: CloseRow,
-  { venue, quantity }: Sale,
-  { venues, sales, nowMs }: StoredSituation,
-): Promise<string | undefined> {
-  const { request, side, sentBy } = close;
-  const { accountId, closeId, symbol } = request;
-  const verdict = verdictOf(symbol);
-  if (verdict === undefined) return undefined;
-  const prefix = saleIdPrefix(closeId);
-  const clientOrderId = await findFreeId(connection, accountId, prefix, sales.length, MAX_SKIPPED_IDS);
-  const terms = { symbol, side, quantity, type: 'market', timeInForce: 'ioc', reduceOnly: true } as const;
-  const order = { accountId, clientOrderId, ...terms, ...(venues.length > 1 && { venue }), close };
-  const command = { ...childCommand(order, nowMs, rules), ...(sentBy !== null && { sentBy }) };
-  const undo = await setSavepoint(connection, 'sale');
-  const { stored, result } = await storeOrder(connection, command, checkedDecision(verdict, verdictOf));
-  if (!stored) return undefined;
-  if (result.outcome !== 'accepted') {
-    await undo();
-    return result.code === 'REDUCE_ONLY'
-      ? undefined
-      : `its order was refused with ${result.code}: ${result.reason}`;
-  }
-  const row = await findOrder(connection, order);
-  assert(row !== undefined, 'this transaction has stored it');
-  await addSale(connection, close, clientOrderId);
-  await storeCommands(connection, [
-    { orderId: row.id, command: 'NEW_ORDER', attempt: 1, sendBy: command.sendBy },
-  ]);
-  return undefined;
 }

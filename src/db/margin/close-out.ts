@@ -22,16 +22,15 @@ import { childNumber } from '../../domain/order-groups/group';
 import type { Quote } from '../../domain/price';
 import { quoteOf } from '../../domain/quote-gate';
 import { recordAction, subjectOfOrder } from '../audit-log';
+import { storeClosingOrder } from '../closes/closing-order';
 import { checkLocks } from '../locks';
 import type { GroupParts, Planning } from '../order-groups/advance-group';
 import { cancelGroup } from '../order-groups/cancel-group';
 import { statusRequestOf, storeCommands } from '../orders/planned-commands';
-import { checkedDecision, childCommand, findFreeId } from '../order-groups/place-child';
 import { withQuotes } from '../order-groups/with-quotes';
-import { storeOrder } from '../orders/accept-order';
 import { CANCELS_PER_BATCH, recordCancels } from '../orders/cancels';
-import { firstRow, type Pool } from '../pool';
-import { setSavepoint, together } from '../transaction';
+import type { Pool } from '../pool';
+import { together } from '../transaction';
 import { storeClaims } from '../order-groups/claims';
 import { listEarlierCancels, SENDER } from './earlier-cancels';
 import { endRound } from './rounds';
@@ -108,7 +107,7 @@ async function tryHoldings(planning: Planning, accountId: string, given: StoredC
   const { venue, ...unrouted } = plan.place;
   const [earlierCancels, stored] = await together([
     listEarlierCancels(connection, accountId, symbol),
-    storeClosingOrder(planning, accountId, given.hasSeveralVenues ? plan.place : unrouted, given),
+    storeAllowedPart(planning, accountId, given.hasSeveralVenues ? plan.place : unrouted, given),
   ]);
   if (typeof stored === 'string') return passOver(stored);
   const evidence = evidenceOf(situation, valuation, plan, earlierCancels);
@@ -208,62 +207,34 @@ function rounded(amount: string): string {
 
 /** How often a closing order is cut, because one refusal names only one rule. */
 const MAX_CUTS = 2;
-/** Clients may use the ids of closing orders themselves. */
-const MAX_SKIPPED_IDS = 100;
 
 /** It names its venue only if there are several. */
 type ClosingTerms = Omit<ClosingOrder, 'venue'> & { readonly venue?: string };
 
-/**
- * Stores a closing order with its command. It is checked like any other order, and cut to what a rule allows. A refusal isn't stored,
- * because each round would add one.
- * @returns the order, or why there is none
- */
-async function storeClosingOrder(
+/** Stores a closing order, cut to what a rule allows. Returns the order, or why there is none. */
+async function storeAllowedPart(
   planning: Planning,
   accountId: string,
   order: ClosingTerms,
   situation: StoredCloseOut,
   cuts = 0,
 ): Promise<(ClosingTerms & { readonly clientOrderId: string }) | string> {
-  const { connection, rules, verdictOf } = planning;
-  const verdict = verdictOf(order.symbol);
-  assert(verdict !== undefined, 'the plan rests on this verdict');
   const prefix = `close-out:${order.symbol}:`;
-  const last = situation.orders.findLast(
+  const latest = situation.orders.findLast(
     (each) => each.kind === 'closing' && each.clientOrderId.startsWith(prefix),
   );
-  const lastNumber = last === undefined ? 0 : childNumber(last.clientOrderId);
-  const [clientOrderId, undo] = await together([
-    findFreeId(connection, accountId, prefix, lastNumber, MAX_SKIPPED_IDS),
-    setSavepoint(connection, 'closing'),
-  ]);
-  const terms = { type: 'market', timeInForce: 'ioc', reduceOnly: true, closeOut: true } as const;
-  const command = childCommand({ accountId, clientOrderId, ...order, ...terms }, situation.nowMs, rules);
-  const sentBy = { keyId: SENDER, requestId: command.requestId };
-  const { stored, result } = await storeOrder(
-    connection,
-    { ...command, sentBy },
-    checkedDecision(verdict, verdictOf),
+  const last = latest === undefined ? 0 : childNumber(latest.clientOrderId);
+  const { clientOrderId, stored, result } = await storeClosingOrder(
+    planning,
+    { accountId, ...order, closeOut: true },
+    { prefix, last, nowMs: situation.nowMs, sentBy: { keyId: SENDER } },
   );
   if (!stored) return `a client has just taken the id ${clientOrderId}`;
-  if (result.outcome !== 'accepted') {
-    await undo();
-    const quantity = allowedPart(result.refusal, order.quantity);
-    return quantity === undefined || cuts === MAX_CUTS
-      ? refusalIn(order.symbol, result.reason)
-      : storeClosingOrder(planning, accountId, { ...order, quantity }, situation, cuts + 1);
-  }
-  const row = await firstRow<{ id: string }>(connection, {
-    name: 'find-closing-order',
-    text: 'select id::text as "id" from orders where account_id = $1::text and client_order_id = $2::text',
-    values: [accountId, clientOrderId],
-  });
-  assert(row !== undefined, 'this transaction has stored it');
-  await storeCommands(connection, [
-    { orderId: row.id, command: 'NEW_ORDER', attempt: 1, sendBy: command.sendBy },
-  ]);
-  return { clientOrderId, ...order };
+  if (result.outcome === 'accepted') return { clientOrderId, ...order };
+  const quantity = allowedPart(result.refusal, order.quantity);
+  return quantity === undefined || cuts === MAX_CUTS
+    ? refusalIn(order.symbol, result.reason)
+    : storeAllowedPart(planning, accountId, { ...order, quantity }, situation, cuts + 1);
 }
 
 function allowedPart(refusal: string | undefined, quantity: string): string | undefined {

@@ -58,7 +58,7 @@ export interface CloseSituation extends ClosingPosition {
   readonly isRestarted: boolean;
 }
 
-export type Sale = Readonly<Record<'venue' | 'quantity', string>>;
+type Sale = Readonly<Record<'venue' | 'quantity', string>>;
 
 export interface ClosePlan {
   readonly status: CloseStatus;
