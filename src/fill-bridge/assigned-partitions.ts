@@ -1,6 +1,7 @@
 import type { Batch } from 'kafkajs';
 import type { Bypass } from '../domain/backlog';
 import { parseOrderWorkflowId } from '../domain/order';
+import { doubling } from '../platform/doubling';
 import type { Logger } from '../platform/logger';
 import type { HeldOrder } from './execution-slice';
 
@@ -119,14 +120,6 @@ export class AssignedPartitions {
 }
 
 const MIN_BACKOFF_MS = 200;
-const MAX_DOUBLINGS = 20;
-
-/**
- * The delay before a retry: `MIN_BACKOFF_MS`, doubled with each failed attempt up to a maximum. Attempts count from 0.
- */
-export function backoffMs(attempt: number, maxBackoffMs: number): number {
-  return Math.min(maxBackoffMs, MIN_BACKOFF_MS * 2 ** Math.min(attempt, MAX_DOUBLINGS));
-}
 
 /** The state of one partition from its assignment to its revocation. */
 export class PartitionState {
@@ -197,7 +190,7 @@ export class PartitionState {
       const { firstPending } = this.progress;
       if (firstPending !== undefined) seek(firstPending);
     };
-    this.#timer = setTimeout(retry, backoffMs(this.#failedAttempts, maxBackoffMs));
+    this.#timer = setTimeout(retry, doubling(this.#failedAttempts, MIN_BACKOFF_MS, maxBackoffMs));
     this.#failedAttempts += 1;
     return true;
   }

@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { doubling } from '../platform/doubling';
 import type { Logger } from '../platform/logger';
 import { FixMessage, formatFields, readableText, wireText, type FixFields } from './fix-message';
 
@@ -63,7 +64,7 @@ export class FixEngine {
   readonly #waiting = new Map<string, Waiting>();
   #process: ChildProcess | undefined;
   #references = 0;
-  #restartMs = FIRST_RESTART_MS;
+  #restarts = 0;
   #restart: NodeJS.Timeout | undefined;
   #isStopping = false;
   #isScheduled = true;
@@ -76,7 +77,7 @@ export class FixEngine {
     up: (sessionStartMs) => {
       if (sessionStartMs === '')
         this.#logger.error('FIX_ENGINE_FOLDER has the engine of an earlier release; run `tekil fix install`');
-      this.#restartMs = FIRST_RESTART_MS;
+      this.#restarts = 0;
       this.#events.onUp(Number(sessionStartMs), this.#hasPaused);
       this.#hasPaused = false;
     },
@@ -231,11 +232,12 @@ export class FixEngine {
     for (const { reject } of this.#waiting.values()) reject(error);
     this.#waiting.clear();
     if (this.#isStopping) return;
-    this.#logger.error({ how, restartMs: this.#restartMs }, 'the FIX engine ended and is started again');
+    const restartMs = doubling(this.#restarts, FIRST_RESTART_MS, MAX_RESTART_MS);
+    this.#logger.error({ how, restartMs }, 'the FIX engine ended and is started again');
     this.#restart = setTimeout(() => {
       this.#start();
-    }, this.#restartMs);
-    this.#restartMs = Math.min(this.#restartMs * 2, MAX_RESTART_MS);
+    }, restartMs);
+    this.#restarts += 1;
   }
 
   /** The venue and the engine may quote a logon, with its Password, NewPassword and RawData. */

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client, DatabaseError, type ClientConfig } from 'pg';
 import { buildIndexes, type Indexes } from './concurrent-indexes';
+import { doubling } from './doubling';
 import type { Logger } from './logger';
 import { pollUntil, repeat } from './repeat';
 
@@ -108,7 +109,8 @@ function createClient(plan: MigrationPlan, logger: Logger, options: ClientConfig
 async function keepTrying(sessions: Sessions, plan: MigrationPlan, logger: Logger): Promise<string[]> {
   const { giveUpAfterMs = GIVE_UP_AFTER_MS } = plan;
   const giveUpAt = performance.now() + giveUpAfterMs;
-  for (let pauseMs = PAUSE.firstMs; ; pauseMs = Math.min(2 * pauseMs, PAUSE.longestMs)) {
+  for (let tries = 0; ; tries += 1) {
+    const pauseMs = doubling(tries, PAUSE.firstMs, PAUSE.longestMs);
     const watch = watchLockWaits(sessions, logger);
     try {
       return await runPending(sessions.client, plan, logger);

@@ -1,4 +1,4 @@
-import { backoffMs, PartitionProgress } from '../../src/fill-bridge/assigned-partitions';
+import { PartitionProgress } from '../../src/fill-bridge/assigned-partitions';
 
 const messages = (...offsets: string[]) => offsets.map((offset) => ({ offset }));
 
@@ -66,10 +66,4 @@ describe('the progress of a partition', () => {
     progress.record(messages('0', '701'), new Set(['0']));
     expect(progress.firstPending).toBe('701');
   });
-});
-
-test('the backoff doubles up to its maximum', () => {
-  expect([0, 1, 2, 3, 100].map((attempt) => backoffMs(attempt, 1_000))).toEqual([
-    200, 400, 800, 1_000, 1_000,
-  ]);
 });

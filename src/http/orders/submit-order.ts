@@ -15,6 +15,7 @@ import { deadlinesOf, type DeadlineRules } from '../../domain/deadlines';
 import type { OrderKey, OrderRequest } from '../../domain/order';
 import { differingFields, type RequestField } from '../../domain/request-fields';
 import { settleWithin } from '../../platform/deadline';
+import { doubling } from '../../platform/doubling';
 import type { ClosedRun, OrderWorkflows } from '../../temporal/interfaces';
 import { invalidRequest } from '../parse-request';
 import { takeTurn, type AdmissionDeps, type Overload } from './admission';
@@ -233,8 +234,8 @@ async function awaitOutcome(
   command: AcceptOrderCommand,
   { news, deadlineMs, firstPollMs }: Wait,
 ): Promise<SubmitOutcome> {
-  let pollMs = firstPollMs;
-  for (;;) {
+  for (let polls = 0; ; polls += 1) {
+    const pollMs = doubling(polls, firstPollMs, Math.max(firstPollMs, MAX_POLL_MS));
     const leftMs = deadlineMs - performance.now();
     if (leftMs <= 0) return { kind: 'pending' };
     const received = await settleWithin(news, Math.min(pollMs, leftMs), () => undefined);
@@ -244,6 +245,5 @@ async function awaitOutcome(
     if (stored !== undefined) return stored;
     // The loss was noticed after the order's workflow had been asked.
     if (deps.books.state === 'incomplete') return { kind: 'missing' };
-    pollMs = Math.max(Math.min(pollMs * 2, MAX_POLL_MS), firstPollMs);
   }
 }

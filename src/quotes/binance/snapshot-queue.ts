@@ -1,3 +1,4 @@
+import { doubling } from '../../platform/doubling';
 import type { Logger } from '../../platform/logger';
 import type { DepthSnapshot } from './depth-book';
 import { parseSnapshot } from './messages';
@@ -131,8 +132,7 @@ export class SnapshotQueue {
       return;
     }
     this.#consecutiveFailures += 1;
-    const backoffMs = this.#options.minIntervalMs * 2 ** Math.min(this.#consecutiveFailures, 16);
-    const waitMs = Math.min(MAX_BACKOFF_MS, backoffMs);
+    const waitMs = doubling(this.#consecutiveFailures, this.#options.minIntervalMs, MAX_BACKOFF_MS);
     this.#notBeforeMs = Math.max(this.#notBeforeMs, performance.now() + waitMs);
     this.#logger.warn(
       { symbol, outcome, waitMs },

@@ -1,4 +1,5 @@
 import { WebSocket, type RawData } from 'ws';
+import { doubling } from '../../platform/doubling';
 import type { Logger } from '../../platform/logger';
 
 export interface StreamSocketOptions {
@@ -72,7 +73,7 @@ export class StreamSocket {
   /** Half of the delay is random, so that clients that were disconnected together don't reconnect together. */
   #reconnectDelayMs(): number {
     const { minReconnectMs, maxReconnectMs } = this.#options;
-    const backoffMs = Math.min(maxReconnectMs, minReconnectMs * 2 ** Math.max(0, this.#failures - 1));
+    const backoffMs = doubling(Math.max(0, this.#failures - 1), minReconnectMs, maxReconnectMs);
     return Math.round(backoffMs * (0.5 + Math.random() / 2));
   }
 }

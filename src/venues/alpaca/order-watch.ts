@@ -1,3 +1,4 @@
+import { doubling } from '../../platform/doubling';
 import { finishAll } from '../../platform/limiter';
 import type { AdapterKit } from '../kit';
 import type { Comparison } from './comparison';
@@ -21,7 +22,7 @@ export class OrderWatch {
   readonly #kit: Journal;
   readonly #comparison: Comparison;
   /** An order that needs requests of its own and stays unfinished waits twice as long each time. */
-  readonly #pauses = new Map<string, { readonly untilMs: number; readonly nextMs: number }>();
+  readonly #pauses = new Map<string, { readonly untilMs: number; readonly tries: number }>();
   #sweptAtMs = -Infinity;
   #idleAtMs = -Infinity;
 
@@ -34,7 +35,7 @@ export class OrderWatch {
   /** The kit also lists an order while it is being sent. A lookup would be wasted on one that still waits for the budget. */
   sending(orderId: string): void {
     const pauseMs = POLL_INTERVAL_MS / 2;
-    this.#pauses.set(orderId, { untilMs: performance.now() + pauseMs, nextMs: POLL_INTERVAL_MS });
+    this.#pauses.set(orderId, { untilMs: performance.now() + pauseMs, tries: 0 });
   }
 
   /** One round. An order that fails doesn't hold up the others. */
@@ -57,8 +58,9 @@ export class OrderWatch {
   }
 
   async #follow(id: string, listed: AlpacaOrder | undefined, nowMs: number): Promise<void> {
-    const pauseMs = this.#pauses.get(id)?.nextMs ?? POLL_INTERVAL_MS;
-    this.#pauses.set(id, { untilMs: nowMs + pauseMs, nextMs: Math.min(2 * pauseMs, MAX_PAUSE_MS) });
+    const tries = this.#pauses.get(id)?.tries ?? 0;
+    const pauseMs = doubling(tries, POLL_INTERVAL_MS, MAX_PAUSE_MS);
+    this.#pauses.set(id, { untilMs: nowMs + pauseMs, tries: tries + 1 });
     try {
       const order = listed ?? (await this.#api.find(id));
       if (order === undefined) await this.#reportIfVanished(id);

@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { NOT_SENT_IN_TIME } from '../../domain/execution';
 import { withDeadline } from '../../platform/deadline';
+import { doubling } from '../../platform/doubling';
 import { createLimiter, type Limiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import {
@@ -217,11 +218,12 @@ export class CommandSender {
   ): Promise<string | undefined> {
     const { signal } = this.#stopping;
     let failure: NotSentError | undefined;
-    for (let pauseMs = FIRST_RETRY_MS; !isLate(command); pauseMs = Math.min(pauseMs * 2, MAX_RETRY_MS)) {
+    for (let tries = 0; !isLate(command); tries += 1) {
       const outcome = await attempt();
       if (!(outcome instanceof NotSentError)) return undefined;
       if (outcome.message === LATE) break;
       failure = outcome;
+      const pauseMs = doubling(tries, FIRST_RETRY_MS, MAX_RETRY_MS);
       if (!(await sleep(pauseMs, true, { signal }).catch(() => false))) return undefined;
     }
     if (failure === undefined) return LATE;
