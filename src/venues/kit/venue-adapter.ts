@@ -28,7 +28,7 @@ import { openJournal, refuseCopiedJournal, schemaOf } from './open-journal';
 import { createOrderChecker } from './order-checker';
 import { createOrderReader, type OrderReader } from './order-reader';
 import { Predecessors } from './predecessors';
-import { Publisher } from './publisher';
+import { startPublisher } from './publisher';
 import { ReportWriter } from './report-writer';
 import { refuseRivals } from './rival-adapters';
 import type { VenueMovement } from './venue-report';
@@ -176,12 +176,12 @@ function startPublishers(
   logger: Logger,
 ): { readonly wake: (queue: Queue) => void; readonly stop: Stop } {
   const publishers = {
-    executions: new Publisher(pool, producer, 'executions', executionTopic, logger),
-    movements: new Publisher(pool, movementProducer, 'movements', movementTopicOf(executionTopic), logger),
+    executions: startPublisher(pool, producer, 'executions', executionTopic, logger),
+    movements: startPublisher(pool, movementProducer, 'movements', movementTopicOf(executionTopic), logger),
   };
   return {
     wake: (queue) => {
-      publishers[queue].wake();
+      publishers[queue].hurry();
     },
     stop: async () => {
       await Promise.all([publishers.executions.stop(), publishers.movements.stop()]);
