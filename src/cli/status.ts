@@ -3,8 +3,9 @@ import { z } from 'zod';
 import { loadConfig } from '../config/config';
 import { noteMissingDefault } from '../db/plans/default-plan';
 import { checkAgainIfBusy } from '../platform/busy-process';
+import type { NamedResult } from '../platform/check-result';
 import { noteMissingPin } from '../services/shared/installation-pin';
-import { readStatus, type StatusLine } from '../services/shared/status';
+import { readStatus } from '../services/shared/status';
 import { cellsIn, jsonOption, printRows, tableOption, type OutputOptions } from './output';
 import { parseField, printNotes, withPool } from './shared';
 
@@ -56,11 +57,11 @@ export function registerStatus(program: Command): void {
 }
 
 /** Each client has its own words for that. */
-function hasTimedOut(lines: readonly StatusLine[]): boolean {
+function hasTimedOut(lines: readonly NamedResult[]): boolean {
   return lines.some(({ state, detail }) => state === 'FAILED' && /answer|time(d )?out/i.test(detail));
 }
 
-function exitCodeOf(lines: readonly StatusLine[]): number {
+function exitCodeOf(lines: readonly NamedResult[]): number {
   if (lines.some(({ state }) => state === 'FAILED')) return 1;
   return lines.some(({ state }) => state === 'UNSAFE') ? 2 : 0;
 }

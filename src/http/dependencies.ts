@@ -1,4 +1,4 @@
-import type { CheckBody, RunBody, VenueMessages } from '../contracts/operator-views';
+import type { RunBody, VenueMessages } from '../contracts/operator-views';
 import type { GateBoard } from '../contracts/quote-gate';
 import type { FixSessionBody } from '../contracts/system-state';
 import type { ReadPayload } from '../db/executions/operator-decisions';
@@ -7,6 +7,7 @@ import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import type { OrderKey } from '../domain/order';
 import type { GroupKey, GroupRequest } from '../domain/order-groups/group';
+import type { NamedResult } from '../platform/check-result';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import type { ExecutionDelivery } from '../temporal/interfaces';
@@ -68,7 +69,7 @@ export interface OperatorDeps extends OrderDeps {
   /** Makes the venue report everything about an order again. */
   readonly findRuns: (key: OrderKey) => Promise<RunBody[]>;
   readonly readVenueMessages: (key: OrderKey) => Promise<VenueMessages>;
-  readonly checkSystem: () => Promise<CheckBody[]>;
+  readonly checkSystem: () => Promise<NamedResult[]>;
   readonly readFixSessions: () => Promise<FixSessionBody[]>;
   /** Reads the quotes whose symbol contains the filter. Rejects if the gate doesn't answer. */
   readonly readQuotes: (filter: string) => Promise<GateBoard>;

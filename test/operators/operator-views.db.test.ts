@@ -15,8 +15,7 @@ describe('operators', () => {
   let ops: HttpClient;
   beforeAll(async () => {
     api = await startHttpApi({
-      checkSystem: () =>
-        Promise.resolve([{ name: 'fill-bridge', isGood: true, detail: '0 messages behind' }]),
+      checkSystem: () => Promise.resolve([{ name: 'fill-bridge', state: 'ok', detail: '0 messages behind' }]),
       readQuotes: () => Promise.reject(new Error('refused')),
     });
     ops = await api.client('ops', 'operator');

@@ -8,9 +8,9 @@ test('the check of the system finds a closed symbol on any page of the gate', as
   const server = await startGateServer({ host: '127.0.0.1', port: 0 }, quotes, silentLogger());
   const config = { QUOTE_GATE_URL: `http://127.0.0.1:${server.port}` };
   try {
-    expect(await checkQuotes(config)).toEqual({ isGood: true, detail: 'open for 500 symbols' });
+    expect(await checkQuotes(config)).toEqual({ state: 'ok', detail: 'open for 500 symbols' });
     quotes.quotes.set('S1300', aClosedVerdict('S1300', 'NO_QUOTE', 'no quote'));
-    expect(await checkQuotes(config)).toEqual({ isGood: false, detail: 'closed for S1300 (no quote)' });
+    expect(await checkQuotes(config)).toEqual({ state: 'FAILED', detail: 'closed for S1300 (no quote)' });
   } finally {
     await server.close();
   }

@@ -107,7 +107,7 @@ test.each([
     new RegExp(`^clock: acme_adapter@host is 3[56]\\d\\d s ${direction} PostgreSQL$`),
   );
   await probe.run();
-  await waitFor('the notice to go', async () => (await checkProbe(database.pool)).isGood);
+  await waitFor('the notice to go', async () => (await checkProbe(database.pool)).state === 'ok');
 });
 
 test('others see a full disk that only a statement has met, until a minute later', async () => {

@@ -1,5 +1,6 @@
-import type { CheckBody, MinuteBody, TaskBody } from '../../contracts/operator-views';
+import type { MinuteBody, TaskBody } from '../../contracts/operator-views';
 import { nounFor } from '../../domain/noun-for';
+import { okIf, type CheckResult } from '../../platform/check-result';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { reusedIfLarge } from '../reused';
 import { countUnacknowledged, MAX_COUNTED } from './backlog';
@@ -83,9 +84,9 @@ export const readLastHour = reusedIfLarge(async (pool) => {
 });
 
 /** A venue that doesn't answer leaves orders without an acknowledgement. */
-export async function checkVenues(queryable: Queryable): Promise<CheckBody> {
+export async function checkVenues(queryable: Queryable): Promise<CheckResult> {
   const count = await countUnacknowledged(queryable);
   const detail =
     count === 0 ? 'no order is without an answer' : `${count} ${nounFor(count, 'order')} without an answer`;
-  return { name: 'venues', isGood: count === 0, detail };
+  return okIf(count === 0, detail);
 }

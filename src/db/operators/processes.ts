@@ -1,4 +1,4 @@
-import type { CheckBody } from '../../contracts/operator-views';
+import { okIf, type CheckResult } from '../../platform/check-result';
 import { allRows, type Queryable } from '../pool';
 
 /** Without one of them, orders or fills stop. Each asks the database every few seconds, so a silent one hangs. */
@@ -6,7 +6,7 @@ const PROCESSES = ['order-api', 'order-worker', 'fill-bridge'];
 const MAX_SILENCE_SECONDS = 30;
 
 /** Checks which processes are connected to the database, and when they last asked it something. */
-export async function checkProcesses(queryable: Queryable): Promise<CheckBody> {
+export async function checkProcesses(queryable: Queryable): Promise<CheckResult> {
   const rows = await allRows<{ name: string; connections: number; silence: number | null }>(queryable, {
     text: `
       select p.name as "name", count(a.pid)::integer as "connections",
@@ -20,9 +20,5 @@ export async function checkProcesses(queryable: Queryable): Promise<CheckBody> {
     if (connections === 0) return [`${name} is not connected`];
     return silence !== null && silence > MAX_SILENCE_SECONDS ? [`${name} is silent for ${silence} s`] : [];
   });
-  return {
-    name: 'processes',
-    isGood: faults.length === 0,
-    detail: faults.join(', ') || `${PROCESSES.join(', ')} work`,
-  };
+  return okIf(faults.length === 0, faults.join(', ') || `${PROCESSES.join(', ')} work`);
 }

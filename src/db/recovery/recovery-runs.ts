@@ -1,7 +1,7 @@
-import type { CheckBody } from '../../contracts/operator-views';
 import type { RecoveryBody } from '../../contracts/system-state';
 import { assert } from '../../domain/assert';
 import { nounFor } from '../../domain/noun-for';
+import type { CheckResult } from '../../platform/check-result';
 import { recordAction, type Author } from '../audit-log';
 import { TURNS } from '../locks';
 import { firstRow, rfc3339, type Queryable } from '../pool';
@@ -74,19 +74,13 @@ export async function findRecovery(queryable: Queryable): Promise<RecoveryBody> 
 }
 
 /** The part of the details before the colon also stands in the frame of the console. */
-export async function checkRecovery(queryable: Queryable): Promise<CheckBody> {
+export async function checkRecovery(queryable: Queryable): Promise<CheckResult> {
   const { isNeeded, isRunning, latest } = await findRecovery(queryable);
   const left = latest === null || latest.isSeen ? 0 : latest.left.length;
-  const name = 'recovery';
-  if (isRunning) return { name, isGood: false, detail: 'running: no new order is accepted until it is done' };
-  if (isNeeded) return { name, isGood: false, detail: 'needed: no new order is accepted until it is done' };
-  return left === 0
-    ? { name, isGood: true, detail: 'not needed' }
-    : {
-        name,
-        isGood: false,
-        detail: `unfinished: it has left ${left} ${nounFor(left, 'task')} for a person`,
-      };
+  if (isRunning) return { state: 'FAILED', detail: 'running: no new order is accepted until it is done' };
+  if (isNeeded) return { state: 'FAILED', detail: 'needed: no new order is accepted until it is done' };
+  if (left === 0) return { state: 'ok', detail: 'not needed' };
+  return { state: 'FAILED', detail: `unfinished: it has left ${left} ${nounFor(left, 'task')} for a person` };
 }
 
 /** A recovery stops trading until it ends, so one that can't end must not begin. @throws {Error} */

@@ -31,9 +31,15 @@ export const OPERATOR_VIEW_OPERATIONS = {
         checkSystem(),
         listMarginWarnings(pool),
       ]);
+      const results = [
+        { name: 'recovery', ...recovery },
+        ...checks,
+        { name: 'venues', ...venues },
+        { name: 'processes', ...processes },
+      ];
       return {
         tasks,
-        checks: [recovery, ...checks, venues, processes],
+        checks: results.map(({ name, state, detail }) => ({ name, isGood: state === 'ok', detail })),
         ...lastHour,
         ...(margin === undefined ? {} : { margin }),
       };

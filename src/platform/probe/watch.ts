@@ -1,4 +1,5 @@
 import type { Pool } from 'pg';
+import type { CheckResult } from '../check-result';
 import type { Logger } from '../logger';
 import { repeat, type Repetition } from '../repeat';
 import { findingsOf, type ProbeResult } from './findings';
@@ -63,12 +64,12 @@ function logChanges(before: readonly string[], result: ProbeResult, logger: Logg
 }
 
 /** Describes the latest result for a pool's database. A command has none, so it probes now. */
-export async function checkProbe(pool: Pool): Promise<{ readonly isGood: boolean; readonly detail: string }> {
+export async function checkProbe(pool: Pool): Promise<CheckResult> {
   const options = { connectionString: pool.options.connectionString, timeoutMs: SHORT_TIMEOUT_MS };
   const findings = findingsOf(watches.get(options.connectionString)?.latest() ?? (await probeOnce(options)));
   if (findings.length === 0)
-    return { isGood: true, detail: 'a new connection commits; no blocking session, no wrong clock' };
-  return { isGood: false, detail: findings.map(({ cause, detail }) => `${cause}: ${detail}`).join('; ') };
+    return { state: 'ok', detail: 'a new connection commits; no blocking session, no wrong clock' };
+  return { state: 'FAILED', detail: findings.map(({ cause, detail }) => `${cause}: ${detail}`).join('; ') };
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { Config } from '../../config/config';
-import type { CheckBody } from '../../contracts/operator-views';
 import { gateBoard, type GateBoard } from '../../contracts/quote-gate';
 import { nounFor } from '../../domain/noun-for';
+import { okIf, type CheckResult } from '../../platform/check-result';
 
 const BOARD_SYMBOLS = 100;
 /** The largest page of the gate. It answers orders between two pages. */
@@ -18,7 +18,7 @@ export function readQuotes(config: GateConfig, filter: string): Promise<GateBoar
 }
 
 /** Good if the gate has symbols, and is open for all of them. */
-export async function checkQuotes(config: GateConfig): Promise<Omit<CheckBody, 'name'>> {
+export async function checkQuotes(config: GateConfig): Promise<CheckResult> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   const symbols: GateBoard['symbols'] = [];
   let after: string | null = '';
@@ -30,11 +30,11 @@ export async function checkQuotes(config: GateConfig): Promise<Omit<CheckBody, '
   const closed = symbols.filter(({ verdict }) => verdict === 'closed');
   if (closed.length === 0) {
     const count = `${after === null ? '' : 'the first '}${symbols.length}`;
-    return { isGood: symbols.length > 0, detail: `open for ${count} ${nounFor(symbols.length, 'symbol')}` };
+    return okIf(symbols.length > 0, `open for ${count} ${nounFor(symbols.length, 'symbol')}`);
   }
   const named = closed.slice(0, BOARD_SYMBOLS).map(({ symbol, reason }) => `${symbol} (${reason ?? ''})`);
   const more = closed.length > named.length ? ` and ${closed.length - named.length} more` : '';
-  return { isGood: false, detail: `closed for ${named.join(', ')}${more}` };
+  return { state: 'FAILED', detail: `closed for ${named.join(', ')}${more}` };
 }
 
 async function readBoard(

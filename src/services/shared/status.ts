@@ -1,7 +1,6 @@
 import { Client, Connection } from '@temporalio/client';
 import type { Config } from '../../config/config';
 import { noteOfMassCancel } from '../../contracts/mass-cancels';
-import type { CheckBody } from '../../contracts/operator-views';
 import { findMissingGrants } from '../../db/grants';
 import { checkMigrations, findPendingMigrations } from '../../db/migrations';
 import { checkVenues } from '../../db/operators/overview';
@@ -24,6 +23,7 @@ import {
   type TopicFacts,
 } from '../../kafka/topic-safety';
 import { movementTopics, topicConfigs, topicNames } from '../../kafka/topics';
+import type { CheckResult, NamedResult } from '../../platform/check-result';
 import { failureText } from '../../platform/failure-text';
 import { Lifecycle } from '../../platform/lifecycle';
 import { silentLogger } from '../../platform/logger';
@@ -36,23 +36,8 @@ import { guardCommand } from './installation-pin';
 import { createKafkaClient, topicOptions } from './kafka-settings';
 import { openJournals } from './operator-connections';
 import { openPool } from './process-resources';
-import { answerInTime, checkSystem, NOT_VERIFIED_YET, runChecks } from './system-checks';
+import { answerInTime, checkSystem, runCheck } from './system-checks';
 import { temporalServer } from './temporal-server';
-
-export interface StatusLine {
-  readonly state: 'ok' | 'pending' | 'UNSAFE' | 'FAILED';
-  readonly name: string;
-  readonly detail: string;
-}
-
-/** A server that works. */
-interface Inspection {
-  readonly detail: string;
-  /** Its unsafe settings. */
-  readonly risks: readonly string[];
-  /** Steps that are open, but that trading doesn't need. */
-  readonly pending?: readonly string[];
-}
 
 const CONNECTIONS = 4;
 const CLOSE_TIMEOUT_MS = 200;
@@ -63,24 +48,21 @@ const GRANT_REMEDY = 'run service-role.sql as the owner of the tables';
  * time, each with a time limit.
  * @param backupAgeMs how far back a recovery must be able to read
  */
-export async function readStatus(config: Config, backupAgeMs: number): Promise<StatusLine[]> {
+export async function readStatus(config: Config, backupAgeMs: number): Promise<NamedResult[]> {
   const logger = silentLogger();
   const lifecycle = new Lifecycle(logger, CLOSE_TIMEOUT_MS);
   const pool = openPool(lifecycle, config, logger, 'tekil status', { size: CONNECTIONS });
   const temporal = openTemporal(lifecycle, config);
   const journals = openJournals(lifecycle, config, pool, logger);
+  const venues = requireAllVenues(pool, config.VENUES).then(() => checkVenues(pool));
   const lines = await Promise.all([
     checkPostgres(pool, journals),
-    inspect('Temporal', config.TEMPORAL_ADDRESS, inspectTemporal(temporal, backupAgeMs)),
-    inspect('Kafka', config.KAFKA_BROKERS.join(','), inspectKafka(config, backupAgeMs)),
-    ...[
-      runChecks({ recovery: () => checkRecovery(pool) }),
-      checkSystem(config, { temporal, pool, logger }),
-      runChecks({
-        venues: () => requireAllVenues(pool, config.VENUES).then(() => checkVenues(pool)),
-        processes: () => checkProcesses(pool),
-      }),
-    ].map(async (checks) => (await checks).map(lineOf)),
+    runCheck('Temporal', inspectTemporal(temporal, backupAgeMs), `${config.TEMPORAL_ADDRESS}: `),
+    runCheck('Kafka', inspectKafka(config, backupAgeMs), `${config.KAFKA_BROKERS.join(',')}: `),
+    runCheck('recovery', checkRecovery(pool)),
+    checkSystem(config, { temporal, pool, logger }),
+    runCheck('venues', venues),
+    runCheck('processes', checkProcesses(pool)),
     journals === pool ? [] : probeJournals(journals),
     nameRefusal(config),
     nameMassCancels(pool),
@@ -91,9 +73,9 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<S
 }
 
 /** Checks Tekil's database, and the sequences in it and in the adapters' journals. */
-export async function checkPostgres(pool: Pool, journals: Pool): Promise<StatusLine[]> {
+export async function checkPostgres(pool: Pool, journals: Pool): Promise<NamedResult[]> {
   const [server, ...sequences] = await Promise.all([
-    inspect('PostgreSQL', 'DATABASE_URL', inspectPostgres(pool)),
+    runCheck('PostgreSQL', inspectPostgres(pool), 'DATABASE_URL: '),
     checkSequences(pool, 'DATABASE_URL', ['public']),
     journals === pool ? [] : checkSequences(journals, 'VENUE_DATABASE_URL', []),
   ]);
@@ -103,12 +85,12 @@ export async function checkPostgres(pool: Pool, journals: Pool): Promise<StatusL
 }
 
 /** @param schemas are checked besides all journals */
-function checkSequences(pool: Pool, setting: string, schemas: readonly string[]): Promise<StatusLine[]> {
+function checkSequences(pool: Pool, setting: string, schemas: readonly string[]): Promise<NamedResult[]> {
   const name = 'PostgreSQL';
-  const unchecked = (reason: string): StatusLine[] => [
+  const unchecked = (reason: string): NamedResult[] => [
     { state: 'pending', name, detail: `${setting}: sequences were not checked: ${reason}` },
   ];
-  const check = async (): Promise<StatusLine[]> => {
+  const check = async (): Promise<NamedResult[]> => {
     const journals = (await listJournals(pool)).map(({ schema }) => schema);
     const sequences = await listSequences(pool, [...schemas, ...journals]);
     const faults = await findSequenceFaults(pool, sequences);
@@ -122,19 +104,19 @@ function checkSequences(pool: Pool, setting: string, schemas: readonly string[])
 }
 
 /** Adapters with a database of their own show their findings there. Its address may be closed to this machine, so nothing fails. */
-async function probeJournals(journals: Pool): Promise<StatusLine[]> {
-  const { isGood, detail } = await checkProbe(journals);
-  return isGood ? [] : [{ state: 'pending', name: 'probe', detail: `VENUE_DATABASE_URL: ${detail}` }];
+async function probeJournals(journals: Pool): Promise<NamedResult[]> {
+  const { state, detail } = await checkProbe(journals);
+  return state === 'ok' ? [] : [{ state: 'pending', name: 'probe', detail: `VENUE_DATABASE_URL: ${detail}` }];
 }
 
 /** No process would start with these settings. The other checks only read, so they run all the same. */
-async function nameRefusal(config: Config): Promise<StatusLine[]> {
+async function nameRefusal(config: Config): Promise<NamedResult[]> {
   const failure = await answerInTime(guardCommand(config)).catch((error: unknown) => error);
   return failure instanceof PinError ? [{ state: 'FAILED', name: 'pin', detail: failure.message }] : [];
 }
 
 /** A running cancel-all is no fault: an operator has decided it. If PostgreSQL doesn't answer, its own line says so. */
-async function nameMassCancels(pool: Pool): Promise<StatusLine[]> {
+async function nameMassCancels(pool: Pool): Promise<NamedResult[]> {
   const requests = await answerInTime(listMassCancels(pool)).catch(() => []);
   return requests
     .filter(({ endedAt }) => endedAt === undefined)
@@ -142,7 +124,7 @@ async function nameMassCancels(pool: Pool): Promise<StatusLine[]> {
 }
 
 /** Trading works without checks, so they don't decide the exit code. */
-async function nameUncheckedVenues(pool: Pool): Promise<StatusLine[]> {
+async function nameUncheckedVenues(pool: Pool): Promise<NamedResult[]> {
   const venues = await answerInTime(listVenues(pool)).catch(() => []);
   return venues.flatMap(({ name, checks }) => {
     if (checks?.fromRecords === false) return [];
@@ -162,29 +144,7 @@ function openTemporal(lifecycle: Lifecycle, config: Config): Client {
   return new Client({ connection, namespace: server.namespace, dataConverter: dataConverterOf(server) });
 }
 
-function lineOf({ name, isGood, detail }: CheckBody): StatusLine {
-  if (isGood) return { state: 'ok', name, detail };
-  return { state: detail === NOT_VERIFIED_YET ? 'pending' : 'FAILED', name, detail };
-}
-
-async function inspect(
-  name: string,
-  address: string,
-  inspection: Promise<Inspection>,
-): Promise<StatusLine[]> {
-  try {
-    const { detail, risks, pending = [] } = await answerInTime(inspection);
-    return [
-      { state: 'ok', name, detail },
-      ...pending.map((step) => ({ state: 'pending', name, detail: step }) as const),
-      ...risks.map((risk) => ({ state: 'UNSAFE', name, detail: risk }) as const),
-    ];
-  } catch (error) {
-    return [{ state: 'FAILED', name, detail: `${address}: ${failureText(error)}` }];
-  }
-}
-
-async function inspectPostgres(pool: Pool): Promise<Inspection> {
+async function inspectPostgres(pool: Pool): Promise<CheckResult[]> {
   const missing = await findMissingGrants(pool);
   if (missing.some(({ tables }) => tables.includes('pgmigrations'))) {
     throw new Error(`the user can't read the tables; ${GRANT_REMEDY}, and grant tekil_service to the user`);
@@ -194,24 +154,22 @@ async function inspectPostgres(pool: Pool): Promise<Inspection> {
     throw new Error(`the schema lacks ${pending} ${nounFor(pending, 'migration')}; run "tekil bootstrap"`);
   await checkMigrations(pool);
   await requireWritable(pool);
-  return {
-    detail: 'writable, with all migrations',
-    risks: missing.map(
-      ({ role, privilege, tables }) =>
-        `${role} lacks the grant of ${privilege} on ${tables.join(', ')}; ${GRANT_REMEDY}`,
-    ),
-  };
+  const risks = missing.map(
+    ({ role, privilege, tables }) =>
+      `${role} lacks the grant of ${privilege} on ${tables.join(', ')}; ${GRANT_REMEDY}`,
+  );
+  return working('writable, with all migrations', risks);
 }
 
-async function inspectTemporal(temporal: Client, neededMs: number): Promise<Inspection> {
+async function inspectTemporal(temporal: Client, neededMs: number): Promise<CheckResult[]> {
   const { namespace } = temporal.options;
   const { config } = await temporal.workflowService.describeNamespace({ namespace });
   const keptMs = Number(config?.workflowExecutionRetentionTtl?.seconds ?? 0) * 1_000;
   const risk = `ended workflows are kept for ${durationText(keptMs)}, but a recovery needs ${durationText(neededMs)}; raise the namespace's retention`;
-  return { detail: `has the namespace ${namespace}`, risks: keptMs < neededMs ? [risk] : [] };
+  return working(`has the namespace ${namespace}`, keptMs < neededMs ? [risk] : []);
 }
 
-async function inspectKafka(config: Config, neededMs: number): Promise<Inspection> {
+async function inspectKafka(config: Config, neededMs: number): Promise<CheckResult[]> {
   const options = topicOptions(config);
   const optional = movementTopics(options);
   const names = topicConfigs(options)
@@ -236,15 +194,22 @@ async function inspectKafka(config: Config, neededMs: number): Promise<Inspectio
   const recovered = topics.filter(({ topic }) => topic !== deadLetters);
   const lacking = optional.filter((name) => !topics.some(({ topic }) => topic === name)).join(', ');
   const step = `fees and other movements wait for ${lacking}; run "tekil bootstrap" and "tekil kafka-acls" as an administrator`;
-  return {
-    detail: lacking === '' ? 'has all topics' : 'has all topics for orders',
-    pending: [...(lacking === '' ? [] : [step]), ...risksOf(topics, sizeRisk)],
-    risks: [
-      ...risksOf(topics, replicationRisk),
-      ...risksOf(topics, laggingRisk),
-      ...risksOf(recovered, (topic) => retentionRisk(topic, neededMs)),
-    ],
-  };
+  const risks = [
+    ...risksOf(topics, replicationRisk),
+    ...risksOf(topics, laggingRisk),
+    ...risksOf(recovered, (topic) => retentionRisk(topic, neededMs)),
+  ];
+  const pending = [...(lacking === '' ? [] : [step]), ...risksOf(topics, sizeRisk)];
+  return working(lacking === '' ? 'has all topics' : 'has all topics for orders', risks, pending);
+}
+
+/** The results of a server that works, with its unsafe settings and open steps. */
+function working(detail: string, risks: readonly string[], pending: readonly string[] = []): CheckResult[] {
+  return [
+    { state: 'ok', detail },
+    ...pending.map((step) => ({ state: 'pending', detail: step }) as const),
+    ...risks.map((risk) => ({ state: 'UNSAFE', detail: risk }) as const),
+  ];
 }
 
 /** Returns each risk once, with the topics that have it. */

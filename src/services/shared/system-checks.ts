@@ -13,6 +13,7 @@ import { HELD_REASONS } from '../../domain/repair';
 import { MAIN_VENUE } from '../../domain/venue';
 import { withAdmin } from '../../kafka/connections';
 import { readConsumerLag, readMovementLag } from '../../kafka/consumer-lag';
+import { okIf, type CheckResult, type NamedResult } from '../../platform/check-result';
 import type { Logger } from '../../platform/logger';
 import { settleWithin } from '../../platform/deadline';
 import { failureText } from '../../platform/failure-text';
@@ -31,9 +32,6 @@ const CHECK_TIMEOUT_MS = 3_000;
 const MAX_LAG = 1_000;
 const NAMED_WORKFLOWS = 3;
 
-/** The finding about positions until the first nightly verification has ended, and while one runs. */
-export const NOT_VERIFIED_YET = 'not verified yet; it happens every night';
-
 interface SystemParts {
   readonly temporal: Client;
   readonly pool: Pool;
@@ -44,11 +42,11 @@ interface SystemParts {
 export async function checkSystem(
   config: Config,
   { temporal, pool, logger }: SystemParts,
-): Promise<CheckBody[]> {
-  const others = runChecks({
+): Promise<NamedResult[]> {
+  const checks: Readonly<Record<string, () => Promise<CheckResult>>> = {
     'quote gate': () => checkQuotes(config),
     'fill-bridge': () => checkLag(config, logger),
-    'new orders': () => checkBackpressure(pool, config.API_MAX_ORDERS_WHILE_BEHIND),
+    'new orders': () => checkBackpressure(pool, config.API_MAX_ORDERS_WHILE_BEHIND).then(resultOf),
     ...(config.FIX_ADAPTER_URLS.length === 0 ? {} : { 'FIX sessions': () => checkFixSessions(config) }),
     ...((config.VENUES ?? config.VENUE_HEALTH_URLS) === undefined
       ? {}
@@ -56,27 +54,31 @@ export async function checkSystem(
     stores: () => checkStores(config, { temporal, pool, logger }),
     workers: () => checkWorkers(temporal, config),
     workflows: () => checkWorkflows(pool),
-    tasks: () => checkTasks(pool),
+    tasks: () => checkTasks(pool).then(resultOf),
     schedules: () => checkSchedules(temporal, config),
     positions: () => checkPositions(temporal, config),
-  });
+  };
+  const others = Promise.all(Object.entries(checks).map(([name, check]) => runCheck(name, check())));
   // The probe has its own time limits, after which it names the cause.
-  return [{ name: 'probe', ...(await checkProbe(pool)) }, ...(await others)];
+  const { state, detail } = await checkProbe(pool);
+  return [{ state, name: 'probe', detail }, ...(await others).flat()];
 }
 
-/** Runs checks at the same time. Never rejects. */
-export function runChecks(
-  checks: Readonly<Record<string, () => Promise<Omit<CheckBody, 'name'>>>>,
-): Promise<CheckBody[]> {
-  return Promise.all(
-    Object.entries(checks).map(async ([name, check]) => {
-      try {
-        return { name, ...(await answerInTime(check())) };
-      } catch (error) {
-        return { name, isGood: false, detail: failureText(error) };
-      }
-    }),
-  );
+/** Names the results of a check. If it rejects or takes too long, it has failed, and the reason follows `prefix`. */
+export async function runCheck(
+  name: string,
+  check: Promise<CheckResult | CheckResult[]>,
+  prefix = '',
+): Promise<NamedResult[]> {
+  try {
+    return [await answerInTime(check)].flat().map(({ state, detail }) => ({ state, name, detail }));
+  } catch (error) {
+    return [{ state: 'FAILED', name, detail: `${prefix}${failureText(error)}` }];
+  }
+}
+
+function resultOf({ isGood, detail }: Omit<CheckBody, 'name'>): CheckResult {
+  return okIf(isGood, detail);
 }
 
 export function answerInTime<T>(check: Promise<T>): Promise<T> {
@@ -85,7 +87,7 @@ export function answerInTime<T>(check: Promise<T>): Promise<T> {
   });
 }
 
-async function checkLag(config: Config, logger: Logger): Promise<Omit<CheckBody, 'name'>> {
+async function checkLag(config: Config, logger: Logger): Promise<CheckResult> {
   const feeds = executionFeeds(config);
   const partitions = await withAdmin(
     createKafkaClient(config, logger, 'tekil-checks'),
@@ -97,20 +99,20 @@ async function checkLag(config: Config, logger: Logger): Promise<Omit<CheckBody,
     { retry: { retries: 0 } },
   );
   const lag = partitions.flat().reduce((sum, partition) => sum + partition.lag, 0n);
-  return { isGood: lag <= MAX_LAG, detail: `${lag} ${nounFor(Number(lag), 'message')} behind` };
+  return okIf(lag <= MAX_LAG, `${lag} ${nounFor(Number(lag), 'message')} behind`);
 }
 
-async function checkFixSessions({ FIX_ADAPTER_URLS: adapters }: Config): Promise<Omit<CheckBody, 'name'>> {
+async function checkFixSessions({ FIX_ADAPTER_URLS: adapters }: Config): Promise<CheckResult> {
   const faulty = (await readFixSessions(adapters)).filter(({ state }) => state !== 'up');
   const names = faulty.map(({ source, adapter }) => source ?? adapter).join(', ');
-  return { isGood: faulty.length === 0, detail: names === '' ? 'all lines are up' : `not up: ${names}` };
+  return okIf(faulty.length === 0, names === '' ? 'all lines are up' : `not up: ${names}`);
 }
 
 /** A halt is no fault: an operator has decided it. */
 async function checkRouting(
   { VENUES = [], VENUE_HEALTH_URLS = [] }: Config,
   pool: Pool,
-): Promise<Omit<CheckBody, 'name'>> {
+): Promise<CheckResult> {
   const venues = await listVenues(pool);
   const faults = [MAIN_VENUE, ...VENUES].flatMap((name) => {
     const health = venues.find((venue) => venue.name === name)?.health;
@@ -120,25 +122,25 @@ async function checkRouting(
     return isUnchecked ? [`no order-worker has checked ${name} within the last minute`] : [];
   });
   const states = venues.map(({ name, state }) => `${name} is ${state}`);
-  return { isGood: faults.length === 0, detail: (faults.length === 0 ? states : faults).join(', ') };
+  return okIf(faults.length === 0, (faults.length === 0 ? states : faults).join(', '));
 }
 
-async function checkStores(config: Config, parts: SystemParts): Promise<Omit<CheckBody, 'name'>> {
+async function checkStores(config: Config, parts: SystemParts): Promise<CheckResult> {
   const checks = Object.entries(lossChecks(storesOf(config, 'tekil-checks', parts)));
   const found = await Promise.all(checks.map(async ([store, hasLost]) => ((await hasLost()) ? [store] : [])));
   const lost = found.flat().join(' and ');
   const detail =
     lost === '' ? 'Kafka and Temporal have lost nothing' : `data of ${lost} is lost: run "tekil recover"`;
-  return { isGood: lost === '', detail };
+  return okIf(lost === '', detail);
 }
 
-async function checkWorkers(temporal: Client, config: Config): Promise<Omit<CheckBody, 'name'>> {
+async function checkWorkers(temporal: Client, config: Config): Promise<CheckResult> {
   const { length: count } = await listAllPollers(temporal, config.TEMPORAL_TASK_QUEUE);
-  return { isGood: count > 0, detail: `${count} ${nounFor(count, 'process')} at work on orders` };
+  return okIf(count > 0, `${count} ${nounFor(count, 'process')} at work on orders`);
 }
 
 /** Names the workflows that need a person. Some have no order that could show it. */
-async function checkWorkflows(pool: Pool): Promise<Omit<CheckBody, 'name'>> {
+async function checkWorkflows(pool: Pool): Promise<CheckResult> {
   const stopped = await listHeldRuns(pool, NAMED_WORKFLOWS + 1);
   const overdue = (await listStuckOrders(pool, NAMED_WORKFLOWS + 1))
     .map((key) => ({ workflowId: orderWorkflowId(key), state: 'overdue' as const }))
@@ -147,28 +149,28 @@ async function checkWorkflows(pool: Pool): Promise<Omit<CheckBody, 'name'>> {
   const texts = held.map(({ workflowId, state }, index) =>
     index < NAMED_WORKFLOWS ? `${workflowId} has stopped (${HELD_REASONS[state]})` : 'and more',
   );
-  if (held.length === 0) return { isGood: true, detail: 'none has stopped beyond repair' };
-  return { isGood: false, detail: `${texts.join(', ')}: remove the cause, then run "tekil order repair"` };
+  if (held.length === 0) return { state: 'ok', detail: 'none has stopped beyond repair' };
+  return { state: 'FAILED', detail: `${texts.join(', ')}: remove the cause, then run "tekil order repair"` };
 }
 
-/** Reads the result of the last nightly verification. */
-async function checkPositions(temporal: Client, config: Config): Promise<Omit<CheckBody, 'name'>> {
+/** Reads the result of the last nightly verification. It is pending until the first one has ended, and while one runs. */
+async function checkPositions(temporal: Client, config: Config): Promise<CheckResult> {
   const schedules = await readSchedules(temporal, config.TEMPORAL_SCHEDULE_PREFIX);
   const { lastWorkflowId, lastStatus } = schedules.find(({ id }) => id.endsWith('positions-verify')) ?? {};
   if (lastWorkflowId === undefined || lastStatus !== 'COMPLETED') {
-    return { isGood: false, detail: NOT_VERIFIED_YET };
+    return { state: 'pending', detail: 'not verified yet; it happens every night' };
   }
   const { positions, differing } =
     await temporal.workflow.result<typeof positionsVerifyWorkflow>(lastWorkflowId);
-  return { isGood: differing === 0, detail: `${differing} of ${positions} differ from their fills` };
+  return okIf(differing === 0, `${differing} of ${positions} differ from their fills`);
 }
 
-async function checkSchedules(temporal: Client, config: Config): Promise<Omit<CheckBody, 'name'>> {
+async function checkSchedules(temporal: Client, config: Config): Promise<CheckResult> {
   const schedules = await readSchedules(temporal, config.TEMPORAL_SCHEDULE_PREFIX);
   const problems = schedules.flatMap(({ id, exists, paused, note, lastStatus }) => {
     if (!exists) return [`${id} doesn't exist`];
     if (paused === true) return [`${id} is paused: ${note}`];
     return lastStatus === 'FAILED' ? [`the last run of ${id} failed`] : [];
   });
-  return { isGood: problems.length === 0, detail: problems.join(', ') || 'the last runs succeeded' };
+  return okIf(problems.length === 0, problems.join(', ') || 'the last runs succeeded');
 }
