@@ -6,7 +6,7 @@ import type { AcceptOrderCommand } from '../contracts/order-messages';
 import { venueCommand, type VenueCommand } from '../contracts/venue-command';
 import { ROUTED_BY_HEADER, routedByField } from '../contracts/venues';
 import { findMissingOrders } from '../db/books';
-import { addSale } from '../db/closes/closes';
+import { addClosingOrder } from '../db/closes/closes';
 import { rememberedRefusal, storeOrder, type Refusal } from '../db/orders/accept-order';
 import { restoreReplacement } from '../db/orders/replacements';
 import { restoreGroup } from '../db/recovery/lost-groups';
@@ -111,7 +111,7 @@ async function restoreMissing(search: Search, orders: readonly (OrderKey | SentC
       if (isDryRun) return;
       const { group, close } = command.request;
       if (group !== undefined) await restoreGroup(pool, group, venueOf({ route }));
-      if (close !== undefined) await addSale(pool, close, order.clientOrderId);
+      if (close !== undefined) await addClosingOrder(pool, close, order.clientOrderId);
       await storeOrder(pool, command, { ...refusal, forgotten });
     }
   });

@@ -139,7 +139,7 @@ test.each<[string, Partial<OrderRequest>, number]>([
   ['waits for a sell', {}, 0],
   ['does not wait for a buy', { side: 'buy' }, 1],
   ['does not wait for a sell of another symbol', { symbol: 'LOTS' }, 1],
-])('the sale %s that has ended without a total', async (_, change, sales) => {
+])('the closing order %s that has ended without a total', async (_, change, count) => {
   const desk = await setup();
   await desk.tekil.account.accepted({ ...OFFER, clientOrderId: 'ended', quantity: '10', ...change });
   await desk.tekil.report('ended', 'CANCELLED');
@@ -150,7 +150,7 @@ test.each<[string, Partial<OrderRequest>, number]>([
   const closing = new Closing(desk);
   await closing.send();
   await closing.round();
-  expect((await closing.send()).orders).toHaveLength(sales);
+  expect((await closing.send()).orders).toHaveLength(count);
 });
 
 test('a round wakes the bracket when the stop may go, and when the close stops selling, ends or is settled', async () => {
@@ -181,7 +181,7 @@ describe('after a bracket has made room for a close, reduceOnly only gets a late
   const allowedOf = async ({ tekil }: Desk) =>
     (await tekil.account.refused({ ...REDUCE, quantity: '1000' }))['allowedQuantity'];
 
-  /** The exits have shrunk from 100 to 60, the close has no sale yet, and 30 more were bought. */
+  /** The exits have shrunk from 100 to 60, the close has no closing order yet, and 30 more were bought. */
   async function madeRoom(bracket = {}) {
     const desk = await Desk.open();
     await desk.enter({ ...BRACKET, ...bracket });
@@ -193,7 +193,7 @@ describe('after a bracket has made room for a close, reduceOnly only gets a late
     return { desk, closing };
   }
 
-  test('before and after the sale, and a replacement under REDUCE_ONLY gets no more', async () => {
+  test('before and after the closing order, and a replacement under REDUCE_ONLY gets no more', async () => {
     const { desk, closing } = await madeRoom({ stopLoss: undefined });
     expect(await allowedOf(desk)).toBe('30');
     await closing.round();
@@ -217,7 +217,7 @@ describe('after a bracket has made room for a close, reduceOnly only gets a late
     expect(await allowedOf(desk)).toBe('30');
   });
 
-  test('also after a week, while the total of the sale is unknown', async () => {
+  test('also after a week, while the total of the closing order is unknown', async () => {
     const { desk, closing } = await madeRoom();
     await closing.round();
     await desk.tekil.report('close:c:1', 'CANCELLED');

@@ -62,7 +62,7 @@ describe('the places of closes', () => {
     ['a close has just ended at another venue', [{}, { status: 'DONE', count: 1, venue: 'b' }], 'full'],
     ['the closes sell no more', [{ reason: `'a test'` }], 'free'],
     ['the closes are past their deadline', [{ sellBy: '-infinity' }], 'free'],
-    ['old closes wait for their sales', [{ age: '6 s', hasBegun: true, sales: '{sale}' }], 'free'],
+    ['old closes wait for their closing orders', [{ age: '6 s', hasBegun: true, sales: '{sale}' }], 'free'],
     ['those of another venue are taken', [{ venue: 'b' }], 'free'],
     ['old closes wait with their stops', [{ age: '6 s' }], 'free'],
     ['many old closes wait with their stops', [{ age: '6 s', count: 2 * MIN_PLACES }], 'full'],

@@ -38,7 +38,7 @@ function planOf(change: Partial<CloseSituation>) {
     waitsAt: [],
     largeExits: [],
     holdings: [HOLDING],
-    sales: [],
+    orders: [],
     ended: [],
     reason: null,
     nowMs: NOW_MS,
@@ -66,7 +66,7 @@ test.each([
   expect(terms).toMatchObject({ holdings: [{ venue: 'main', quantity, stays }] });
 });
 
-describe('a stop that is all that keeps the sale back', () => {
+describe('a stop that is all that keeps the closing order back', () => {
   const PROTECTED = aVenue({ committed: '100', exits: '100' });
 
   test.each<[string, Partial<CloseSituation>, string[]]>([
@@ -86,8 +86,8 @@ describe('a stop that is all that keeps the sale back', () => {
   });
 });
 
-describe('a sale that the venue is working', () => {
-  const aSale = (ageMs: number): SeenOrder => ({
+describe('a closing order that the venue is working', () => {
+  const aClosingOrder = (ageMs: number): SeenOrder => ({
     id: '1',
     clientOrderId: 'close:c:1',
     venue: 'main',
@@ -100,7 +100,7 @@ describe('a sale that the venue is working', () => {
   });
 
   test('does not stop its close when the time for stops is over', () => {
-    expect(planOf({ sales: [aSale(0)], isLateForStops: true })).toMatchObject({
+    expect(planOf({ orders: [aClosingOrder(0)], isLateForStops: true })).toMatchObject({
       status: 'OPEN',
       reason: null,
     });
@@ -111,7 +111,7 @@ describe('a sale that the venue is working', () => {
     ['gets a moment after the deadline', STEP_MS - 1, true, 0],
     ['is overdue after that moment', STEP_MS, true, 1],
   ])('%s', (_, ageMs, isLate, count) => {
-    expect(planOf({ sales: [aSale(ageMs)], isLate }).overdue).toHaveLength(count);
+    expect(planOf({ orders: [aClosingOrder(ageMs)], isLate }).overdue).toHaveLength(count);
   });
 });
 

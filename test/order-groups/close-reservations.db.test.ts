@@ -10,7 +10,7 @@ import { api, BRACKET } from './played-venues';
 
 /** What a close takes of a position, beside other accounts, symbols and venues that use the same ids. */
 
-const SALE = 'close:c:1';
+const CLOSING_ORDER = 'close:c:1';
 const LAPSED = 'sell_by = accepted_at, lapses_at = accepted_at';
 
 afterEach(() => api.pool.query('delete from position_closes'));
@@ -29,12 +29,12 @@ type Setup = Awaited<ReturnType<typeof setup>>;
 async function sell({ desk, closing }: Setup): Promise<void> {
   await closing.round();
   await desk.serve();
-  await desk.fill(SALE, 10);
+  await desk.fill(CLOSING_ORDER, 10);
 }
 
 async function endWithoutTotal(own: Setup): Promise<void> {
   await sell(own);
-  await own.desk.tekil.report(SALE, 'CANCELLED', { executedAt: inSeconds(30) });
+  await own.desk.tekil.report(CLOSING_ORDER, 'CANCELLED', { executedAt: inSeconds(30) });
 }
 
 async function lapse(own: Setup): Promise<void> {
@@ -57,7 +57,7 @@ async function read({ tekil }: Desk, { symbol = 'ACME', heldSide = 'buy', venue 
   return rows[0]!;
 }
 
-describe('a close of 40 whose sale has filled 10', () => {
+describe('a close of 40 whose closing order has filled 10', () => {
   test.each<[string, (own: Setup) => Promise<void>, { ordered: number; closable: number }]>([
     [
       'is overdue',
@@ -81,38 +81,45 @@ describe('a close of 40 whose sale has filled 10', () => {
       'is live again after the end of the close',
       async (own) => {
         await lapse(own);
-        await own.desk.tekil.report(SALE, 'STATUS', { orderStatus: 'LIVE', executedAt: inSeconds(31) });
+        await own.desk.tekil.report(CLOSING_ORDER, 'STATUS', {
+          orderStatus: 'LIVE',
+          executedAt: inSeconds(31),
+        });
       },
       { ordered: 30, closable: 90 },
     ],
-  ])('reserves 30 of its own position, and nothing else, if the sale %s', async (_, advance, expected) => {
-    const [own, other] = [await setup(), await setup('70')];
-    await advance(own);
-    await advance(other);
-    const { desk } = own;
-    await desk.order('bid', 7);
-    await desk.order('ended', 5);
-    await desk.tekil.report('ended', 'CANCELLED');
+  ])(
+    'reserves 30 of its own position, and nothing else, if the closing order %s',
+    async (_, advance, expected) => {
+      const [own, other] = [await setup(), await setup('70')];
+      await advance(own);
+      await advance(other);
+      const { desk } = own;
+      await desk.order('bid', 7);
+      await desk.order('ended', 5);
+      await desk.tekil.report('ended', 'CANCELLED');
 
-    expect(await read(desk)).toEqual({ reserved: 30, isClosing: true, ...expected });
-    const untouched = { reserved: 0, ordered: 0, isClosing: false, closable: 0 };
-    expect(await read(desk, { venue: 'b' })).toEqual(untouched);
-    expect(await read(desk, { symbol: 'LOTS' })).toEqual(untouched);
-    expect(await read(desk, { heldSide: 'sell' })).toEqual({ ...untouched, closable: -90 });
-  });
+      expect(await read(desk)).toEqual({ reserved: 30, isClosing: true, ...expected });
+      const untouched = { reserved: 0, ordered: 0, isClosing: false, closable: 0 };
+      expect(await read(desk, { venue: 'b' })).toEqual(untouched);
+      expect(await read(desk, { symbol: 'LOTS' })).toEqual(untouched);
+      expect(await read(desk, { heldSide: 'sell' })).toEqual({ ...untouched, closable: -90 });
+    },
+  );
 
   test.each<[string, (desk: Desk) => Promise<unknown>]>([
     [
       'the venue states its total',
-      ({ tekil }) => tekil.report(SALE, 'CANCELLED', { cumulativeQuantity: '10', executedAt: inSeconds(31) }),
+      ({ tekil }) =>
+        tekil.report(CLOSING_ORDER, 'CANCELLED', { cumulativeQuantity: '10', executedAt: inSeconds(31) }),
     ],
     [
       'the venue answers a status request',
-      ({ tekil }) => tekil.report(SALE, 'STATUS', { orderStatus: 'CANCELLED' }),
+      ({ tekil }) => tekil.report(CLOSING_ORDER, 'STATUS', { orderStatus: 'CANCELLED' }),
     ],
     [
-      'an operator ends its sale',
-      ({ tekil }) => endOrder(api.pool, { accountId: tekil.accountId, clientOrderId: SALE }, TESTER),
+      'an operator ends its closing order',
+      ({ tekil }) => endOrder(api.pool, { accountId: tekil.accountId, clientOrderId: CLOSING_ORDER }, TESTER),
     ],
   ])('withholds nothing as soon as %s', async (_, settle) => {
     const own = await setup();
@@ -137,15 +144,15 @@ describe('a close of 40 whose sale has filled 10', () => {
     for (const { desk } of [own, other]) await desk.tekil.hold(50);
     await own.desk.trade('close:c:9', -5);
     expect(await read(own.desk)).toMatchObject({ reserved: 30 + 15 });
-    await other.desk.trade(SALE, -5);
+    await other.desk.trade(CLOSING_ORDER, -5);
     expect(await read(other.desk)).toMatchObject({ reserved: 35 });
   });
 });
 
-test('a sale that expires without an acknowledgement or a total may have filled', async () => {
+test('a closing order that expires without an acknowledgement or a total may have filled', async () => {
   const { desk, closing } = await setup();
   await closing.round();
-  await desk.tekil.report(SALE, 'EXPIRED');
+  await desk.tekil.report(CLOSING_ORDER, 'EXPIRED');
   await closing.change(LAPSED);
   await closing.round();
   expect(await read(desk)).toMatchObject({ reserved: 40, closable: 60 });
@@ -155,7 +162,7 @@ test.each([
   ['sells no more', `reason = 'a test'`],
   ['comes from a recovery', 'stored_in = null'],
   ['has lapsed', LAPSED],
-])('a close without a sale reserves nothing if it %s', async (_, change) => {
+])('a close without a closing order reserves nothing if it %s', async (_, change) => {
   const { desk, closing } = await setup();
   expect(await read(desk)).toMatchObject({ reserved: 40 });
   await closing.change(change);
@@ -177,19 +184,19 @@ test.each(['g:sl:1', 'g:tp:1'])('an announced fill of %s counts as sold at its v
   ]);
 });
 
-test('only its own sale dates from a close, unless the close comes from a recovery', async () => {
+test('only its own closing order dates from a close, unless the close comes from a recovery', async () => {
   const [own, other] = [await setup(), await Desk.open()];
   await own.closing.round();
   const isDated = async ({ tekil }: Desk, id: string) => {
     const text = 'select where close_accepted_at($1, $2) is not null';
     return (await api.pool.query(text, [tekil.accountId, id])).rowCount === 1;
   };
-  expect(await isDated(own.desk, SALE)).toBe(true);
+  expect(await isDated(own.desk, CLOSING_ORDER)).toBe(true);
   expect(await isDated(own.desk, 'close:c:2')).toBe(false);
-  expect(await isDated(other, SALE)).toBe(false);
+  expect(await isDated(other, CLOSING_ORDER)).toBe(false);
   expect(await read(other)).toMatchObject({ isClosing: false });
   await own.closing.change('stored_in = null');
-  expect(await isDated(own.desk, SALE)).toBe(false);
+  expect(await isDated(own.desk, CLOSING_ORDER)).toBe(false);
 });
 
 describe('a spot position', () => {

@@ -27,7 +27,7 @@ async function setup(body = {}, bracket = {}): Promise<Closing> {
   return new Closing(desk, body);
 }
 
-const SALE = 'close:c:1';
+const CLOSING_ORDER = 'close:c:1';
 const FIRST_STOP = { 'g:sl:1': 100 };
 const ONLY_STOP = { takeProfit: undefined };
 const keyOf = (clientOrderId: string) => ({ accountId: desk.tekil.accountId, clientOrderId });
@@ -177,9 +177,9 @@ describe('a closing order that ends without a total', () => {
     const closing = await setup({ quantity: '40' }, ONLY_STOP);
     await closing.send();
     await closing.step();
-    await desk.fill(SALE, 10);
-    if (unreported > 0) await desk.fill(SALE, unreported, true);
-    await desk.tekil.report(SALE, end, { executedAt: new Date(Date.now() + 30_000).toISOString() });
+    await desk.fill(CLOSING_ORDER, 10);
+    if (unreported > 0) await desk.fill(CLOSING_ORDER, unreported, true);
+    await desk.tekil.report(CLOSING_ORDER, end, { executedAt: new Date(Date.now() + 30_000).toISOString() });
     await closing.change('sell_by = accepted_at, lapses_at = accepted_at');
     await closing.step();
     expect([(await closing.send()).status, desk.resting()]).toEqual(['INCOMPLETE', { 'g:sl:1': 60 }]);
@@ -203,11 +203,11 @@ describe('a closing order that ends without a total', () => {
   test('gets no stop beside it if the venue says that it is live', async () => {
     const closing = await lapsed();
     const executedAt = new Date(Date.now() + 31_000).toISOString();
-    desk.stuck.silent.add(SALE);
-    await desk.tekil.report(SALE, 'STATUS', { orderStatus: 'LIVE', executedAt });
+    desk.stuck.silent.add(CLOSING_ORDER);
+    await desk.tekil.report(CLOSING_ORDER, 'STATUS', { orderStatus: 'LIVE', executedAt });
     await closing.step();
     expect(desk.resting()).toEqual({ 'g:sl:1': 60 });
-    await desk.fill(SALE);
+    await desk.fill(CLOSING_ORDER);
     await closing.step();
     expect([desk.held, desk.resting(), await desk.attention()]).toEqual([60, { 'g:sl:1': 60 }, []]);
   });
@@ -231,8 +231,8 @@ describe('a closing order that ends without a total', () => {
   });
 
   test.each([
-    ['the venue', () => desk.tekil.report(SALE, 'STATUS', { orderStatus: 'CANCELLED' })],
-    ['an operator', () => endOrder(api.pool, keyOf(SALE), TESTER)],
+    ['the venue', () => desk.tekil.report(CLOSING_ORDER, 'STATUS', { orderStatus: 'CANCELLED' })],
+    ['an operator', () => endOrder(api.pool, keyOf(CLOSING_ORDER), TESTER)],
   ])('is asked about and pages until %s settles it', async (_, settle) => {
     const closing = await lapsed();
     const isDue = async () => {
@@ -246,10 +246,10 @@ describe('a closing order that ends without a total', () => {
     expect((await api.pool.query('select command from group_commands')).rows).toEqual([
       { command: 'STATUS_REQUEST' },
     ]);
-    expect(await findAttention(api.pool, keyOf(SALE))).toEqual([CLOSE_OUT_REASONS.unprotected]);
+    expect(await findAttention(api.pool, keyOf(CLOSING_ORDER))).toEqual([CLOSE_OUT_REASONS.unprotected]);
     await settle();
     await closing.step();
-    expect([await findAttention(api.pool, keyOf(SALE)), await isDue(), desk.resting()]).toEqual([
+    expect([await findAttention(api.pool, keyOf(CLOSING_ORDER)), await isDue(), desk.resting()]).toEqual([
       [],
       false,
       { 'g:sl:1': 90 },

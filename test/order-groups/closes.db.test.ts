@@ -1,5 +1,5 @@
 import { orderOrigin } from '../../src/contracts/order-groups';
-import { addSale } from '../../src/db/closes/closes';
+import { addClosingOrder } from '../../src/db/closes/closes';
 import { checkAftermath } from '../../src/db/margin/aftermath';
 import { findAttention } from '../../src/db/orders/attention';
 import { storeReplacement } from '../../src/db/orders/replacements';
@@ -22,7 +22,7 @@ async function setup(body = {}, account = {}, bracket = {}): Promise<Closing> {
   return new Closing(desk, body);
 }
 
-/** The same, once the venue has the sale of 100. */
+/** The same, once the venue has the closing order for 100. */
 async function selling(): Promise<Closing> {
   const closing = await setup();
   await closing.send();
@@ -30,7 +30,7 @@ async function selling(): Promise<Closing> {
   return closing;
 }
 
-const SALE = 'close:c:1';
+const CLOSING_ORDER = 'close:c:1';
 const keyOf = (clientOrderId: string) => ({ accountId: desk.tekil.accountId, clientOrderId });
 const attentionOf = (id: string) => findAttention(api.pool, keyOf(id));
 const halt = () => desk.tekil.account.setRule({ state: 'HALTED' });
@@ -77,12 +77,12 @@ describe('a position with a bracket', () => {
     ]);
   });
 
-  test('fees in the base currency are not sold, and a sale is taken off the exits once', async () => {
+  test('fees in the base currency are not sold, and a closing order is taken off the exits once', async () => {
     const part = await setup({ quantity: '40' }, { symbol: 'COIN', cash: 20_000 });
     await desk.charge(0.5);
     await part.send();
     await part.step();
-    expect([desk.resting(), desk.resting(null)]).toEqual([{ 'g:sl:1': 59 }, { [SALE]: 40 }]);
+    expect([desk.resting(), desk.resting(null)]).toEqual([{ 'g:sl:1': 59 }, { [CLOSING_ORDER]: 40 }]);
     await part.finish();
     expect(await new Closing(desk, { closeId: 'rest' }).finish()).toMatchObject({
       status: 'DONE',
@@ -90,16 +90,16 @@ describe('a position with a bracket', () => {
     });
   });
 
-  test('what a sale leaves gets its stop again', async () => {
+  test('what a closing order leaves gets its stop again', async () => {
     const closing = await selling();
     const replacement = await storeReplacement(
       api.pool,
-      { ...keyOf(SALE), replaceId: 'r', quantity: '200' },
+      { ...keyOf(CLOSING_ORDER), replaceId: 'r', quantity: '200' },
       quoteAt(100),
     );
     expect(JSON.stringify(replacement)).toContain('its close decides');
-    await desk.fill(SALE, 30);
-    await desk.end(SALE, 'CANCELLED');
+    await desk.fill(CLOSING_ORDER, 30);
+    await desk.end(CLOSING_ORDER, 'CANCELLED');
     expect(await closing.finish()).toMatchObject({ status: 'INCOMPLETE', filledQuantity: '30' });
     expect([desk.resting(), await desk.stopPrices()]).toEqual([{ 'g:sl:2': 70 }, ['95']]);
   });
@@ -114,7 +114,7 @@ describe('a position with a bracket', () => {
     ],
     ['in the way: later', () => desk.order('later', -10)],
     ['restored', (closing) => closing.change(`stored_in = 'another'`)],
-  ])('the stop comes back if the sale is impossible: %s', async (reason, interfere) => {
+  ])('the stop comes back if the closing order is impossible: %s', async (reason, interfere) => {
     const closing = await setup();
     await closing.send();
     await closing.makeRoom();
@@ -140,7 +140,7 @@ describe('a position with a bracket', () => {
     [100, [], {}],
   ])(
     'a stop that fills %i during its cancel counts, and a later purchase stays',
-    async (filled, sales, stops) => {
+    async (filled, quantities, stops) => {
       const closing = await setup();
       await closing.send();
       await closing.makeRoom();
@@ -148,8 +148,8 @@ describe('a position with a bracket', () => {
       await desk.fill('g:sl:1', filled);
       await desk.trade('again', 50);
       expect((await closing.finish()).status).toBe('DONE');
-      expect([closing.sales.map(({ quantity }) => quantity), desk.held, desk.resting()]).toEqual([
-        sales,
+      expect([closing.orders.map(({ quantity }) => quantity), desk.held, desk.resting()]).toEqual([
+        quantities,
         50,
         stops,
       ]);
@@ -157,7 +157,7 @@ describe('a position with a bracket', () => {
   );
 
   test.each([{}, { cumulativeQuantity: '20' }])(
-    'the sale waits for a fill behind the cancel %j',
+    'the closing order waits for a fill behind the cancel %j',
     async (total) => {
       const closing = await setup();
       await closing.send();
@@ -166,7 +166,7 @@ describe('a position with a bracket', () => {
       await desk.fill('g:sl:1', 20, true);
       await desk.tekil.report('g:sl:1', 'CANCELLED', total);
       await closing.step();
-      expect([closing.sales, await attentionOf('g:entry:1')]).toEqual([[], []]);
+      expect([closing.orders, await attentionOf('g:entry:1')]).toEqual([[], []]);
       await desk.bookLateReports();
       await desk.tekil.report('g:sl:1', 'STATUS', { orderStatus: 'CANCELLED', cumulativeQuantity: '20' });
       expect(await closing.finish()).toMatchObject({ status: 'DONE', filledQuantity: '80' });
@@ -181,7 +181,7 @@ describe('a position with a bracket', () => {
     await closing.makeRoom();
     await desk.plan();
     await closing.round();
-    await desk.tekil.report(SALE, 'FILL');
+    await desk.tekil.report(CLOSING_ORDER, 'FILL');
     await closing.passDeadline();
     expect(await closing.finish()).toMatchObject({
       status: 'INCOMPLETE',
@@ -194,20 +194,20 @@ describe('a position with a bracket', () => {
     ]);
   });
 
-  test('an overdue sale is cancelled, and has attention in place of the stop until its total is known', async () => {
+  test('an overdue closing order is cancelled, and has attention in place of the stop until its total is known', async () => {
     const closing = await selling();
     await closing.passDeadline();
     await desk.tekil.pass(10);
     await closing.round();
     expect((await closing.send()).orders[0]).toHaveProperty('cancelRequestedAt');
-    await desk.tekil.report(SALE, 'CANCELLED');
+    await desk.tekil.report(CLOSING_ORDER, 'CANCELLED');
     await closing.step();
     expect([(await closing.send()).status, desk.resting()]).toEqual(['OPEN', {}]);
-    expect(await attentionOf(SALE)).toEqual([CLOSE_OUT_REASONS.unprotected]);
-    await desk.tekil.report(SALE, 'STATUS', { orderStatus: 'CANCELLED', cumulativeQuantity: '0' });
+    expect(await attentionOf(CLOSING_ORDER)).toEqual([CLOSE_OUT_REASONS.unprotected]);
+    await desk.tekil.report(CLOSING_ORDER, 'STATUS', { orderStatus: 'CANCELLED', cumulativeQuantity: '0' });
     await closing.step();
     expect([(await closing.send()).status, desk.resting()]).toEqual(['INCOMPLETE', { 'g:sl:2': 100 }]);
-    expect(await attentionOf(SALE)).toEqual([]);
+    expect(await attentionOf(CLOSING_ORDER)).toEqual([]);
   });
 
   test.each([
@@ -265,10 +265,10 @@ test('cancelOrders cancels a plain stop and a TWAP but no buy, and a person is c
   expect(await attentionOf('stop')).toEqual([CLOSE_OUT_REASONS.stop_missing]);
 });
 
-test('a position above maxQuantity takes several sales, which skip the ids of the client', async () => {
+test('a position above maxQuantity takes several closing orders, which skip the ids of the client', async () => {
   await importInstruments(api.pool, [anInstrument('SMALL', { ...FULL, maxQuantity: '60' })], TESTER);
   desk = await Desk.open({ symbol: 'SMALL' });
-  await desk.trade(SALE, 50);
+  await desk.trade(CLOSING_ORDER, 50);
   await desk.trade('more', 50);
   const { orders } = await new Closing(desk).finish();
   expect(orders.map((order) => `${order.clientOrderId} ${order.quantity}`)).toEqual([
@@ -277,29 +277,29 @@ test('a position above maxQuantity takes several sales, which skip the ids of th
   ]);
 });
 
-test('a close that the database has lost never sells again, and comes back with its sale', async () => {
+test('a close that the database has lost never sells again, and comes back with its closing order', async () => {
   const closing = await setup({ quantity: '40' });
   const done = await closing.finish();
-  const { close } = orderOrigin.parse(await findResumableOrder(api.pool, keyOf(SALE)));
+  const { close } = orderOrigin.parse(await findResumableOrder(api.pool, keyOf(CLOSING_ORDER)));
   await api.pool.query('delete from position_closes where account_id = $1', [desk.tekil.accountId]);
-  expect(await closing.send()).toMatchObject({ status: 422, clientOrderId: SALE });
-  await addSale(api.pool, close!, SALE);
+  expect(await closing.send()).toMatchObject({ status: 422, clientOrderId: CLOSING_ORDER });
+  await addClosingOrder(api.pool, close!, CLOSING_ORDER);
   expect([await closing.finish(), desk.held]).toEqual([done, 60]);
 });
 
 test('a lost close that had ended short takes no stop away when it comes back', async () => {
   const closing = await selling();
-  await desk.fill(SALE, 30);
-  await desk.end(SALE, 'CANCELLED');
+  await desk.fill(CLOSING_ORDER, 30);
+  await desk.end(CLOSING_ORDER, 'CANCELLED');
   const ended = await closing.finish();
-  const { close } = orderOrigin.parse(await findResumableOrder(api.pool, keyOf(SALE)));
+  const { close } = orderOrigin.parse(await findResumableOrder(api.pool, keyOf(CLOSING_ORDER)));
   await api.pool.query('delete from position_closes where account_id = $1', [desk.tekil.accountId]);
-  await addSale(api.pool, close!, SALE);
+  await addClosingOrder(api.pool, close!, CLOSING_ORDER);
   await desk.rest();
   expect([desk.resting(), await closing.finish()]).toEqual([{ 'g:sl:2': 70 }, ended]);
 });
 
-test('a person is called for what a split leaves beside a filled sale', async () => {
+test('a person is called for what a split leaves beside a filled closing order', async () => {
   const closing = await selling();
   await desk.tekil.account.adjust({ kind: 'SPLIT', ratio: '2:1', symbol: 'ACME' });
   expect((await closing.finish()).orders).toHaveLength(1);

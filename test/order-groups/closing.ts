@@ -39,8 +39,8 @@ export class Closing {
     return advanceClose({ ...api.deps, rules: DEADLINE_RULES }, key);
   }
 
-  /** The sales that the venue has got. */
-  get sales(): VenueOrder[] {
+  /** The closing orders that the venue has got. */
+  get orders(): VenueOrder[] {
     return [...this.#desk.orders.values()].filter(({ id }) => id.startsWith(`close:${this.#body.closeId}:`));
   }
 
@@ -50,7 +50,7 @@ export class Closing {
     await this.round();
   }
 
-  /** Lets the brackets make room, and the venue take the sale. */
+  /** Lets the brackets make room, and the venue take the closing order. */
   async step(): Promise<void> {
     await this.makeRoom();
     await this.#desk.rest();
@@ -58,13 +58,13 @@ export class Closing {
     await this.#desk.rest();
   }
 
-  /** The venue answers everything and fills each sale, until the close has ended. */
+  /** The venue answers everything and fills each closing order, until the close has ended. */
   async finish(): Promise<CloseBody> {
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
       const close = await this.send();
       if (close.status !== 'OPEN') return close;
       await this.step();
-      for (const sale of this.sales) if (unfilled(sale) > 0) await this.#desk.fill(sale.id);
+      for (const order of this.orders) if (unfilled(order) > 0) await this.#desk.fill(order.id);
     }
     throw new Error('the close does not end');
   }

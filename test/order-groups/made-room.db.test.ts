@@ -23,7 +23,7 @@ async function setup(body = {}, bracket = {}, account = {}): Promise<Closing> {
 
 async function failOrder(closing: Closing): Promise<void> {
   await closing.step();
-  await desk.end(closing.sales[0]!.id, 'CANCELLED');
+  await desk.end(closing.orders[0]!.id, 'CANCELLED');
 }
 
 async function reduce(quantity: string, side: 'buy' | 'sell' = 'sell'): Promise<unknown> {

@@ -15,8 +15,8 @@ export function sellable(desk: Desk, counts: (order: VenueOrder) => boolean = ()
 }
 
 /**
- * Sends two closes at once. Plans, answers, rounds, fills of stops, short sales and the deadline follow in a random sequence, and the
- * venue's ledger judges the result.
+ * Sends two closes at once. Plans, answers, rounds, fills of stops, partial fills of closing orders and the deadline follow in a
+ * random sequence, and the venue's ledger judges the result.
  */
 export async function closeAtRandom(desk: Desk, random: () => number, log: string[]): Promise<void> {
   const upTo = (most: number): number => Math.min(1 + Math.floor(random() * most * 1.3), most);
@@ -46,14 +46,14 @@ export async function closeAtRandom(desk: Desk, random: () => number, log: strin
       const { length } = (await closing.send()).orders;
       await Promise.all([closing.round(), closing.round()]);
       const added = sum((await closing.send()).orders.slice(length).map((order) => Number(order.quantity)));
-      assert(added === 0 || added + sellable(desk) <= desk.held, 'a sale can reverse the position');
-      assert(added === 0 || desk.held - added >= before - quantity, 'a sale takes what is to stay');
+      assert(added === 0 || added + sellable(desk) <= desk.held, 'a closing order can reverse the position');
+      assert(added === 0 || desk.held - added >= before - quantity, 'a closing order takes what is to stay');
     },
     stop: () => fillSome([...desk.orders.values()].filter(({ role }) => role === 'stopLoss')),
-    sale: async () => {
+    closingOrder: async () => {
       await desk.serve();
-      const sale = await fillSome(closing.sales);
-      if (sale?.status === 'LIVE') await desk.end(sale.id, 'CANCELLED');
+      const order = await fillSome(closing.orders);
+      if (order?.status === 'LIVE') await desk.end(order.id, 'CANCELLED');
     },
     deadline: () => random() < 0.3 && closing.passDeadline(),
   };
@@ -64,8 +64,8 @@ export async function closeAtRandom(desk: Desk, random: () => number, log: strin
     log.push(`  close ${quantity}: ${name}, held ${desk.held}`);
   }
   const { status, filledQuantity } = await closing.finish();
-  const sold = sum(closing.sales.map(({ filled }) => filled));
-  assert(closing.sales.length <= 1 && sold <= quantity && desk.held >= 0, `the close has sold ${sold}`);
+  const sold = sum(closing.orders.map(({ filled }) => filled));
+  assert(closing.orders.length <= 1 && sold <= quantity && desk.held >= 0, `the close has sold ${sold}`);
   assert(filledQuantity === String(sold), `the close says that it has sold ${filledQuantity}`);
   assert(status !== 'DONE' || desk.held <= before - quantity, 'the close is done too early');
 }

@@ -137,7 +137,7 @@ test('a purchase during a close gets no stop, although another account has more 
   await desk.trade('again', 50);
   await closing.step();
   await desk.close();
-  expect([desk.resting(), closing.sales.map(({ quantity }) => quantity)]).toEqual([{}, [100]]);
+  expect([desk.resting(), closing.orders.map(({ quantity }) => quantity)]).toEqual([{}, [100]]);
 });
 
 test('a bracket gives up its stop for a close that has begun without waking it', async () => {

@@ -218,12 +218,12 @@ describe.each([
   });
 });
 
-test('the sale of a close that is called filled is taken off the exits once', async () => {
+test('a closing order that is called filled is taken off the exits once', async () => {
   await setup();
   const closing = new Closing(desk, { quantity: '40' });
   await closing.send();
   await closing.step();
   await callFilled('close:c:1');
   await closing.step();
-  expect([desk.resting(), closing.sales.length]).toEqual([{ 'g:sl:1': 60 }, 1]);
+  expect([desk.resting(), closing.orders.length]).toEqual([{ 'g:sl:1': 60 }, 1]);
 });

@@ -130,12 +130,12 @@ class Day {
   /** Lets the close get as far as it can. It may then only have taken stops away for an order that the venue has. */
   async #advance(): Promise<void> {
     const closing = this.#closes.at(-1)!;
-    for (let count = 0; count < 2 && closing.sales.length < this.#venues.length; count += 1)
+    for (let count = 0; count < 2 && closing.orders.length < this.#venues.length; count += 1)
       await closing.step();
     await this.#desk.rest();
     for (const venue of this.#venues) {
       const isSelling = this.#live((order) => order.venue === venue && order.id.startsWith('reduce'));
-      const orders = [...closing.sales, ...this.#unsettled, ...isSelling];
+      const orders = [...closing.orders, ...this.#unsettled, ...isSelling];
       this.#forbidReversal(venue);
       if (orders.some((order) => order.venue === venue)) continue;
       assert(this.#lacking(venue).length === 0, `a stop at ${venue} is cancelled in vain`);
@@ -207,7 +207,7 @@ class Day {
         protectedQuantity === '0',
         `${groupId} has no stop, and shows ${protectedQuantity} as protected`,
       );
-      assert(isCalled || closing.sales.length > 0, `${groupId} has no stop, and nobody is called`);
+      assert(isCalled || closing.orders.length > 0, `${groupId} has no stop, and nobody is called`);
     }
     await desk.bookLateReports();
   }

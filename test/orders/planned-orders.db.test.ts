@@ -75,7 +75,7 @@ describe('a close of the position of a bracket', () => {
   });
   afterEach(() => desk.close());
 
-  /** Lets the bracket make room, and the venue take the sale. */
+  /** Lets the bracket make room, and the venue take the closing order. */
   async function beginClose(of = desk): Promise<Closing> {
     const closing = new Closing(of);
     await closing.send();
@@ -85,14 +85,14 @@ describe('a close of the position of a bracket', () => {
 
   async function stopsAfterFailedClose(): Promise<number[]> {
     const closing = await beginClose();
-    await desk.end(closing.sales[0]!.id, 'CANCELLED');
+    await desk.end(closing.orders[0]!.id, 'CANCELLED');
     await closing.step();
     return Object.values(desk.resting());
   }
 
-  test('has a sale that is unresolved if it ends without a total', async () => {
+  test('has a closing order that is unresolved if it ends without a total', async () => {
     await desk.enter({ ...BRACKET, takeProfit: undefined });
-    const { id } = (await beginClose()).sales[0]!;
+    const { id } = (await beginClose()).orders[0]!;
     desk.statesTotals = false;
     await desk.end(id, 'CANCELLED');
     const ops = await api.client('ops', 'operator');

@@ -230,8 +230,8 @@ export const BREAKS: readonly Break[] = [
   {
     name: 'a close is doubled',
     file: CLOSE,
-    from: 'of plan.sales)',
-    to: 'of [...plan.sales, ...plan.sales])',
+    from: 'of plan.newOrders)',
+    to: 'of [...plan.newOrders, ...plan.newOrders])',
     also: [{ file: CLOSING_ORDER, from: ', reduceOnly: true', to: '' }],
     rule: 'no close sells twice',
     options: QUIET_RUN,

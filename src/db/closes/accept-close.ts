@@ -4,8 +4,8 @@ import type { Sender } from '../../contracts/order-messages';
 import type { CloseBody } from '../../contracts/position-closes';
 import { assert } from '../../domain/assert';
 import { judgeClose, type AcceptedClose } from '../../domain/closes/acceptance';
-import { findChangedFields, saleIdPrefix, type CloseRequest } from '../../domain/closes/close';
-import { saleQuantity, totalOf } from '../../domain/closes/position';
+import { closingOrderPrefix, findChangedFields, type CloseRequest } from '../../domain/closes/close';
+import { closingQuantity, totalOf } from '../../domain/closes/position';
 import { decimalText } from '../../domain/decimal';
 import { childNumber } from '../../domain/order-groups/group';
 import type { GateVerdict } from '../../domain/quote-gate';
@@ -31,7 +31,7 @@ export type CloseOutcome =
   | { readonly kind: 'refused'; readonly body: Problem; readonly replayed: boolean }
   /** The id was already used for a request that differs in these fields. */
   | { readonly kind: 'reused'; readonly fields: readonly string[] }
-  /** Nothing was stored. With `taken`, an order looks like a sale of this close. */
+  /** Nothing was stored. With `taken`, an existing order seems to belong to this close. */
   | { readonly kind: 'no gate' | 'books incomplete' | 'taken' };
 
 /**
@@ -49,7 +49,7 @@ export function acceptClose(
     const earlier = await findCloseOutcome(connection, request);
     if (earlier !== undefined) return earlier;
     if ((await findBooksState(connection)) !== 'complete') return { kind: 'books incomplete' };
-    if (await hasUnlinkedSale(connection, request)) return { kind: 'taken' };
+    if (await hasUnlinkedOrder(connection, request)) return { kind: 'taken' };
     const verdict = verdictOf(request.symbol);
     if (verdict === undefined) return { kind: 'no gate' };
     const [facts, stopVenues] = await together([
@@ -57,7 +57,8 @@ export function acceptClose(
       listStopVenues(connection, request),
     ]);
     const judged = judgeClose(request, facts);
-    const terms = 'code' in judged ? judged : await checkSales(connection, request, judged, facts, verdict);
+    const terms =
+      'code' in judged ? judged : await checkClosingOrders(connection, request, judged, facts, verdict);
     if ('code' in terms) {
       const body = problemOf(terms.code, terms.detail, terms.facts);
       await insertRefusal(connection, request, body);
@@ -89,16 +90,16 @@ export async function findCloseOutcome(
 }
 
 async function describeClose(queryable: Queryable, close: CloseRow): Promise<CloseBody> {
-  const { request, side, status, holdings, cancelled, reason, saleIds } = close;
-  const sales = saleIds.length === 0 ? [] : await listOrdersById(queryable, saleIds);
+  const { request, side, status, holdings, cancelled, reason, orderIds } = close;
+  const orders = orderIds.length === 0 ? [] : await listOrdersById(queryable, orderIds);
   return {
     closeId: request.closeId,
     symbol: request.symbol,
     side,
     status,
     quantity: decimalText(totalOf(holdings, (holding) => holding.quantity)),
-    filledQuantity: decimalText(totalOf(sales, (sale) => sale.cumulativeQuantity)),
-    orders: sales
+    filledQuantity: decimalText(totalOf(orders, (order) => order.cumulativeQuantity)),
+    orders: orders
       .toSorted((a, b) => childNumber(a.clientOrderId) - childNumber(b.clientOrderId))
       .map(orderResource),
     cancelled: [...cancelled],
@@ -106,14 +107,17 @@ async function describeClose(queryable: Queryable, close: CloseRow): Promise<Clo
   };
 }
 
-/** A process of 0.7.0 publishes and recovers a sale without its close. After a restore, only the order shows that the id was used. */
-async function hasUnlinkedSale(queryable: Queryable, { accountId, closeId }: CloseRequest): Promise<boolean> {
-  const order = await findOrder(queryable, { accountId, clientOrderId: `${saleIdPrefix(closeId)}1` });
+/** 0.7.0 publishes and recovers a closing order without its close. After a restore, only the order shows that the id was used. */
+async function hasUnlinkedOrder(
+  queryable: Queryable,
+  { accountId, closeId }: CloseRequest,
+): Promise<boolean> {
+  const order = await findOrder(queryable, { accountId, clientOrderId: `${closingOrderPrefix(closeId)}1` });
   return order?.reduceOnly === true && order.type === 'market' && order.timeInForce === 'ioc';
 }
 
-/** Returns the refusal that a sale would get once the exits have made room, so that no stop is cancelled in vain. */
-async function checkSales(
+/** Returns the refusal that a closing order would get once the exits have made room, so that no stop is cancelled in vain. */
+async function checkClosingOrders(
   queryable: Queryable,
   { accountId, symbol }: CloseRequest,
   terms: AcceptedClose,
@@ -123,12 +127,12 @@ async function checkSales(
   const closedGate = gateRefusal(verdict);
   if (closedGate !== undefined)
     return { ...closedGate, detail: await withClosedHours(queryable, symbol, closedGate.detail) };
-  const sales = terms.holdings.map(({ venue, quantity }) => ({
+  const orders = terms.holdings.map(({ venue, quantity }) => ({
     venue,
-    quantity: saleQuantity(quantity, position),
+    quantity: closingQuantity(quantity, position),
   }));
   const row = await firstRow<{ rule: BrokenRule }>(queryable, {
-    name: 'check-sales',
+    name: 'check-closing-orders',
     text: `
       select broken as "rule"
       from jsonb_to_recordset($4::jsonb) s (venue text, quantity numeric) join venues v on v.name = s.venue,
@@ -139,7 +143,7 @@ async function checkSales(
              case when v.state = 'HALTED' or venue_health(v.is_up, v.checked_at) = 'down'
                then route_order($1::text, $2::text, $3::text, s.quantity, false, s.venue) -> 'refusal' end) broken
       where broken is not null order by s.venue limit 1`,
-    values: [accountId, symbol, terms.side, JSON.stringify(sales)],
+    values: [accountId, symbol, terms.side, JSON.stringify(orders)],
   });
   if (row === undefined) return terms;
   const { code, ...facts } = row.rule;

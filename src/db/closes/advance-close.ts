@@ -1,5 +1,5 @@
 import { CLOSE_OUT_REASONS, withoutReason, withReasons } from '../../domain/attention';
-import { saleIdPrefix, type CloseKey } from '../../domain/closes/close';
+import { closingOrderPrefix, type CloseKey } from '../../domain/closes/close';
 import { planClose, planSettling, type ClosePlan, type SeenOrder } from '../../domain/closes/round';
 import type { GroupParts, Planning } from '../order-groups/advance-group';
 import { withQuotes } from '../order-groups/with-quotes';
@@ -9,13 +9,13 @@ import { recordCancels } from '../orders/cancels';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { statusRequestOf, storeCommands } from '../orders/planned-commands';
 import type { PoolClient } from '../pool';
-import { addSale, lockUnsettledClose, storeRound, type CloseRow } from './closes';
+import { addClosingOrder, lockUnsettledClose, storeRound, type CloseRow } from './closes';
 import { storeClosingOrder } from './closing-order';
 import { cancelSells, listStopsInTheWay, outdateBrackets, wakeBrackets } from './other-orders';
 import { readCloseSituation, type StoredSituation } from './situation';
 
 /**
- * Runs one round of a close in one transaction, so any number of processes may run rounds at once. Only storing a sale takes the
+ * Runs one round of a close in one transaction, so any number of processes may run rounds at once. Only storing a closing order takes the
  * account's lock, after all locks of groups and orders.
  * @param symbols those whose quotes are fetched in advance
  */
@@ -43,9 +43,9 @@ async function runRound(planning: Planning, key: CloseKey): Promise<void> {
   const hasEnded = status !== close.status || isSettled;
   if (hasEnded && leavesOutdatedPosition(situation, plan)) await outdateBrackets(connection, close);
   const cancelled = await makeWay(connection, close, situation, plan);
-  const isOverdue = await watchSales(connection, close, situation, plan);
+  const isOverdue = await watchOrders(connection, close, situation, plan);
   const hasAsked = await askVenue(connection, situation, plan);
-  const reason = (await storeSales(planning, close, situation, plan)) ?? plan.reason;
+  const reason = (await storeNewOrders(planning, close, situation, plan)) ?? plan.reason;
   if (hasEnded || reason !== close.reason || needsPlans(situation, plan))
     await wakeBrackets(connection, close);
   await storeRound(
@@ -86,29 +86,29 @@ async function askVenue(
  * Stores the planned orders. The next round tries again if the gate is silent, or another order has just taken an id or the room.
  * @returns why one of them is refused, if it is
  */
-async function storeSales(
+async function storeNewOrders(
   planning: Planning,
   close: CloseRow,
-  { venues, sales, nowMs }: StoredSituation,
+  { venues, orders, nowMs }: StoredSituation,
   plan: ClosePlan,
 ): Promise<string | undefined> {
   const { request, side, sentBy } = close;
   const { accountId, closeId, symbol } = request;
-  const origin = { prefix: saleIdPrefix(closeId), last: sales.length, nowMs, sentBy };
+  const origin = { prefix: closingOrderPrefix(closeId), last: orders.length, nowMs, sentBy };
   let refusal: string | undefined;
-  for (const { venue, quantity } of plan.sales) {
+  for (const { venue, quantity } of plan.newOrders) {
     if (planning.verdictOf(symbol) === undefined) break;
     const order = { accountId, symbol, side, quantity, ...(venues.length > 1 && { venue }), close };
     const { clientOrderId, stored, result } = await storeClosingOrder(planning, order, origin);
     if (!stored) continue;
-    if (result.outcome === 'accepted') await addSale(planning.connection, close, clientOrderId);
+    if (result.outcome === 'accepted') await addClosingOrder(planning.connection, close, clientOrderId);
     else if (result.code !== 'REDUCE_ONLY')
       refusal = `its order was refused with ${result.code}: ${result.reason}`;
   }
   return refusal;
 }
 
-/** A sale keeps its quantity in a split, so even a filled one can leave something. */
+/** A closing order keeps its quantity in a split, so even a filled one can leave something. */
 function leavesOutdatedPosition({ venues, isOutdated }: StoredSituation, { status }: ClosePlan): boolean {
   if (!isOutdated) return false;
   return status === 'INCOMPLETE' || (status === 'DONE' && venues.some(({ held }) => held !== '0'));
@@ -134,13 +134,13 @@ async function makeWay(
 }
 
 /**
- * The check of stops doesn't see what a sale reserves. So an overdue one is cancelled, and has attention until the close has ended with
- * its total. Returns true once that was done.
+ * The check of stops doesn't see what a closing order reserves. So an overdue one is cancelled, and has attention until the close
+ * has ended with its total. Returns true once that was done.
  */
-async function watchSales(
+async function watchOrders(
   connection: PoolClient,
   { request: { accountId }, isOverdue }: CloseRow,
-  { sales, mayAsk }: StoredSituation,
+  { orders, mayAsk }: StoredSituation,
   { status, overdue }: ClosePlan,
 ): Promise<boolean> {
   const mark = async (orders: readonly SeenOrder[], change: typeof withoutReason): Promise<void> => {
@@ -155,7 +155,7 @@ async function watchSales(
   };
   if (isOverdue && status !== 'OPEN')
     await mark(
-      sales.filter((sale) => !overdue.includes(sale)),
+      orders.filter((order) => !overdue.includes(order)),
       withoutReason,
     );
   // Marking it as seen settles nothing, so the reason comes back with each status request.

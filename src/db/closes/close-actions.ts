@@ -1,5 +1,5 @@
 import type { LogEntryBody } from '../../contracts/audit-log';
-import { SALE_PREFIX } from '../../domain/closes/close';
+import { CLOSING_ORDER_PREFIX } from '../../domain/closes/close';
 import type { OrderKey } from '../../domain/order';
 import { ENTRY_COLUMNS } from '../audit-log';
 import { allRows, type Queryable } from '../pool';
@@ -9,7 +9,7 @@ export async function listCloseActions(
   queryable: Queryable,
   { accountId, clientOrderId }: OrderKey,
 ): Promise<LogEntryBody[]> {
-  if (!clientOrderId.startsWith(SALE_PREFIX)) return [];
+  if (!clientOrderId.startsWith(CLOSING_ORDER_PREFIX)) return [];
   return allRows<LogEntryBody>(queryable, {
     text: `
       select entry.* from position_closes c, lateral (

@@ -13,7 +13,7 @@ import { defineQueue } from '../queue';
 export interface CloseRow extends CloseLink, AcceptedClose {
   readonly status: CloseStatus;
   readonly reason: string | null;
-  readonly saleIds: readonly string[];
+  readonly orderIds: readonly string[];
   readonly sentBy: Sender | null;
   /** True after its first round. */
   readonly hasBegun: boolean;
@@ -27,8 +27,8 @@ interface RefusedRow {
 }
 
 export const BY_KEY = 'c.account_id = $1::text and c.close_id = $2::text';
-/** The sales `o` of a close `c`, as SQL. */
-export const SALES = `unnest(c.sales) s (id),
+/** The closing orders `o` of a close `c`, as SQL. The column `sales` has their ids. */
+export const CLOSING_ORDERS = `unnest(c.sales) s (id),
   lateral (select * from orders where account_id = c.account_id and client_order_id = s.id offset 0) o`;
 
 export const IS_PLAIN_STOP = '(stop_price is not null and group_id is null)';
@@ -37,10 +37,10 @@ const SELECT = `
   select request as "request", status as "status", refusal as "refusal", side as "side", holdings as "holdings",
          cancelled as "cancelled", cancelled_groups as "cancelledGroups", reason as "reason", sent_by as "sentBy",
          has_begun or waits_at is not null as "hasBegun", is_overdue as "isOverdue", ${rfc3339('accepted_at')} as "acceptedAt",
-         array(select o.id::text from ${SALES}) as "saleIds"
+         array(select o.id::text from ${CLOSING_ORDERS}) as "orderIds"
   from position_closes c where ${BY_KEY}`;
 
-/** A reservation outlasts the deadline by this time, so that no stop comes back while a last sale is being stored. */
+/** A reservation outlasts the deadline by this time, so that no stop comes back while a last closing order is being stored. */
 const GRACE = `interval '30 s'`;
 const PAUSE = `case when c.is_overdue then interval '2 s' when c.accepted_at > now() - interval '5 s' then interval '50 ms'
                     else interval '200 ms' end`;
@@ -57,7 +57,7 @@ export function findClose(queryable: Queryable, key: CloseKey): Promise<CloseRow
   return firstRow(queryable, { name: 'find-close', text: SELECT, values: [key.accountId, key.closeId] });
 }
 
-/** Locks a close, unless it is settled or the database may lack its sales. It is locked before any group, order or account. */
+/** Locks a close, unless it is settled or the database may lack its closing orders. It is locked before any group, order or account. */
 export function lockUnsettledClose(connection: PoolClient, key: CloseKey): Promise<CloseRow | undefined> {
   return firstRow<CloseRow>(connection, {
     name: 'lock-close',
@@ -90,8 +90,12 @@ export async function insertClose(queryable: Queryable, close: NewClose, timeout
   });
 }
 
-/** Records that an order is a sale of its close. If a restore has lost the close, it comes back and sells no more. */
-export async function addSale(queryable: Queryable, link: CloseLink, clientOrderId: string): Promise<void> {
+/** Records that an order belongs to its close. If a restore has lost the close, it comes back and sells no more. */
+export async function addClosingOrder(
+  queryable: Queryable,
+  link: CloseLink,
+  clientOrderId: string,
+): Promise<void> {
   await queryable.query({
     text: `
       insert into position_closes as c (account_id, close_id, symbol, request, side, holdings, cancelled, accepted_at, status,

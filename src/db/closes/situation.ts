@@ -11,7 +11,7 @@ import { IS_LIVE, IS_PLANNED } from '../order-groups/groups';
 import { IS_TRADING, millisecondsOf, REDEFINITIONS } from '../order-groups/situation';
 import { IS_OPEN } from '../orders/open-orders';
 import { firstRow, rfc3339, type Queryable } from '../pool';
-import { BY_KEY, IS_PLAIN_STOP, SALES } from './closes';
+import { BY_KEY, CLOSING_ORDERS, IS_PLAIN_STOP } from './closes';
 import { AWAITED, HISTORY_OF_CLOSE, UNCLAIMED } from '../order-groups/exit-room';
 
 /** Reads a position with its orders in one snapshot. In the SQL, `c` is the close, or a draft of it. */
@@ -46,7 +46,7 @@ const VENUES = `
     from committed k where k.venue = q.venue) sums
   order by q.venue`;
 
-/** Leaves out the close's own sales, and what is being cancelled unless that answer is overdue. */
+/** Leaves out the close's own closing orders, and what is being cancelled unless that answer is overdue. */
 const OTHER_SELLS = `
   select null as "groupId", array[client_order_id] as "clientOrderIds", venue as "venue", quantity::text as "quantity"
   from committed where is_open and group_id is null and is_leaving is not true and client_order_id <> all (c.sales || c.cancelled)
@@ -145,7 +145,7 @@ export async function readCloseSituation(queryable: Queryable, key: CloseKey): P
     name: 'read-close-situation',
     text: `
       with c as materialized (select c.*, c as whole_row from position_closes c where ${BY_KEY}), ${COMMITTED}
-      select ${listOf(HOLDINGS)} as "holdings", ${listOf(`select ${SEEN_ORDER} from ${SALES} order by o.id`)} as "sales",
+      select ${listOf(HOLDINGS)} as "holdings", ${listOf(`select ${SEEN_ORDER} from ${CLOSING_ORDERS} order by o.id`)} as "orders",
              ${listOf(ENDED)} as "ended", c.reason as "reason", ${millisecondsOf('clock_timestamp()')} as "nowMs",
              waiting_venues(c.whole_row) as "waitsAt", ${listOf(VENUE_EXITS)} as "venueExits",
              clock_timestamp() >= c.sell_by - (c.sell_by - c.accepted_at) / 2 as "isLateForStops",

@@ -1,4 +1,4 @@
-import { SALE_PREFIX } from '../../domain/closes/close';
+import { CLOSING_ORDER_PREFIX } from '../../domain/closes/close';
 import type { Charged } from '../../domain/commission-terms';
 import type { OrderKey, OrderRequest } from '../../domain/order';
 import type { Linked } from '../../domain/order-groups/group';
@@ -33,7 +33,7 @@ export async function findResumableOrder(
 }
 
 function mayBePlanned({ groupId, closeOut, clientOrderId }: OrderRow): boolean {
-  return groupId !== null || closeOut || clientOrderId.startsWith(SALE_PREFIX);
+  return groupId !== null || closeOut || clientOrderId.startsWith(CLOSING_ORDER_PREFIX);
 }
 
 /** The `GroupLink` of a row `o` of `orders`, as SQL. */

@@ -1,7 +1,7 @@
 import type { Side } from '../order';
 
 /**
- * A request to close a position. Its orders are called sales, although those of a short position buy. Quantities are positive, and
+ * A request to close a position. Its closing orders sell a long position, and buy back a short one. Quantities are positive, and
  * canonical text.
  */
 
@@ -23,14 +23,14 @@ export type ClosedHolding = Readonly<Record<'venue' | 'quantity' | 'stays', stri
 
 /** What is decided when a close is accepted. */
 export interface CloseTerms {
-  /** The side of its sales. */
+  /** The side of its closing orders. */
   readonly side: Side;
   readonly holdings: readonly ClosedHolding[];
   /** The `clientOrderId` of each order that it cancels for good. */
   readonly cancelled: readonly string[];
 }
 
-/** Each sale carries its close, so a recovery that finds one can restore it. */
+/** Each closing order carries its close, so a recovery that finds one can restore it. */
 export interface CloseLink extends CloseTerms {
   readonly request: CloseRequest;
   /** RFC 3339. */
@@ -41,11 +41,11 @@ export const CLOSE_STATUSES = ['OPEN', 'DONE', 'INCOMPLETE'] as const;
 
 export type CloseStatus = (typeof CLOSE_STATUSES)[number];
 
-/** The id of each sale begins like this. That of a client's own order may, too. */
-export const SALE_PREFIX = 'close:';
+/** The id of each closing order begins like this. That of a client's own order may, too. */
+export const CLOSING_ORDER_PREFIX = 'close:';
 
-export function saleIdPrefix(closeId: string): string {
-  return `${SALE_PREFIX}${closeId}:`;
+export function closingOrderPrefix(closeId: string): string {
+  return `${CLOSING_ORDER_PREFIX}${closeId}:`;
 }
 
 /** Lists the fields in which a request differs from the first one with its id. A retry may spell out a default. */

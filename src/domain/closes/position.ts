@@ -1,7 +1,7 @@
 import { decimal, smallest, ZERO, type Decimal } from '../decimal';
 import type { ClosedHolding } from './close';
 
-/** What an account holds at a venue, against the side of the sales. It is negative at a venue that holds the opposite. */
+/** What an account holds at a venue, against the side of the closing orders. It is negative at a venue that holds the opposite. */
 export interface VenuePosition {
   readonly venue: string;
   /** It leaves out `withheld`. */
@@ -10,7 +10,7 @@ export interface VenuePosition {
   readonly withheld: string;
   /** Less than `held` if the balance of a spot position lacks some. */
   readonly sellable: string;
-  /** What orders on the side of the sales may still fill. The two exits of a bracket count once. */
+  /** What orders on the side of the closing orders may still fill. The two exits of a bracket count once. */
   readonly committed: string;
   /** The part of `committed` that the exits of brackets have, or will get. */
   readonly exits: string;
@@ -23,7 +23,7 @@ export interface VenuePosition {
   readonly areReportsBooked: boolean;
 }
 
-/** An order or a group on the side of the sales that is no exit, and so doesn't shrink with the position. */
+/** An order or a group on the side of the closing orders that is no exit, and so doesn't shrink with the position. */
 export interface OtherSell {
   readonly groupId: string | null;
   /** Its open orders. A TWAP has none between its slices. */
@@ -50,8 +50,8 @@ export function totalOf<T>(items: readonly T[], quantityOf: (item: T) => Decimal
   return items.reduce((total, item) => total.plus(quantityOf(item)), ZERO);
 }
 
-/** The quantity of the next sale. */
-export function saleQuantity(unsold: string, { maxQuantity }: ClosingPosition): string {
+/** The quantity of the next closing order. */
+export function closingQuantity(unsold: string, { maxQuantity }: ClosingPosition): string {
   return maxQuantity !== null && decimal(unsold).gt(maxQuantity) ? maxQuantity : unsold;
 }
 

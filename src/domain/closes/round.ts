@@ -6,9 +6,9 @@ import { hasFailedCancels } from '../order-progress';
 import type { ClosedHolding, CloseStatus } from './close';
 import type { LargeExit } from './large-exits';
 import {
+  closingQuantity,
   findSellsInTheWay,
   namesOf,
-  saleQuantity,
   totalOf,
   type ClosingPosition,
   type VenuePosition,
@@ -42,15 +42,15 @@ export interface CloseSituation extends ClosingPosition {
   /** True if too little time is left to cancel a stop and then sell. */
   readonly isLateForStops: boolean;
   readonly holdings: readonly Holding[];
-  /** Oldest first. */
-  readonly sales: readonly SeenOrder[];
+  /** Its closing orders, oldest first. */
+  readonly orders: readonly SeenOrder[];
   /** The other orders on that side that have lately ended without a total. */
   readonly ended: readonly SeenOrder[];
   /** Why an earlier round has stopped selling. */
   readonly reason: string | null;
   readonly nowMs: number;
   readonly isLate: boolean;
-  /** True once it waits no longer for the total of a sale that has ended. */
+  /** True once it waits no longer for the total of a closing order that has ended. */
   readonly hasLapsed: boolean;
   /** True after a split or a symbol change. */
   readonly isOutdated: boolean;
@@ -58,30 +58,30 @@ export interface CloseSituation extends ClosingPosition {
   readonly isRestarted: boolean;
 }
 
-type Sale = Readonly<Record<'venue' | 'quantity', string>>;
+type NewOrder = Readonly<Record<'venue' | 'quantity', string>>;
 
 export interface ClosePlan {
   readonly status: CloseStatus;
   /** Why it sells no more. */
   readonly reason: string | null;
-  readonly sales: readonly Sale[];
+  readonly newOrders: readonly NewOrder[];
   /** The venues at which the stops still stay. */
   readonly waitsAt: readonly string[];
-  /** The sales that are unfinished after the deadline. */
+  /** The closing orders that are unfinished after the deadline. */
   readonly overdue: readonly SeenOrder[];
   /** The venue is asked for the status of these orders. */
   readonly asked: readonly SeenOrder[];
 }
 
 /**
- * A close doesn't end while one of its sales may still fill. A client can then take its end for final.
+ * A close doesn't end while one of its closing orders may still fill. A client can then take its end for final.
  * @param isGateOpen is only called before a stop goes
  */
 export function planClose(situation: CloseSituation, isGateOpen: () => boolean): ClosePlan {
-  const { holdings, sales, ended, hasLapsed } = situation;
-  const awaited = sales
+  const { holdings, orders, ended, hasLapsed } = situation;
+  const awaited = orders
     .filter(isUnfinished)
-    .filter((sale) => !(hasLapsed && isTerminal(sale.status) && sale.missingQuantity === '0'));
+    .filter((order) => !(hasLapsed && isTerminal(order.status) && order.missingQuantity === '0'));
   const left = holdings.filter((holding) => !isClosed(holding, situation));
   const unsent = left.filter((holding) => !awaited.some(isAt(holding)));
   const reason =
@@ -94,14 +94,14 @@ export function planClose(situation: CloseSituation, isGateOpen: () => boolean):
     .filter((holding) => reason !== null || !(mayTakeStops(holding, situation) && isGateOpen()))
     .map(({ venue }) => venue);
   const ready = unsent.filter(({ venue }) => !waitsAt.includes(venue));
-  const idle = { waitsAt, sales: [], asked: [], overdue: findOverdue(situation) };
+  const idle = { waitsAt, newOrders: [], asked: [], overdue: findOverdue(situation) };
   if (awaited.length === 0 && left.length === 0) return { ...idle, status: 'DONE', reason: null };
   if (awaited.length === 0 && reason !== null) return { ...idle, status: 'INCOMPLETE', reason };
   return {
     ...idle,
     status: 'OPEN',
     reason,
-    sales: reason === null ? ready.flatMap((holding) => nextSale(holding, situation) ?? []) : [],
+    newOrders: reason === null ? ready.flatMap((holding) => nextOrder(holding, situation) ?? []) : [],
     asked: [...awaited, ...ended.filter(isUnfinished)].filter(({ status }) => isTerminal(status)),
   };
 }
@@ -109,23 +109,23 @@ export function planClose(situation: CloseSituation, isGateOpen: () => boolean):
 /** A close that has ended goes on asking about its orders until their totals are known. */
 export function planSettling(
   close: Pick<ClosePlan, 'status' | 'reason'>,
-  { sales, waitsAt }: CloseSituation,
+  { orders, waitsAt }: CloseSituation,
 ): ClosePlan {
-  const overdue = sales.filter(isUnfinished);
-  return { status: close.status, reason: close.reason, waitsAt, sales: [], overdue, asked: overdue };
+  const overdue = orders.filter(isUnfinished);
+  return { status: close.status, reason: close.reason, waitsAt, newOrders: [], overdue, asked: overdue };
 }
 
-function isAt({ venue }: Pick<Sale, 'venue'>): (other: Pick<Sale, 'venue'>) => boolean {
+function isAt({ venue }: Pick<NewOrder, 'venue'>): (other: Pick<NewOrder, 'venue'>) => boolean {
   return (other) => other.venue === venue;
 }
 
 /** After a symbol change, nothing is held although nothing was sold. */
-function isClosed(holding: Holding, { sales, isOutdated, maxQuantity }: CloseSituation): boolean {
+function isClosed(holding: Holding, { orders, isOutdated, maxQuantity }: CloseSituation): boolean {
   if (holding.unsold === '0' && !isOutdated) return true;
-  const own = sales.filter(isAt(holding));
-  const filled = totalOf(own, (sale) => sale.cumulativeQuantity);
-  // A sale below the maximum was for all that was left.
-  return filled.gte(holding.quantity) || own.some((sale) => isFilled(sale) && sale.quantity !== maxQuantity);
+  const own = orders.filter(isAt(holding));
+  const filled = totalOf(own, (order) => order.cumulativeQuantity);
+  // A closing order below the maximum was for all that was left.
+  return filled.gte(holding.quantity) || own.some((each) => isFilled(each) && each.quantity !== maxQuantity);
 }
 
 function isFilled({ quantity, cumulativeQuantity }: SeenOrder): boolean {
@@ -139,14 +139,14 @@ function findInterruption({ isOutdated, isClaimed }: CloseSituation): string | n
 
 function findFailure(
   left: readonly Holding[],
-  { sales, isLate, isRestarted }: CloseSituation,
+  { orders, isLate, isRestarted }: CloseSituation,
 ): string | null {
-  const short = sales.find((sale) => !isUnfinished(sale) && !isFilled(sale) && left.some(isAt(sale)));
+  const short = orders.find((order) => !isUnfinished(order) && !isFilled(order) && left.some(isAt(order)));
   if (short !== undefined)
     return `${short.clientOrderId} is ${short.status}, and has filled ${short.cumulativeQuantity} of ${short.quantity}`;
   if (isRestarted) return 'the database was restarted or restored';
   if (!isLate) return null;
-  const slow = sales.find(isUnfinished);
+  const slow = orders.find(isUnfinished);
   return slow === undefined
     ? 'the time was over before other orders had made room and the sale could be sent'
     : `the venue has not finished ${slow.clientOrderId} in time`;
@@ -173,10 +173,10 @@ function findObstacle(unsent: readonly Holding[], situation: CloseSituation): st
     : null;
 }
 
-/** A sale from just before the deadline gets a moment, too. */
-function findOverdue({ sales, isLate, hasLapsed, nowMs }: CloseSituation): SeenOrder[] {
-  return hasLapsed || (isLate && !sales.some(({ placedAtMs }) => isRecent(placedAtMs, nowMs)))
-    ? sales.filter(isUnfinished)
+/** A closing order from just before the deadline gets a moment, too. */
+function findOverdue({ orders, isLate, hasLapsed, nowMs }: CloseSituation): SeenOrder[] {
+  return hasLapsed || (isLate && !orders.some(({ placedAtMs }) => isRecent(placedAtMs, nowMs)))
+    ? orders.filter(isUnfinished)
     : [];
 }
 
@@ -191,13 +191,13 @@ function mayTakeStops(holding: Holding, situation: CloseSituation): boolean {
     const surplus = largest(decimal(exits).minus(stays), ZERO);
     return { ...position, committed: decimalText(decimal(committed).minus(surplus).minus(plainStops)) };
   });
-  return nextSale(holding, { ...situation, venues: withoutStops }) !== undefined;
+  return nextOrder(holding, { ...situation, venues: withoutStops }) !== undefined;
 }
 
 /** A holding is sold once all of it fits, at its venue and in sum, even if every other order fills. */
-function nextSale(holding: Holding, situation: CloseSituation): Sale | undefined {
-  const { venues, ended, sales } = situation;
-  const doubtful = [...ended, ...sales].filter(
+function nextOrder(holding: Holding, situation: CloseSituation): NewOrder | undefined {
+  const { venues, ended, orders } = situation;
+  const doubtful = [...ended, ...orders].filter(
     (order) => isTerminal(order.status) && isUnfinished(order) && !isFinal(order),
   );
   const roomAt = (position: VenuePosition): Decimal =>
@@ -207,7 +207,8 @@ function nextSale(holding: Holding, situation: CloseSituation): Sale | undefined
   const own = venues.find(isAt(holding));
   if (own === undefined || own.isPlanning) return undefined;
   const spare = smallest(roomAt(own), totalOf(venues, roomAt)).minus(holding.unsold);
-  return spare.lt(ZERO) ? undefined : { venue: own.venue, quantity: saleQuantity(holding.unsold, situation) };
+  if (spare.lt(ZERO)) return undefined;
+  return { venue: own.venue, quantity: closingQuantity(holding.unsold, situation) };
 }
 
 function unfilledOf({ quantity, cumulativeQuantity }: SeenOrder): Decimal {

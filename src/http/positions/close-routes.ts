@@ -6,7 +6,7 @@ import { closeBody, closeRequestBody, operatorCloseBody } from '../../contracts/
 import type { Author } from '../../db/audit-log';
 import { acceptClose, findCloseOutcome, type CloseOutcome } from '../../db/closes/accept-close';
 import { requireAccount } from '../../db/known-names';
-import { saleIdPrefix, type CloseRequest } from '../../domain/closes/close';
+import { closingOrderPrefix, type CloseRequest } from '../../domain/closes/close';
 import { accountOf, authorOf, senderOf } from '../authentication';
 import type { OperatorDeps } from '../dependencies';
 import { ANSWER_HEADERS } from '../openapi-responses';
@@ -126,7 +126,7 @@ function answerOf({ closeId }: CloseRequest, outcome: CloseOutcome): JsonRespons
       throw new ProblemError('IDEMPOTENCY_KEY_REUSED', detail, { facts: { fields } });
     }
     case 'taken': {
-      const clientOrderId = `${saleIdPrefix(closeId)}1`;
+      const clientOrderId = `${closingOrderPrefix(closeId)}1`;
       const detail = `this closeId was already used for the order ${clientOrderId}; read that order before you close anything more`;
       throw new ProblemError('IDEMPOTENCY_KEY_REUSED', detail, { facts: { clientOrderId } });
     }
