@@ -20,11 +20,10 @@ class DryRunEnd extends Error {
   }
 }
 
-/** It has no key, so it neither writes a receipt nor finds one. */
+/** Stores no receipt. `hasKey` is true so that it never counts as a retry. */
 class DryRun extends Once {
   override readonly isDryRun = true;
 
-  /** A dry run is never a retry. */
   override get hasKey(): boolean {
     return true;
   }

@@ -31,7 +31,7 @@ export async function importJudgedSwaps(
   return { rates, notes: [...notes, ...judged] };
 }
 
-/** `setClosingPrices` with the guard. Returns notes. @throws {FieldRefusedError} */
+/** Sets closing prices, and checks which accounts the revision would close out. Returns notes. @throws {FieldRefusedError} */
 export async function setJudgedPrices(
   connection: PoolClient,
   ...[request, ...rest]: AfterDatabase<typeof setClosingPrices>

@@ -37,7 +37,7 @@ import {
 import { TotalCheck } from './total-check';
 import { UncomparedAmounts } from './uncompared-amounts';
 
-/** More words are asked for when these have their answers. */
+/** Maximum number of unknown values to ask about at once. */
 const MAX_UNCLEAR_WORDS = 12;
 const MAX_CANCELLATIONS = 20_000;
 const MAX_TITLE_ACCOUNTS = 20;
