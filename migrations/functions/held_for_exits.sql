@@ -2,6 +2,9 @@
 -- decision. What a close has reserved is left out, so brackets make room for it, and get back what it doesn't sell.
 -- So are the sales whose fills are only announced.
 --
+-- Each kind of lost action has its account and symbol in other members, so the text of the entry is searched instead. The account must
+-- be a whole word, between quotes or spaces. A false match is on the safe side: the result is null until the action is decided.
+--
 -- A spot position follows fees in its base currency only with the next statement, so what its balance lacks because of fees is taken
 -- off. An account with the cash check can only sell what that balance and its other sells leave.
 create or replace function held_for_exits(account text, traded text, held_side text, at_venue text) returns numeric
