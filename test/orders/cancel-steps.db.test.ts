@@ -16,6 +16,7 @@ import { recordCancelRequest } from '../../src/db/orders/venue-commands';
 import type { PoolClient } from '../../src/db/pool';
 import { MAX_CANCEL_ATTEMPTS } from '../../src/domain/order-progress';
 import { secondText } from '../support/report-time';
+import { accountRows } from '../support/rows';
 import { CLIENT, Order, pool } from './neighbours';
 
 const HOUR_MS = 3_600_000;
@@ -36,6 +37,46 @@ async function tryOut(work: (connection: PoolClient) => Promise<void>): Promise<
     connection.release();
   }
 }
+
+/** The rows of an order without what differs between two orders. A time only shows if it is set. */
+async function effectOn({ key, id }: Order): Promise<unknown> {
+  const { rows: pending } = await pool.query('select attempt from pending_cancels where order_id = $1', [id]);
+  const text = JSON.stringify({ ...(await accountRows(pool, key.accountId)), pending })
+    .replaceAll(key.accountId, 'A')
+    .replaceAll(key.clientOrderId, 'O');
+  return JSON.parse(text, (name, value: unknown) =>
+    value !== null && /At$|_at$|hash|^id$|request_id|execution_?id/i.test(name) ? 'x' : value,
+  );
+}
+
+describe('recordCancels has the same effect as the workflow, which uses beginCancel', () => {
+  const refuseCancel = async (order: Order): Promise<void> => {
+    await order.cancel();
+    await order.report('CANCEL_REJECTED');
+  };
+  const giveUpCancel = async (order: Order): Promise<void> => {
+    await order.cancel();
+    for (let attempt = 1; attempt <= MAX_CANCEL_ATTEMPTS; attempt += 1) await order.giveUp('CANCEL', attempt);
+  };
+
+  test.each<[string, number, (order: Order) => Promise<void>]>([
+    ['is not acknowledged yet', 1, () => Promise.resolve()],
+    ['is overdue', 1, (order) => order.giveUp('NEW_ORDER')],
+    ['is acknowledged', 1, (order) => order.report('NEW')],
+    ['is partly filled', 1, (order) => order.report('FILL')],
+    ['is being replaced', 1, (order) => order.report('NEW').then(() => order.replace('8'))],
+    ['has a refused cancel', 2, refuseCancel],
+    ['has a cancel that was given up', MAX_CANCEL_ATTEMPTS + 1, giveUpCancel],
+  ])('if the order %s', async (_, attempt, prepare) => {
+    const [direct, usual] = [await Order.accepted(), await Order.accepted()];
+    for (const order of [direct, usual]) await prepare(order);
+    expect(await recordCancels(pool, [direct.id], { sentBy: CLIENT })).toEqual([
+      { orderId: direct.id, attempt },
+    ]);
+    await recordCancelRequest(pool, { ...usual.key, attempt, sentBy: CLIENT });
+    expect(await effectOn(direct)).toEqual(await effectOn(usual));
+  });
+});
 
 describe('a recorded cancel', () => {
   test('of a partly filled order is published at once', async () => {
