@@ -197,7 +197,7 @@ export const BREAKS: readonly Break[] = [
       {
         file: CLOSING_ORDER,
         from: 'checkedDecision(verdict, verdictOf)',
-        to: '{ evidence: verdict, forgotten: { decidedAt: undefined } }',
+        to: 'order.closeOut ? { evidence: verdict, forgotten: { decidedAt: undefined } } : checkedDecision(verdict, verdictOf)',
       },
       { file: 'src/db/margin/rounds.ts', from: 'order by id desc limit 1)', to: 'order by id desc limit 0)' },
     ],
@@ -232,7 +232,7 @@ export const BREAKS: readonly Break[] = [
     file: CLOSE,
     from: 'of plan.newOrders)',
     to: 'of [...plan.newOrders, ...plan.newOrders])',
-    also: [{ file: CLOSING_ORDER, from: ', reduceOnly: true', to: '' }],
+    also: [{ file: CLOSING_ORDER, from: '...TERMS', to: '...TERMS, reduceOnly: order.closeOut' }],
     rule: 'no close sells twice',
     options: QUIET_RUN,
   },
