@@ -1,5 +1,5 @@
-import type { CheckBody } from '../contracts/operator-views';
 import { assert } from '../domain/assert';
+import { okIf, type CheckResult } from '../platform/check-result';
 import { allRows, firstRow, growingPause, type Queryable } from './pool';
 import { isWaiting } from './queue';
 
@@ -70,15 +70,15 @@ const IS_REPEATED = 'tries > 1 and lapses_at > now()';
 const MAX_NAMED = 5;
 
 /** Names the oldest repeated failures, for `tekil status` and the console. */
-export async function checkTasks(queryable: Queryable): Promise<Omit<CheckBody, 'name'>> {
+export async function checkTasks(queryable: Queryable): Promise<CheckResult> {
   const rows = await allRows<{ text: string; count: number }>(queryable, {
     text: `
       select format('%s fails for %s: %s', task, trim(account_id || ' ' || item), cause) as "text", count(*) over ()::integer as "count"
       from task_failures where ${IS_REPEATED} order by since, account_id limit ${MAX_NAMED}`,
   });
-  if (rows[0] === undefined) return { isGood: true, detail: 'none keeps failing for an account' };
+  if (rows[0] === undefined) return okIf(true, 'none keeps failing for an account');
   const others = rows[0].count > MAX_NAMED ? [`and ${rows[0].count - MAX_NAMED} more`] : [];
-  return { isGood: false, detail: [...rows.map(({ text }) => text), ...others].join('; ') };
+  return okIf(false, [...rows.map(({ text }) => text), ...others].join('; '));
 }
 
 /** Counts the accounts for which a task has kept failing for a minute. */

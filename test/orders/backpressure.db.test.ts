@@ -65,7 +65,7 @@ describe('while fills are booked late', () => {
     expect(refused.json['detail']).toContain('fills are booked late');
     expect(api.workflows.starts).toHaveLength(starts);
     expect(await checkBackpressure(api.pool, LIMIT)).toEqual({
-      isGood: false,
+      state: 'FAILED',
       detail: 'refused: fills are booked late',
     });
   });
@@ -204,7 +204,7 @@ describe('many open orders stop nobody', () => {
     await prepare(client);
     await fillBacklog();
     expect(await countAccepted(client, LIMIT)).toBe(LIMIT);
-    expect((await checkBackpressure(api.pool, LIMIT)).isGood).toBe(true);
+    expect((await checkBackpressure(api.pool, LIMIT)).state).toBe('ok');
   });
 
   test.each([

@@ -73,7 +73,7 @@ test('while fill-bridge is frozen, new risk stops, and it is accepted again by i
   await held.fill();
   await held.awaitStatus('FILLED');
   await awaitRow('booking_heartbeats');
-  const isRefusing = async () => !(await checkBackpressure(system.database.pool, LIMIT)).isGood;
+  const isRefusing = async () => (await checkBackpressure(system.database.pool, LIMIT)).state !== 'ok';
   bridge.freeze();
   const waiting = [];
   try {

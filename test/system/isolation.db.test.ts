@@ -99,15 +99,15 @@ describe('a batch', () => {
 
   test('names an account from its second failure on, and counts it after a minute', async () => {
     await run('b');
-    expect(await checkTasks(pool)).toMatchObject({ isGood: true });
+    expect(await checkTasks(pool)).toMatchObject({ state: 'ok' });
     await pool.query(`update task_failures set since = since - interval '1 minute'`);
     await run('bc');
     expect([await checkTasks(pool), await countFailingAccounts(pool)]).toEqual([
-      { isGood: false, detail: 'night fails for b: Error: broken' },
+      { state: 'FAILED', detail: 'night fails for b: Error: broken' },
       1,
     ]);
     await pool.query('update task_failures set lapses_at = now()');
-    expect([await checkTasks(pool), await countFailingAccounts(pool)]).toMatchObject([{ isGood: true }, 0]);
+    expect([await checkTasks(pool), await countFailingAccounts(pool)]).toMatchObject([{ state: 'ok' }, 0]);
   });
 
   test('fails if one account after the other times out, but gets further the next time', async () => {

@@ -1,7 +1,7 @@
-import type { CheckBody } from '../../contracts/operator-views';
 import { assert } from '../../domain/assert';
 import { judgeBackpressure, type LateOrders } from '../../domain/backpressure';
 import { MAIN_VENUE } from '../../domain/venue';
+import { okIf, type CheckResult } from '../../platform/check-result';
 import { IS_OPEN } from '../order-status';
 import { firstRow, type Queryable } from '../pool';
 import { IS_LATE_EXECUTION, LATE_VENUES } from './booking-delay';
@@ -44,18 +44,15 @@ export async function findLateOrders(queryable: Queryable, maxOrders: number): P
 }
 
 /** Checks if new orders are refused because reports are booked late. The console's header shows the text before the colon. */
-export async function checkBackpressure(
-  queryable: Queryable,
-  maxOrders: number,
-): Promise<Omit<CheckBody, 'name'>> {
+export async function checkBackpressure(queryable: Queryable, maxOrders: number): Promise<CheckResult> {
   const late = await findLateOrders(queryable, maxOrders);
   const { refusesAll, accountIds } = judgeBackpressure(late);
-  if (refusesAll) return { isGood: false, detail: 'refused: fills are booked late' };
+  if (refusesAll) return okIf(false, 'refused: fills are booked late');
   if (accountIds.length === 0) {
     const state = late.atVenues === undefined ? 'in time' : `late, so at most ${maxOrders} may wait`;
-    return { isGood: true, detail: `accepted: fills are booked ${state}` };
+    return okIf(true, `accepted: fills are booked ${state}`);
   }
   const more = accountIds.length > NAMED_ACCOUNTS ? ' and more' : '';
   const named = accountIds.toSorted().slice(0, NAMED_ACCOUNTS).join(', ');
-  return { isGood: false, detail: `refused for ${named}${more}: fills are booked late` };
+  return okIf(false, `refused for ${named}${more}: fills are booked late`);
 }

@@ -1,7 +1,6 @@
 import type { Client } from '@temporalio/client';
 import type { positionsVerifyWorkflow } from '../../../workflows';
 import type { Config } from '../../config/config';
-import type { CheckBody } from '../../contracts/operator-views';
 import { listHeldRuns } from '../../db/orders/failing-runs';
 import { checkBackpressure } from '../../db/orders/late-orders';
 import { listStuckOrders } from '../../db/recovery/overdue-orders';
@@ -46,7 +45,7 @@ export async function checkSystem(
   const checks: Readonly<Record<string, () => Promise<CheckResult>>> = {
     'quote gate': () => checkQuotes(config),
     'fill-bridge': () => checkLag(config, logger),
-    'new orders': () => checkBackpressure(pool, config.API_MAX_ORDERS_WHILE_BEHIND).then(resultOf),
+    'new orders': () => checkBackpressure(pool, config.API_MAX_ORDERS_WHILE_BEHIND),
     ...(config.FIX_ADAPTER_URLS.length === 0 ? {} : { 'FIX sessions': () => checkFixSessions(config) }),
     ...((config.VENUES ?? config.VENUE_HEALTH_URLS) === undefined
       ? {}
@@ -54,7 +53,7 @@ export async function checkSystem(
     stores: () => checkStores(config, { temporal, pool, logger }),
     workers: () => checkWorkers(temporal, config),
     workflows: () => checkWorkflows(pool),
-    tasks: () => checkTasks(pool).then(resultOf),
+    tasks: () => checkTasks(pool),
     schedules: () => checkSchedules(temporal, config),
     positions: () => checkPositions(temporal, config),
   };
@@ -75,10 +74,6 @@ export async function runCheck(
   } catch (error) {
     return [{ state: 'FAILED', name, detail: `${prefix}${failureText(error)}` }];
   }
-}
-
-function resultOf({ isGood, detail }: Omit<CheckBody, 'name'>): CheckResult {
-  return okIf(isGood, detail);
 }
 
 export function answerInTime<T>(check: Promise<T>): Promise<T> {

@@ -87,7 +87,9 @@ function samplesOf(pool: Pool, m: Metrics, config: Config): SharedSample[] {
     [
       'backpressure',
       [m.backpressure],
-      async () => [Number(!(await checkBackpressure(pool, config.API_MAX_ORDERS_WHILE_BEHIND)).isGood)],
+      async () => [
+        Number((await checkBackpressure(pool, config.API_MAX_ORDERS_WHILE_BEHIND)).state !== 'ok'),
+      ],
     ],
   ];
 }
