@@ -3,7 +3,6 @@ import {
   findAnswerDeadline,
   followsCommand,
   isBeyondReplacing,
-  listExpiredOrders,
   markCancelsPublished,
   markPublishedByWorkflow,
   recordCancels,
@@ -11,6 +10,7 @@ import {
   takeCancelsForWorkflows,
   takeUnpublishedCancels,
 } from '../../src/db/orders/cancels';
+import { listExpiredOrders } from '../../src/db/orders/expired-orders';
 import { listOrderEvents } from '../../src/db/orders/orders';
 import { recordCancelRequest } from '../../src/db/orders/venue-commands';
 import type { PoolClient } from '../../src/db/pool';

@@ -4,11 +4,11 @@ import { beginRecovery } from '../../src/db/books';
 import {
   CANCELS_PER_BATCH,
   forgetSettledCancels,
-  listExpiredOrders,
   markCancelsPublished,
   markPublishedByWorkflow,
   takeCancelsForWorkflows,
 } from '../../src/db/orders/cancels';
+import { listExpiredOrders } from '../../src/db/orders/expired-orders';
 import {
   findMassCancelProgress,
   storeOperatorsCancel,

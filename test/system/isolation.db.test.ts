@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { isolateAtOnce, isolateBatch } from '../../src/db/isolation';
 import { countLevels, judgeLevels } from '../../src/db/margin/levels';
 import { checkAftermath } from '../../src/db/margin/aftermath';
-import { cancelExpiredOrders, listExpiredOrders } from '../../src/db/orders/cancels';
+import { cancelExpiredOrders, listExpiredOrders } from '../../src/db/orders/expired-orders';
 import {
   storeClientsCancel,
   storeOperatorsCancel,

@@ -51,10 +51,10 @@ import {
 } from '../../src/db/order-groups/wakes';
 import {
   forgetSettledCancels,
-  listExpiredOrders,
   repeatEarlyCancels,
   takeUnpublishedCancels,
 } from '../../src/db/orders/cancels';
+import { listExpiredOrders } from '../../src/db/orders/expired-orders';
 import { DuplicateLog } from '../../src/db/orders/duplicates';
 import { listAccountsWithNews, numberEvents } from '../../src/db/orders/event-stream';
 import { countUnfinished } from '../../src/db/orders/failing-runs';

@@ -4,7 +4,7 @@ import { MAX_CANCEL_ATTEMPTS } from '../../domain/order-progress';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import type { Routed } from '../../domain/venue';
 import { BOOKS_STATE } from '../books';
-import { isolateBatch, isolateInTurn } from '../isolation';
+import { isolateInTurn } from '../isolation';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { defineQueue, isWaiting } from '../queue';
 import { isUnpaused } from '../task-failures';
@@ -214,33 +214,6 @@ export async function isBeyondReplacing(queryable: Queryable, key: OrderKey): Pr
     values: [key.accountId, key.clientOrderId],
   });
   return row !== undefined;
-}
-
-/** Lists the open good-till-date orders that have had no cancel since their expiry. A recovery ends first. */
-export function listExpiredOrders(queryable: Queryable): Promise<(OrderKey & { readonly id: string })[]> {
-  return allRows(queryable, {
-    name: 'list-expired-orders',
-    text: `
-      select id::text as "id", account_id as "accountId", client_order_id as "clientOrderId" from orders o
-      where expire_at <= now() and cancel_requested_at is null and ${IS_OPEN}
-        and not exists (
-          select from order_events e
-          where (e.account_id, e.client_order_id) = (o.account_id, o.client_order_id)
-            and e.type = 'CANCEL_REQUESTED' and e.recorded_at >= o.expire_at offset 0)
-        and (select recovery_from from event_publication where only_row) is null
-        and ${isUnpaused('expiries', 'account_id', 'client_order_id')}
-      order by expire_at limit ${CANCELS_PER_BATCH}`,
-  });
-}
-
-/** Records the cancels of a batch of expired orders, and returns their number. */
-export async function cancelExpiredOrders(queryable: Queryable): Promise<number> {
-  let count = 0;
-  await isolateBatch(queryable, 'expiries', await listExpiredOrders(queryable), async (orders) => {
-    const ids = orders.map(({ id }) => id);
-    count += (await recordCancels(queryable, ids, { skipsLocked: true })).length;
-  });
-  return count;
 }
 
 /** A cancel with its order, which has its present terms. */

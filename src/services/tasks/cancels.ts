@@ -4,7 +4,6 @@ import { WORK } from '../../db/due-work';
 import {
   CANCEL_HAND_OVERS,
   CANCEL_OUTBOX,
-  cancelExpiredOrders,
   CANCELS_PER_BATCH,
   forgetSettledCancels,
   hastenCancels,
@@ -14,6 +13,7 @@ import {
   takeUnpublishedCancels,
   type UnpublishedCancel,
 } from '../../db/orders/cancels';
+import { cancelExpiredOrders } from '../../db/orders/expired-orders';
 import { MASS_CANCELS, sweepDueMassCancels } from '../../db/orders/mass-cancels';
 import type { Pool } from '../../db/pool';
 import { createNameFinder } from '../../db/trading/instrument-names';
