@@ -14,6 +14,7 @@ import { listExpiredOrders } from '../../src/db/orders/expired-orders';
 import { listOrderEvents } from '../../src/db/orders/orders';
 import { recordCancelRequest } from '../../src/db/orders/venue-commands';
 import type { PoolClient } from '../../src/db/pool';
+import { inTransaction } from '../../src/db/transaction';
 import { MAX_CANCEL_ATTEMPTS } from '../../src/domain/order-progress';
 import { secondText } from '../support/report-time';
 import { accountRows } from '../support/rows';
@@ -140,13 +141,23 @@ describe('a recorded cancel', () => {
     // This one is refused, because more is filled already.
     await order.replace('1');
     await order.cancel();
-    // The clock of the test: the cancel was requested just now.
-    await pool.query(`update orders set cancel_requested_at = now() + interval '1 hour' where id = $1`, [
-      order.id,
-    ]);
-    expect(await takenIds()).toEqual([]);
+    // The time stands still in a transaction.
+    const takenAt = (requestedAt: string) =>
+      inTransaction(pool, async (connection) => {
+        await connection.query(`update orders set cancel_requested_at = ${requestedAt} where id = $1`, [
+          order.id,
+        ]);
+        const taken = await takeUnpublishedCancels(connection, { sendableMs: HOUR_MS, timeoutMs: HOUR_MS });
+        await connection.query('update pending_cancels set publish_at = now() where order_id = $1', [
+          order.id,
+        ]);
+        return taken.map(({ orderId }) => orderId);
+      });
+    expect(await takenAt('now()')).toEqual([]);
+    // The clock was put back.
+    expect(await takenAt(`now() + interval '1 hour'`)).toEqual([order.id]);
     await order.giveUp('REPLACE');
-    expect(await takenIds()).toEqual([order.id]);
+    expect(await takenAt('now()')).toEqual([order.id]);
   });
 });
 

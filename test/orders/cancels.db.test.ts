@@ -23,8 +23,7 @@ import type { VenueCommandProducer } from '../../src/kafka/venue-commands';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
-import { cancelPublisherOf } from '../../src/services/tasks/cancels';
-import { startTask } from '../../src/services/tasks/start-task';
+import { startTasks } from '../../src/services/tasks/start-task';
 import { keyOf } from '../support/orders';
 import { waitFor } from '../support/wait-for';
 import {
@@ -64,8 +63,7 @@ async function publishUntil(
   const config = loadConfig({ ...process.env, DATABASE_URL: database.url, ...env });
   const lifecycle = new Lifecycle(logger);
   const parts = { lifecycle, config, logger, metrics: createMetrics(), mainPool: database.pool };
-  const { turn } = cancelPublisherOf({ ...parts, producer: { isTopicDown: () => false, ...producer } });
-  startTask(lifecycle, parts, 'cancels', turn);
+  startTasks('worker at once', { ...parts, producer: { isTopicDown: () => false, ...producer } });
   try {
     await waitFor('the cancels', condition);
   } finally {
@@ -129,6 +127,7 @@ describe('a cancel', () => {
     const order = await anOrder();
     await cancel(order);
     expect(await take({ ...RULES, timeoutMs: 0 })).toHaveLength(1);
+    await database.pool.query(`update pending_cancels set publish_at = publish_at - interval '1 s'`);
     expect((await Promise.all([take(), take(), take()])).flat()).toHaveLength(1);
   });
 
@@ -261,7 +260,7 @@ test('an expired order gets one cancel, also if an earlier one was refused', asy
 describe("an operator's mass cancel", () => {
   /** Lets the next sweep happen now, as a round or between two. */
   async function sweep(isRound: boolean): Promise<void> {
-    const repeatAt = `now() + interval '${isRound ? 0 : 1} hour'`;
+    const repeatAt = `now() + interval '${isRound ? 0 : 5} minutes'`;
     await database.pool.query(`update mass_cancels set sweep_at = now(), repeat_at = ${repeatAt}`);
     for (const request of await takeMassCancels(database.pool)) await sweepMassCancel(database.pool, request);
   }

@@ -106,7 +106,7 @@ test('all processes together begin no more repairs than the rate allows, and eac
     );
   // The repairs must not leave the rate's period on a slow machine.
   await pool.query(`
-    create function later() returns trigger language plpgsql as $$ begin new.begun_at = now() + interval '1 hour'; return new; end $$;
+    create function later() returns trigger language plpgsql as $$ begin new.begun_at = now() + interval '8 minutes'; return new; end $$;
     create trigger later before update of state on order_repairs for each row execute function later()`);
   expect(await begin()).toHaveLength(REPAIR_RATE.count);
   expect(await listStoppedRuns(pool, 10)).toEqual([]);

@@ -13,7 +13,6 @@ const REASONS: Readonly<Record<string, string>> = {
   lockAnswered: 'the answers stay locked until the transaction has compared them',
   lockRate: 'one process has the turn, for one transaction',
   markDoubtful: 'a later sample marks a locked row',
-  noteOverdueOrders: 'the next turn deletes a locked row',
   plainReportsSql: "the report of a locked order goes to that order's workflow",
   publishNextEvents: 'one process publishes, for one transaction',
   recordCancels: 'its caller comes back for a locked order',

@@ -43,7 +43,7 @@ beforeAll(async () => {
 afterAll(() => database.drop());
 
 async function anOrderId(isAcknowledged: boolean): Promise<string> {
-  const order = await anAcceptedOrder(pool, { type: 'limit', limitPrice: '1' });
+  const order = await anAcceptedOrder(pool, { type: 'limit', limitPrice: '1', quantity: '1000' });
   if (isAcknowledged) await applyTo(pool, order, anExecutionOf(order, 'NEW'));
   return (await findOrder(pool, keyOf(order)))!.id;
 }

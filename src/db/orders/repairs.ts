@@ -15,6 +15,7 @@ export interface Repair extends OrderRunId {
 
 const REPAIR_COLUMNS = `${RUN_COLUMNS}, cause as "cause"`;
 const TAKE_OVER_AFTER_MS = 15_000;
+const MAX_LEASE_MS = 480_000;
 
 /**
  * A repair that has not ended within its lease has crashed. If it is only slow, two processes do the same, which is safe. The lease
@@ -25,15 +26,16 @@ export const REPAIRS = defineQueue({
   time: 'begun_at',
   isStartOfLease: true,
   where: (row) => `${row}.state = 'begun'`,
-  lease: { firstMs: TAKE_OVER_AFTER_MS, doubling: { counter: 'takeovers', mostMs: 480_000 } },
+  lease: { firstMs: TAKE_OVER_AFTER_MS, doubling: { counter: 'takeovers', mostMs: MAX_LEASE_MS } },
   duringRecovery: 'goes on',
 });
 
 const REQUESTED_REPAIRS = defineQueue({ ...REPAIRS, lease: { firstMs: TAKE_OVER_AFTER_MS } });
-/** The number of repairs that the rate allows now, as SQL. */
+/** The number of repairs that the rate allows now, as SQL. One far ahead is from before the clock was put back. */
 const FREE_REPAIRS = `(
   select greatest(${REPAIR_RATE.count} - count(*), 0) from order_repairs
-  where begun_at > now() - interval '${REPAIR_RATE.periodMs} ms' and begun_at <= clock_timestamp())`;
+  where begun_at > now() - interval '${REPAIR_RATE.periodMs} ms'
+    and begun_at <= clock_timestamp() + interval '${MAX_LEASE_MS} ms')`;
 
 /** Lists the runs that wait for their repair. Those with a cancel go first, then those with executions. */
 export function listStoppedRuns(queryable: Queryable, limit: number): Promise<OrderRunId[]> {
