@@ -63,15 +63,14 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
     const delivery = watchDeliveries(own, connectExecutionDelivery(config, temporal.client, pool));
     startTasks('fill-bridge at once', own);
     const kafka = createKafkaClient(config, logger, 'tekil-fill-bridge');
-    const feeds = executionFeeds(config);
     const deadLetters = createDeadLetterProducer(kafka, {
       topic: topicNames(config.KAFKA_TOPIC_PREFIX).deadLetters,
       timeoutMs: config.KAFKA_REQUEST_TIMEOUT_MS,
     });
     lifecycle.started('dead letter producer', () => deadLetters.close());
     const duplicates = openDuplicateLog(lifecycle, pool, logger);
-    const noteAnswer = answersOf(own).note;
-    const ports = { ...connectExecutionPorts(pool, delivery, deadLetters, duplicates, logger), noteAnswer };
+    const connected = connectExecutionPorts(pool, delivery, deadLetters, duplicates, logger);
+    const ports = { ...(wrapPorts?.(connected) ?? connected), noteAnswer: answersOf(own).note };
     const options = {
       parallelOrders: config.FILL_BRIDGE_PARALLEL_ORDERS,
       maxBackoffMs: config.FILL_BRIDGE_MAX_BACKOFF_MS,
@@ -80,21 +79,15 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
       mark,
       timings,
     };
-    const readFeeds = feeds.map((feed) => ({
+    const feeds = executionFeeds(config).map((feed) => ({
       ...feed,
-      consumer: new ExecutionConsumer(
-        kafka,
-        wrapPorts?.(ports) ?? ports,
-        { ...options, ...feed },
-        metrics,
-        logger,
-      ),
+      consumer: new ExecutionConsumer(kafka, ports, { ...options, ...feed }, metrics, logger),
     }));
-    const consumers = readFeeds.map(({ consumer }) => consumer);
+    const consumers = feeds.map(({ consumer }) => consumer);
     const checkTemporal = temporalCheck(temporal.client, config);
     const startReading = async (): Promise<void> => {
       await awaitTopics(config, logger);
-      startLagSampling(lifecycle, config, { kafka, feeds }, metrics, logger);
+      startLagSampling(own, kafka);
       const movementPorts = connectMovementPorts(pool);
       const movements = movementFeeds(config).map((feed) =>
         startMovementConsumer(kafka, movementPorts, { ...options, ...feed }, metrics, logger),
@@ -103,7 +96,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
         await Promise.all([...consumers, ...movements].map((consumer) => consumer.stop()));
       });
       await Promise.all(consumers.map((consumer) => awaitServers(() => consumer.start(), logger)));
-      startTasks('fill-bridge', { ...own, kafka, checkTemporal, feeds: readFeeds });
+      startTasks('fill-bridge', { ...own, kafka, checkTemporal, feeds });
     };
     const starting = startReading();
     await settleWithin(starting, QUIET_START_MS, () => undefined);

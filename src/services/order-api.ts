@@ -54,19 +54,8 @@ export async function runOrderApi(
     lifecycle.started('temporal connection', () => temporal.close());
     const answers = new AnswerBoard();
     const duplicates = openDuplicateLog(lifecycle, pool, logger);
-    const parts = {
-      config,
-      logger,
-      metrics,
-      pool,
-      temporal,
-      answers,
-      duplicates,
-      wrap,
-      taskSlots: API_TASK_SLOTS,
-    };
-    const workerChecks =
-      commands === undefined ? {} : await startOrderWorker(lifecycle, { ...parts, commands, mark }, fail);
+    const parts = { ...own, temporal, answers, duplicates, mark, wrap, taskSlots: API_TASK_SLOTS };
+    const workerChecks = commands && (await startOrderWorker({ ...commands, ...parts }, fail));
     const workflows = connectOrderWorkflows(config, temporal.client, pool, config.ORDER_API_WORKER);
     const stores = storesOf(config, 'tekil-books', { pool, temporal: temporal.client, logger });
     const books = await startBooksGuard(lifecycle, stores);
@@ -89,8 +78,8 @@ export async function runOrderApi(
     });
     lifecycle.started('api server', () => server.close());
     logger.info({ host: config.API_HOST, port: server.port }, 'API server started');
-    await startSubmissions(lifecycle, { config, temporal, api: server.deps }, fail);
-    startTasks('order-api', { ...(commands ?? own), temporal });
+    await startSubmissions(parts, server.deps, fail);
+    startTasks('order-api', { ...commands, ...parts });
     const others = { ...workerChecks, temporal: temporalWorkCheck(temporal.client, config) };
     const checkReach = temporalCheck(temporal.client, config);
     const checks = startTemporalReadiness(lifecycle, { config, logger }, 'order-api', checkReach);

@@ -46,24 +46,17 @@ export async function runOrderWorker(
     const answers = new AnswerBoard();
     const duplicates = openDuplicateLog(lifecycle, pool, logger);
     const taskSlots = createTaskSlots(config.WORKFLOW_TASK_TIMEOUT_MS);
-    const parts = { config, logger, metrics, pool, temporal, commands, answers, duplicates, taskSlots, wrap };
-    const maintenance = { config, logger, metrics, temporal };
-    await startMaintenance(
-      lifecycle,
-      { ...maintenance, ...(wrapMaintenance === undefined ? {} : { wrap: wrapMaintenance }) },
-      fail,
-    );
+    const parts = { ...commands, temporal, answers, duplicates, taskSlots, mark, wrap };
+    await startMaintenance(parts, fail, wrapMaintenance);
     // The last worker to start, and so the first to stop, because it comes with eager starts of workflows. For each of them, the SDK
     // waits for `taskSlots` with a lock that starting or stopping a worker needs on this thread: the process would hang for good.
-    const workerChecks = await startOrderWorker(lifecycle, { ...parts, mark }, fail);
-    const tasks = { ...commands, temporal, taskSlots };
-    startTasks('order-worker', tasks);
-    startBacklogSampling(own);
-    const servers = { temporal: temporal.client, metrics, logger };
-    const { guard } = eventPublisherOf(tasks);
-    const stores = storesOf(config, 'tekil-losses', { ...servers, pool });
+    const workerChecks = await startOrderWorker(parts, fail);
+    startTasks('order-worker', parts);
+    startBacklogSampling(parts);
+    const stores = storesOf(config, 'tekil-losses', { temporal: temporal.client, metrics, logger, pool });
+    const { guard } = eventPublisherOf(parts);
     startLossSampling(lifecycle, { ...stores, guard, intervalMs: config.SAMPLE_INTERVAL_MS });
-    startForeignSampling(lifecycle, { ...servers, config, pool });
+    startForeignSampling(parts);
     const others = { ...workerChecks, temporal: temporalWorkCheck(temporal.client, config) };
     await openAdminServer(lifecycle, config, { logger, metrics }, { database: databaseCheck(pool) }, others);
   });

@@ -4,17 +4,16 @@ import { QUOTE_HISTORY_DAYS } from '../../contracts/quote-history';
 import type { PurgePlan } from '../../db/retention/purge-run';
 import { longestRetention } from '../../domain/dedup-window';
 import { readTopicRetention, topicNames } from '../../kafka/topics';
-import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
-import type { Metrics } from '../../platform/metrics';
-import type { TemporalWorkerConnection } from '../../temporal/worker-connection';
 import { findForciblyEndedRuns } from '../../temporal/ended-runs';
 import { createMaintenanceWorker } from '../../temporal/maintenance-worker';
 import { maintenanceTaskQueue } from '../../temporal/schedules';
-import { runWorker, workflowBundlePath } from '../../temporal/worker';
+import { runWorker } from '../../temporal/worker';
+import type { TemporalParts } from '../tasks/task';
 import { createKafkaClient, executionFeeds } from './kafka-settings';
 import { connectExecutionDelivery } from './order-workflows';
 import { poolOf } from './process-resources';
+import { workerOptionsOf } from './worker-options';
 
 const DAY_MS = 86_400_000;
 
@@ -26,22 +25,17 @@ const PURGE_MAX_RUN_MS = 10 * 60_000;
 /** Positions verified per activity call; a failed attempt repeats at most one page. */
 const PAGE_POSITIONS = 500;
 
-interface Maintenance {
-  readonly config: Config;
-  readonly logger: Logger;
-  readonly metrics: Metrics;
-  readonly temporal: TemporalWorkerConnection;
-  /** Replaces dependencies of the activities. Fault tests use it to kill the process during an activity. */
-  readonly wrap?: (deps: MaintenanceDependencies) => MaintenanceDependencies;
-}
-
-/** Starts the worker of the scheduled workflows. */
+/**
+ * Starts the worker of the scheduled workflows.
+ * @param wrap replaces dependencies of the activities. Fault tests use it to kill the process during an activity
+ */
 export async function startMaintenance(
-  lifecycle: Lifecycle,
-  { config, logger, metrics, temporal, wrap = (deps) => deps }: Maintenance,
+  parts: TemporalParts,
   fail: (error: unknown) => void,
+  wrap = (deps: MaintenanceDependencies) => deps,
 ): Promise<void> {
-  const pool = poolOf({ lifecycle, config, logger }, 'maintenance');
+  const { lifecycle, config, logger, metrics, temporal } = parts;
+  const pool = poolOf(parts, 'maintenance');
   const delivery = connectExecutionDelivery(config, temporal.client, pool);
   const deps = wrap({
     pool,
@@ -62,16 +56,9 @@ export async function startMaintenance(
     deliver: (batch) => delivery.deliver(batch),
   });
   const worker = await createMaintenanceWorker({
-    connection: temporal.connection,
-    dataConverter: temporal.dataConverter,
-    namespace: config.TEMPORAL_NAMESPACE,
+    ...workerOptionsOf(parts),
     taskQueue: maintenanceTaskQueue(config.TEMPORAL_TASK_QUEUE),
-    workflowBundlePath: config.WORKFLOW_BUNDLE_PATH ?? workflowBundlePath(),
-    sandbox: config.WORKFLOW_SANDBOX,
     activities: createMaintenanceActivities(deps),
-    metrics,
-    shutdownGraceMs: config.WORKER_SHUTDOWN_GRACE_MS,
-    shutdownForceMs: config.WORKER_SHUTDOWN_FORCE_MS,
   });
   const running = runWorker(worker, fail);
   lifecycle.started('maintenance worker', () => running.stop());

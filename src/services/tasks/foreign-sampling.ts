@@ -1,8 +1,4 @@
-import type { Client } from '@temporalio/client';
-import type { Config } from '../../config/config';
-import type { Pool } from '../../db/pool';
 import { keepAdmin } from '../../kafka/connections';
-import type { Lifecycle } from '../../platform/lifecycle';
 import { startSampler, type Sample } from '../../platform/sampler';
 import {
   describeForeignClient,
@@ -11,19 +7,17 @@ import {
   type ForeignClient,
 } from '../shared/foreign-clients';
 import { createKafkaClient } from '../shared/kafka-settings';
-import type { TaskParts } from './task';
+import type { TaskParts, TemporalParts } from './task';
 
 /** Measures and logs the clients of other installations. */
-export function startForeignSampling(
-  lifecycle: Lifecycle,
-  parts: TaskParts & { readonly config: Config; readonly pool: Pool; readonly temporal: Client },
-): void {
-  const { config, temporal, metrics, logger } = parts;
+export function startForeignSampling(own: TemporalParts): void {
+  const { lifecycle, config, temporal, metrics, logger } = own;
+  const parts = { ...own, pool: own.mainPool };
   const kafka = keepAdmin(createKafkaClient(config, logger, 'tekil-checks'), { retry: { retries: 0 } });
   lifecycle.started('connection for foreign clients', kafka.close);
   const samples = [
     sampleOf('foreign_consumers', () => kafka.use((admin) => findForeignConsumers(admin, parts)), parts),
-    sampleOf('foreign_workers', () => findForeignWorkers(temporal, parts), parts),
+    sampleOf('foreign_workers', () => findForeignWorkers(temporal.client, parts), parts),
   ];
   const sampler = startSampler(samples, config.SAMPLE_INTERVAL_MS, metrics, logger);
   lifecycle.started('sampler of foreign clients', () => sampler.stop());

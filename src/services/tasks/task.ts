@@ -31,7 +31,7 @@ export interface SendingParts extends ProcessParts {
 }
 
 export interface TemporalParts extends ProcessParts {
-  readonly temporal: Pick<TemporalWorkerConnection, 'client' | 'dataConverter'>;
+  readonly temporal: TemporalWorkerConnection;
 }
 
 /**

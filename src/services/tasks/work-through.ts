@@ -3,7 +3,7 @@ import type { Pool } from '../../db/pool';
 import { createLimiter } from '../../platform/limiter';
 import { inBatches } from '../../platform/repeat';
 
-interface QueueWork<T> {
+export interface QueueWork<T> {
   /** Takes the next batch under a lease. */
   readonly take: () => Promise<readonly T[]>;
   readonly maxBatches: number;

@@ -1,0 +1,16 @@
+import { workflowBundlePath } from '../../temporal/worker';
+import type { TemporalParts } from '../tasks/task';
+
+/** The options that all workers of a process have in common. */
+export function workerOptionsOf({ config, temporal, metrics }: TemporalParts) {
+  return {
+    connection: temporal.connection,
+    dataConverter: temporal.dataConverter,
+    namespace: config.TEMPORAL_NAMESPACE,
+    workflowBundlePath: config.WORKFLOW_BUNDLE_PATH ?? workflowBundlePath(),
+    sandbox: config.WORKFLOW_SANDBOX,
+    metrics,
+    shutdownGraceMs: config.WORKER_SHUTDOWN_GRACE_MS,
+    shutdownForceMs: config.WORKER_SHUTDOWN_FORCE_MS,
+  };
+}
