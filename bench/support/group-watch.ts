@@ -1,4 +1,4 @@
-import { IS_OPEN } from '../../src/db/orders/open-orders';
+import { isOpen } from '../../src/db/order-status';
 import { pollUntil } from '../../src/platform/repeat';
 import { schemaOf } from '../../src/venues/kit/open-journal';
 import type { Round } from './cases';
@@ -76,7 +76,7 @@ export async function startWatch(rig: Rig): Promise<Watch> {
       };
       if (await pollUntil(isDone, { timeoutMs: PATIENCE_MS, intervalMs }))
         return (performance.now() - startedAtMs) / 1_000;
-      const state = JSON.stringify({ 'open orders': await orders(IS_OPEN), ...(await trouble()) });
+      const state = JSON.stringify({ 'open orders': await orders(isOpen('orders')), ...(await trouble()) });
       throw new Error(`${await count()} of ${wanted} ${what} after ${PATIENCE_MS / 1_000} s: ${state}`);
     },
   };

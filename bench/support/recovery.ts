@@ -1,5 +1,5 @@
 import { Client, Connection } from '@temporalio/client';
-import { IS_OPEN } from '../../src/db/order-status';
+import { isOpen } from '../../src/db/order-status';
 import { pollUntil } from '../../src/platform/repeat';
 import { printRounds, type Round } from './cases';
 import { load, table } from './measurements';
@@ -149,7 +149,10 @@ async function countLeftOpen({ id, temporalAddress, pool }: Rig): Promise<number
   let left = NaN;
   const haveEnded = async (): Promise<true | undefined> => {
     const { count } = await workflow.count(`WorkflowType = 'orderWorkflow' and ExecutionStatus = 'Running'`);
-    left = Math.max(0, count - ((await pool.query(`select from orders where ${IS_OPEN}`)).rowCount ?? 0));
+    left = Math.max(
+      0,
+      count - ((await pool.query(`select from orders where ${isOpen('orders')}`)).rowCount ?? 0),
+    );
     return left === 0 || undefined;
   };
   try {

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Client, Connection } from '@temporalio/client';
-import { IS_OPEN } from '../../src/db/orders/open-orders';
+import { isOpen } from '../../src/db/order-status';
 import type { Round } from './cases';
 import { processorMs } from './processor-time';
 import type { Rig } from './rig';
@@ -47,7 +47,7 @@ async function hasAllWorkflows({ pool, temporalAddress, id }: Rig): Promise<bool
   const { count } = await workflow.count(`WorkflowType = 'orderWorkflow' and ExecutionStatus = 'Running'`);
   await connection.close();
   const { rows } = await pool.query<{ open: number }>(
-    `select count(*)::int as open from orders where ${IS_OPEN}`,
+    `select count(*)::int as open from orders where ${isOpen('orders')}`,
   );
   return count >= (rows[0]?.open ?? 0);
 }

@@ -27,15 +27,16 @@ export const THIS_DATABASE = `
   concat_ws(' ', extract(epoch from pg_postmaster_start_time()),
             (select oid from pg_database where datname = current_database()), pg_relation_filenode('event_publication'))`;
 
-/** A `BooksState`, from the row of `event_publication`. A restored database says `unknown` from its first statement. */
-export const BOOKS_STATE = `
-  case when recovery_from is not null then 'incomplete'
-       when checked_database <> ${THIS_DATABASE} then 'unknown' else 'complete' end`;
+/** The `BooksState` in `event_publication`. A restored database says `unknown` from its first statement. */
+export const booksState = (publication: string): string => `
+  case when ${publication}.recovery_from is not null then 'incomplete'
+       when ${publication}.checked_database <> ${THIS_DATABASE} then 'unknown' else 'complete' end`;
 
-export const ARE_BOOKS_COMPLETE = `(select ${BOOKS_STATE} from event_publication where only_row) = 'complete'`;
+export const ARE_BOOKS_COMPLETE = `(select ${booksState('event_publication')} from event_publication where only_row) = 'complete'`;
 
-/** True if the row `c` of `group_commands` is closed without a claim, as SQL. A restored database may have forgotten one. */
-export const IS_UNSENT_COMMAND = `(c.publish_at is null and c.claims = 0 and c.stored_in = ${THIS_DATABASE})`;
+/** True if a command is closed without a claim. A restored database may have forgotten one. */
+export const isUnsentCommand = (command: string): string =>
+  `(${command}.publish_at is null and ${command}.claims = 0 and ${command}.stored_in = ${THIS_DATABASE})`;
 
 const LAST_EVENT_AT = `
   greatest((select recorded_at from order_events where number is not null order by number desc limit 1),
@@ -47,7 +48,7 @@ export async function findPublicationState(queryable: Queryable): Promise<Public
     text: `
       select ${THIS_DATABASE} as "database", to_json(topic_end) as "topicEnd", to_json(actions_end) as "actionsEnd",
              to_json(last_number) as "lastNumber", to_json(coalesce(doubted_number, last_number)) as "trustedNumber",
-             ${rfc3339(LAST_EVENT_AT)} as "lastEventAt", ${BOOKS_STATE} as "books"
+             ${rfc3339(LAST_EVENT_AT)} as "lastEventAt", ${booksState('event_publication')} as "books"
       from event_publication where only_row`,
   });
   assert(row !== undefined, 'event_publication has one row');
@@ -62,7 +63,7 @@ export class IncompleteBooksError extends Error {
 export async function findBooksState(queryable: Queryable): Promise<BooksState | undefined> {
   const row = await firstRow<{ books: BooksState }>(queryable, {
     name: 'find-books-state',
-    text: `select ${BOOKS_STATE} as "books" from event_publication where only_row`,
+    text: `select ${booksState('event_publication')} as "books" from event_publication where only_row`,
   });
   return row?.books;
 }

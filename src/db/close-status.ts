@@ -1,2 +1,3 @@
-/** True for a close that needs rounds, as SQL. That is the condition of an index. */
-export const IS_UNSETTLED = `(status = 'OPEN' or is_overdue and not is_settled)`;
+/** True for a close that needs rounds. That is the condition of an index. */
+export const isUnsettled = (close: string): string =>
+  `(${close}.status = 'OPEN' or ${close}.is_overdue and not ${close}.is_settled)`;

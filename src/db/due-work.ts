@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
-import { BOOKS_STATE } from './books';
-import { IS_LIVE } from './order-groups/groups';
-import { IS_OPEN } from './orders/open-orders';
+import { booksState } from './books';
+import { isLive } from './order-groups/groups';
+import { isOpen } from './order-status';
 import { firstRow, type Queryable } from './pool';
 import { failedAccounts } from './task-failures';
 
@@ -11,8 +11,8 @@ import { failedAccounts } from './task-failures';
  */
 export const WORK = {
   earlyCancels: 'exists (select from early_cancels)',
-  expiries: `exists (select from orders where expire_at <= now() and cancel_requested_at is null and ${IS_OPEN})`,
-  liveGroups: `exists (select from order_groups where ${IS_LIVE})`,
+  expiries: `exists (select from orders where expire_at <= now() and cancel_requested_at is null and ${isOpen('orders')})`,
+  liveGroups: `exists (select from order_groups where ${isLive('order_groups')})`,
   brackets:
     'exists (select from open_brackets) or exists (select from protection_gaps) or exists (select from corrected_accounts)',
   planChanges: `exists (select from plans where copied_to is not null) or exists (${failedAccounts('plan_changes')})`,
@@ -28,7 +28,7 @@ export const WORK = {
 /** Returns those of the conditions that are true. Call it on a pool that reads by key. */
 export async function findDueWork(queryable: Queryable, conditions: readonly string[]): Promise<string[]> {
   const text = `
-    with publication as materialized (select last_number, actions_end, ${BOOKS_STATE} as books from event_publication where only_row)
+    with publication as materialized (select last_number, actions_end, ${booksState('event_publication')} as books from event_publication where only_row)
     select array[${conditions.join(', ')}] as "areDue"`;
   const row = await firstRow<{ areDue: boolean[] }>(queryable, {
     name: `find-due-work-${hash('md5', text)}`,

@@ -1,5 +1,5 @@
 import { otherSpellings, similarNames } from '../domain/similar-names';
-import { IS_OPEN } from './order-status';
+import { isOpen } from './order-status';
 import { allRows, firstRow, type Queryable } from './pool';
 
 /** The rule for accounts and symbols that an operator names and Tekil doesn't know. */
@@ -83,7 +83,7 @@ export async function refuseMisspeltOwnSymbol(
       select symbol as "symbol" from instruments union ${valuesOf('symbol', 'quote_minutes')}
       union select symbol from positions where account_id = $1::text
       union select symbol from orders
-      where account_id = $1::text and ${IS_OPEN}
+      where account_id = $1::text and ${isOpen('orders')}
       order by 1`,
     values: [accountId],
   });
@@ -117,7 +117,7 @@ export async function listSpellings(queryable: Queryable, accountId: string): Pr
       union select account_id from trading_rules where ${matches} and opened_at is not null
       union select account_id from positions where ${matches}
       union select account_id from balances where ${matches}
-      union select account_id from orders where ${matches} and ${IS_OPEN}
+      union select account_id from orders where ${matches} and ${isOpen('orders')}
       order by 1`,
     values: [accountId],
   });
@@ -261,7 +261,7 @@ const KNOWN = {
   symbol: `
     select symbol from instruments union all ${valuesOf('symbol', 'positions')}
     union all ${valuesOf('symbol', 'quote_minutes')}
-    union all select symbol from orders where ${IS_OPEN}`,
+    union all select symbol from orders where ${isOpen('orders')}`,
   source: valuesOf('source', 'fills'),
 } as const;
 

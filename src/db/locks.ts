@@ -54,19 +54,13 @@ export function intervalLock(task: string, interval: string): string {
 export const MIGRATION_LOCK = 7_024_533_871n;
 
 /** Takes a lock until the transaction ends. */
-export function exclusive(lock: string): string {
-  return `pg_advisory_xact_lock(${lock})`;
-}
+export const exclusive = (lock: string): string => `pg_advisory_xact_lock(${lock})`;
 
 /** Like `exclusive`, but only waits for an exclusive holder. */
-export function shared(lock: string): string {
-  return `pg_advisory_xact_lock_shared(${lock})`;
-}
+export const shared = (lock: string): string => `pg_advisory_xact_lock_shared(${lock})`;
 
 /** True if the transaction has got the turn. */
-export function takesTurn(turn: string): string {
-  return `pg_try_advisory_xact_lock(${turn})`;
-}
+export const takesTurn = (turn: string): string => `pg_try_advisory_xact_lock(${turn})`;
 
 /** Takes the locks under which `check_order` decides about an account's order. */
 export function checkLocks(accountId: string): string {

@@ -1,2 +1,5 @@
-/** True for an open row of `orders`. Written out, so that PostgreSQL can use the index `orders_open`. */
-export const IS_OPEN = `status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')`;
+/** Written out, so that PostgreSQL can use the index `orders_open`. */
+export const isOpen = (order: string): string =>
+  `${order}.status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED')`;
+
+export const isAcknowledged = (order: string): string => `${order}.status in ('NEW', 'PARTIALLY_FILLED')`;

@@ -24,14 +24,17 @@ export async function requireWritable(queryable: Queryable): Promise<void> {
 }
 
 /** SQL that formats a timestamp as RFC 3339 in UTC, always with six decimal places. */
-export function rfc3339(timestamp: string): string {
-  return `to_char(${timestamp} at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')`;
-}
+export const rfc3339 = (timestamp: string): string =>
+  `to_char(${timestamp} at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')`;
+
+export const millisecondsOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)::float8`;
+
+export const listOf = (rows: string): string =>
+  `(select coalesce(json_agg(listed), '[]') from (${rows}) listed)`;
 
 /** SQL for an interval that doubles with each earlier try, from `firstMs` up to `mostMs`. */
-export function growingPause(earlierTries: string, firstMs: number, mostMs: number): string {
-  return `least(${firstMs} * 2 ^ least(${earlierTries}, 20), ${mostMs}) * interval '1 ms'`;
-}
+export const growingPause = (earlierTries: string, firstMs: number, mostMs: number): string =>
+  `least(${firstMs} * 2 ^ least(${earlierTries}, 20), ${mostMs}) * interval '1 ms'`;
 
 export async function firstRow<R extends QueryResultRow>(
   queryable: Queryable,

@@ -2,7 +2,7 @@ import { findDueWork, WORK } from '../../src/db/due-work';
 import { checkAftermath } from '../../src/db/margin/aftermath';
 import { countAttention } from '../../src/db/operators/backlog';
 import { markOrderSeen } from '../../src/db/orders/attention';
-import { ALL_REASONS, lockAcceptedOrder } from '../../src/db/orders/order-updates';
+import { allReasons, lockAcceptedOrder } from '../../src/db/orders/order-updates';
 import { inTransaction } from '../../src/db/transaction';
 import { CLOSE_OUT_REASONS } from '../../src/domain/attention';
 import { TESTER } from '../support/author';
@@ -30,7 +30,7 @@ async function setup(reason: keyof typeof CLOSE_OUT_REASONS) {
   const flagged = async (graceMs = 0): Promise<string[]> => {
     await checkAftermath(market.pool, graceMs);
     const ids = await account.list(
-      `select client_order_id from orders where account_id = $1 and '${CLOSE_OUT_REASONS[reason]}' = any (${ALL_REASONS})`,
+      `select client_order_id from orders where account_id = $1 and '${CLOSE_OUT_REASONS[reason]}' = any (${allReasons('orders')})`,
     );
     expect((await countAttention(market.pool)).get(reason) ?? 0).toBe(ids.length);
     return ids;

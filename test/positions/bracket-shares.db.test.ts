@@ -1,4 +1,4 @@
-import { HISTORY } from '../../src/db/order-groups/unreserved';
+import { positionHistory } from '../../src/db/order-groups/unreserved';
 import { sharePosition, type PositionHistory } from '../../src/domain/order-groups/shares';
 import { Closing } from '../order-groups/closing';
 import { Desk } from '../order-groups/desk';
@@ -7,7 +7,7 @@ import { api, BRACKET, setup } from '../order-groups/played-venues';
 /** Reads the history of the position of the bracket `g`. */
 async function historyOf(accountId: string): Promise<PositionHistory> {
   const { rows } = await api.pool.query<{ history: PositionHistory }>(
-    `select ${HISTORY} as history from order_groups g where account_id = $1 and group_id = 'g'`,
+    `select ${positionHistory('g')} as history from order_groups g where account_id = $1 and group_id = 'g'`,
     [accountId],
   );
   expect(rows[0]?.history).toHaveProperty('moves');

@@ -1,7 +1,7 @@
 import { paceWindowMs, type VenueLoad } from '../../domain/closes/admission';
 import type { CloseRequest } from '../../domain/closes/close';
 import { areReportsBooked } from '../executions/booking-heartbeats';
-import { IS_LIVE } from '../order-groups/groups';
+import { isLive } from '../order-groups/groups';
 import { allRows, type Queryable } from '../pool';
 import { findAnswerTimes } from './answer-times';
 
@@ -13,7 +13,7 @@ const KEEPS_STOPS = `k.has_only_bracket_stops and (
   select bool_and(not is_planning and (not has_stop or claimed <= room)) from (
     select g.request ? 'stopLoss' as has_stop, sum(g.claimed_quantity) over (order by g.accepted_at, g.group_id) as claimed,
            exists (select from group_wakes w where (w.account_id, w.group_id, w.cause) = (g.account_id, g.group_id, 'order')) as is_planning
-    from order_groups g where (g.account_id, g.symbol, g.venue) = ($1::text, $2::text, k.venue) and g.side <> k.side and g.${IS_LIVE}
+    from order_groups g where (g.account_id, g.symbol, g.venue) = ($1::text, $2::text, k.venue) and g.side <> k.side and ${isLive('g')}
   ) brackets, lateral (
     select held_for_exits($1::text, $2::text, case k.side when 'buy' then 'sell' else 'buy' end, k.venue) - $4::numeric as room offset 0) r)`;
 

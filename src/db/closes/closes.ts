@@ -3,8 +3,8 @@ import type { Sender } from '../../contracts/order-messages';
 import type { AcceptedClose } from '../../domain/closes/acceptance';
 import type { CloseKey, CloseLink, CloseRequest, CloseStatus } from '../../domain/closes/close';
 import { ARE_BOOKS_COMPLETE, THIS_DATABASE } from '../books';
-import { IS_UNSETTLED } from '../close-status';
-import { IS_OPEN } from '../order-status';
+import { isUnsettled } from '../close-status';
+import { isOpen } from '../order-status';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { defineQueue } from '../queue';
 
@@ -26,19 +26,21 @@ interface RefusedRow {
   readonly refusal: Problem;
 }
 
-export const BY_KEY = 'c.account_id = $1::text and c.close_id = $2::text';
-/** The closing orders `o` of a close `c`, as SQL. The column `sales` has their ids. */
-export const CLOSING_ORDERS = `unnest(c.sales) s (id),
-  lateral (select * from orders where account_id = c.account_id and client_order_id = s.id offset 0) o`;
+export const byKey = (close: string): string =>
+  `${close}.account_id = $1::text and ${close}.close_id = $2::text`;
+/** A from-list of the closing orders `o` of a close, and their ids `s`. */
+export const closingOrders = (close: string): string => `unnest(${close}.sales) s (id),
+  lateral (select * from orders where account_id = ${close}.account_id and client_order_id = s.id offset 0) o`;
 
-export const IS_PLAIN_STOP = '(stop_price is not null and group_id is null)';
+export const isPlainStop = (order: string): string =>
+  `(${order}.stop_price is not null and ${order}.group_id is null)`;
 
 const SELECT = `
   select request as "request", status as "status", refusal as "refusal", side as "side", holdings as "holdings",
          cancelled as "cancelled", cancelled_groups as "cancelledGroups", reason as "reason", sent_by as "sentBy",
          has_begun or waits_at is not null as "hasBegun", is_overdue as "isOverdue", ${rfc3339('accepted_at')} as "acceptedAt",
-         array(select o.id::text from ${CLOSING_ORDERS}) as "orderIds"
-  from position_closes c where ${BY_KEY}`;
+         array(select o.id::text from ${closingOrders('c')}) as "orderIds"
+  from position_closes c where ${byKey('c')}`;
 
 /** A reservation outlasts the deadline by this time, so that no stop comes back while a last closing order is being stored. */
 const GRACE = `interval '30 s'`;
@@ -48,7 +50,7 @@ const PAUSE = `case when c.is_overdue then interval '2 s' when c.accepted_at > n
 /** True while a round would most likely find nothing to do. In a rush, such rounds would take the time that bookings need. */
 const AWAITS_OTHERS = `c.waits_at is not null and c.round_at between now() - interval '1 s' and now() and (
   exists (select from orders o
-          where (o.account_id, o.symbol, o.side) = (c.account_id, c.symbol, c.side) and o.${IS_OPEN}
+          where (o.account_id, o.symbol, o.side) = (c.account_id, c.symbol, c.side) and ${isOpen('o')}
             and (o.cancel_requested_at is not null or o.requested_quantity is not null or o.client_order_id = any (c.sales)) offset 0)
   or exists (select from group_wakes w join order_groups g using (account_id, group_id)
              where w.account_id = c.account_id and g.symbol = c.symbol and w.cause in ('order', 'position') offset 0))`;
@@ -61,7 +63,7 @@ export function findClose(queryable: Queryable, key: CloseKey): Promise<CloseRow
 export function lockUnsettledClose(connection: PoolClient, key: CloseKey): Promise<CloseRow | undefined> {
   return firstRow<CloseRow>(connection, {
     name: 'lock-close',
-    text: `${SELECT} and ${IS_UNSETTLED} and ${ARE_BOOKS_COMPLETE} for update of c`,
+    text: `${SELECT} and ${isUnsettled('c')} and ${ARE_BOOKS_COMPLETE} for update of c`,
     values: [key.accountId, key.closeId],
   });
 }
@@ -131,7 +133,7 @@ export async function insertRefusal(
 export const CLOSES = defineQueue({
   table: 'position_closes',
   time: 'round_at',
-  where: () => IS_UNSETTLED,
+  where: isUnsettled,
   lease: { firstMs: 3_000 },
   duringRecovery: 'waits',
 });
@@ -183,7 +185,7 @@ export async function storeRound(queryable: Queryable, close: RoundResult, hasAs
       set status = $3::text, reason = $4::text, cancelled = $5::text[], is_overdue = $6::boolean,
           waits_at = $8::text[], has_begun = $8::text[] = '{}', is_settled = $9::boolean,
           asked_at = case when $7::boolean then now() else asked_at end, round_at = now() + ${PAUSE}
-      where ${BY_KEY}`,
+      where ${byKey('c')}`,
     values: [
       request.accountId,
       request.closeId,

@@ -2,19 +2,19 @@ import { REASONS } from '../../domain/attention';
 import type { CloseLink } from '../../domain/closes/close';
 import { MAIN_VENUE } from '../../domain/venue';
 import { markCancelled } from '../order-groups/cancel-group';
-import { HAS_EXITS, IS_LIVE, IS_PLANNED, lockGroup } from '../order-groups/groups';
-import { RELEASED } from '../order-groups/unreserved';
+import { hasExits, isLive, isPlanned, lockGroup } from '../order-groups/groups';
+import { releasedOf } from '../order-groups/unreserved';
 import { recordCancels } from '../orders/cancels';
-import { IS_OPEN } from '../orders/open-orders';
+import { isOpen } from '../order-status';
 import { allRows, type PoolClient, type Queryable } from '../pool';
-import { IS_PLAIN_STOP, type CloseRow } from './closes';
+import { isPlainStop, type CloseRow } from './closes';
 
 /** What a close does to the other orders and groups of its position. */
 
 const ON_POSITION = `
-  g.account_id = $1::text and g.symbol = $2::text and g.side <> $3::text and g.venue = any ($4::text[]) and ${HAS_EXITS} and ${IS_PLANNED}`;
+  g.account_id = $1::text and g.symbol = $2::text and g.side <> $3::text and g.venue = any ($4::text[]) and ${hasExits('g')} and ${isPlanned('g')}`;
 /** True if a bracket `g` may only be done because the close has reserved its position. */
-const HAS_MADE_ROOM = `g.status = 'DONE' and g.updated_at >= $5::timestamptz and ${RELEASED} <> '0'`;
+const HAS_MADE_ROOM = `g.status = 'DONE' and g.updated_at >= $5::timestamptz and ${releasedOf('g')} <> '0'`;
 
 function positionValues({ request, side, holdings, acceptedAt }: CloseLink): unknown[] {
   return [request.accountId, request.symbol, side, holdings.map(({ venue }) => venue), acceptedAt];
@@ -26,7 +26,7 @@ export async function wakeBrackets(queryable: Queryable, close: CloseLink): Prom
     name: 'wake-brackets',
     text: `
       insert into group_wakes (account_id, group_id, cause)
-      select account_id, group_id, 'position' from order_groups g where ${ON_POSITION} and (g.${IS_LIVE} or ${HAS_MADE_ROOM})`,
+      select account_id, group_id, 'position' from order_groups g where ${ON_POSITION} and (${isLive('g')} or ${HAS_MADE_ROOM})`,
     values: positionValues(close),
   });
 }
@@ -54,7 +54,7 @@ export async function listStopsInTheWay(
   const stops = await allRows<{ id: string }>(queryable, {
     text: `
       select client_order_id as "id" from orders
-      where account_id = $1::text and client_order_id = any ($2::text[]) and ${IS_PLAIN_STOP}
+      where account_id = $1::text and client_order_id = any ($2::text[]) and ${isPlainStop('orders')}
         and coalesce(venue, '${MAIN_VENUE}') = any ($3::text[])`,
     values: [request.accountId, cancelled, venues],
   });
@@ -71,10 +71,10 @@ export async function cancelSells(connection: PoolClient, close: CloseRow): Prom
   const orders = await allRows<{ id: string }>(connection, {
     text: `
       with sells as materialized (
-        select id, stop_price, group_id from orders where account_id = $1::text and client_order_id = any ($2::text[]) and ${IS_OPEN}
+        select id, stop_price, group_id from orders where account_id = $1::text and client_order_id = any ($2::text[]) and ${isOpen('orders')}
         order by client_order_id for update
       ), watched as (
-        insert into close_out_watches (order_id, account_id) select id, $1::text from sells where ${IS_PLAIN_STOP}
+        insert into close_out_watches (order_id, account_id) select id, $1::text from sells where ${isPlainStop('sells')}
         on conflict on constraint close_out_watches_pkey do update set state = 'watched', since = excluded.since
       )
       select id::text as "id" from sells`,

@@ -7,16 +7,14 @@ import { isDue, reminderSince } from '../../domain/reminder';
 import { MAIN_VENUE } from '../../domain/venue';
 import { THIS_DATABASE } from '../books';
 import { areReportsBooked } from '../executions/booking-heartbeats';
-import { IS_LIVE, IS_PLANNED } from '../order-groups/groups';
-import { IS_TRADING, millisecondsOf, REDEFINITIONS } from '../order-groups/situation';
-import { IS_OPEN } from '../orders/open-orders';
-import { firstRow, rfc3339, type Queryable } from '../pool';
-import { BY_KEY, CLOSING_ORDERS, IS_PLAIN_STOP } from './closes';
-import { AWAITED, HISTORY_OF_CLOSE, UNCLAIMED } from '../order-groups/exit-room';
+import { isLive, isPlanned } from '../order-groups/groups';
+import { isTrading, REDEFINITIONS } from '../order-groups/situation';
+import { isOpen } from '../order-status';
+import { firstRow, listOf, millisecondsOf, rfc3339, type Queryable } from '../pool';
+import { byKey, closingOrders, isPlainStop } from './closes';
+import { awaitedByCloses, historyOfClose, unclaimedOf } from '../order-groups/exit-room';
 
 /** Reads a position with its orders in one snapshot. In the SQL, `c` is the close, or a draft of it. */
-
-const listOf = (rows: string): string => `(select coalesce(json_agg(listed), '[]') from (${rows}) listed)`;
 
 const COMMITTED = `committed as materialized (
   select k.client_order_id, k.is_open, k.venue, k.quantity, k.stop_price, o.group_id, o.group_role,
@@ -36,13 +34,13 @@ const VENUES = `
   select q.venue as "venue", trim_scale(booked - withheld)::text as "held", trim_scale(withheld)::text as "withheld",
          ${areReportsBooked('q.venue')} as "areReportsBooked",
          trim_scale(held_to_close(c.account_id, c.symbol, c.side, q.venue))::text as "sellable", ${IS_PLANNING} as "isPlanning", sums.*,
-         (select ${IS_TRADING} and venue_health(is_up, checked_at) <> 'down'
+         (select ${isTrading('g')} and venue_health(is_up, checked_at) <> 'down'
           from venues, (select c.account_id, c.symbol, q.venue) g where name = q.venue) as "isTrading"
   from venue_quantities(c.account_id, c.symbol) q,
   lateral (select case c.side when 'sell' then q.quantity else -q.quantity end as booked) b, lateral (
     select least(coalesce(sum(u.quantity), 0), greatest(booked, 0)) as withheld from ${WITHHELD} and u.venue = q.venue) w, lateral (
     select coalesce(sum(k.quantity), 0)::text as "committed", coalesce(sum(k.quantity) filter (where is_exit), 0)::text as "exits",
-           coalesce(sum(k.quantity) filter (where ${IS_PLAIN_STOP} and is_open and client_order_id = any (c.cancelled)), 0)::text as "plainStops"
+           coalesce(sum(k.quantity) filter (where ${isPlainStop('k')} and is_open and client_order_id = any (c.cancelled)), 0)::text as "plainStops"
     from committed k where k.venue = q.venue) sums
   order by q.venue`;
 
@@ -52,9 +50,9 @@ const OTHER_SELLS = `
   from committed where is_open and group_id is null and is_leaving is not true and client_order_id <> all (c.sales || c.cancelled)
   union all
   select g.group_id, array(select client_order_id from orders o
-                           where (o.account_id, o.group_id) = (g.account_id, g.group_id) and o.${IS_OPEN}),
+                           where (o.account_id, o.group_id) = (g.account_id, g.group_id) and ${isOpen('o')}),
          g.venue, ((g.request ->> 'quantity')::numeric - (g.progress ->> 'filledQuantity')::numeric)::text
-  from order_groups g where (g.account_id, g.symbol, g.side) = (c.account_id, c.symbol, c.side) and g.${IS_LIVE} and ${IS_PLANNED}
+  from order_groups g where (g.account_id, g.symbol, g.side) = (c.account_id, c.symbol, c.side) and ${isLive('g')} and ${isPlanned('g')}
     and g.group_id <> all (c.cancelled_groups)
   order by 1, 2`;
 
@@ -114,12 +112,12 @@ const ENDED = `
     and o.client_order_id not in (select u.client_order_id from ${WITHHELD})`;
 
 const OPEN_EXIT = `json_build_object(
-  'clientOrderId', o.client_order_id, 'role', o.group_role, 'groupId', g.group_id, 'unclaimed', ${UNCLAIMED},
+  'clientOrderId', o.client_order_id, 'role', o.group_role, 'groupId', g.group_id, 'unclaimed', ${unclaimedOf('g')},
   'liveQuantity', trim_scale(live_quantity(o))::text, 'cancelRejections', o.cancel_rejections, 'unansweredCancels', o.unanswered_cancels,
   'isLeaving', o.cancel_requested_at is not null or o.missing_quantity is not null, 'isResizing', o.requested_quantity is not null)`;
 
 const VENUE_EXITS = `
-  select g.venue as "venue", g.exits as "exits", ${AWAITED} as "awaited", ${HISTORY_OF_CLOSE} as "history" from (
+  select g.venue as "venue", g.exits as "exits", ${awaitedByCloses('g')} as "awaited", ${historyOfClose('g')} as "history" from (
     select g.account_id, g.symbol, g.side, g.venue, json_agg(${OPEN_EXIT}) as exits
     from committed k, lateral (select * from orders where (account_id, client_order_id) = (c.account_id, k.client_order_id) offset 0) o,
     lateral (select * from order_groups where (account_id, group_id) = (o.account_id, o.group_id) offset 0) g
@@ -144,8 +142,8 @@ export async function readCloseSituation(queryable: Queryable, key: CloseKey): P
   const row = await firstRow<SituationRow>(queryable, {
     name: 'read-close-situation',
     text: `
-      with c as materialized (select c.*, c as whole_row from position_closes c where ${BY_KEY}), ${COMMITTED}
-      select ${listOf(HOLDINGS)} as "holdings", ${listOf(`select ${SEEN_ORDER} from ${CLOSING_ORDERS} order by o.id`)} as "orders",
+      with c as materialized (select c.*, c as whole_row from position_closes c where ${byKey('c')}), ${COMMITTED}
+      select ${listOf(HOLDINGS)} as "holdings", ${listOf(`select ${SEEN_ORDER} from ${closingOrders('c')} order by o.id`)} as "orders",
              ${listOf(ENDED)} as "ended", c.reason as "reason", ${millisecondsOf('clock_timestamp()')} as "nowMs",
              waiting_venues(c.whole_row) as "waitsAt", ${listOf(VENUE_EXITS)} as "venueExits",
              clock_timestamp() >= c.sell_by - (c.sell_by - c.accepted_at) / 2 as "isLateForStops",

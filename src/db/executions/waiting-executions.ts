@@ -2,7 +2,7 @@ import { hashExecution, type HashedExecution } from '../../domain/content-hash';
 import type { Execution } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
 import { inBatches } from '../../platform/repeat';
-import { IS_NOTICED } from '../orders/booking-delay';
+import { isNoticed } from '../orders/booking-delay';
 import { allRows, type Queryable } from '../pool';
 import { findAlreadyHandled } from './dedup';
 
@@ -57,7 +57,7 @@ export async function forgetHandledExecutions(queryable: Queryable): Promise<voi
 
 /** The same for the oldest rows that count for the delay of booking. Returns true if some of those may be left. */
 export async function forgetRecentlyHandled(queryable: Queryable): Promise<boolean> {
-  const listed = await listWaiting(queryable, IS_NOTICED, []);
+  const listed = await listWaiting(queryable, isNoticed('w'), []);
   return (await withoutHandled(queryable, listed)).length > 0 || listed.length === WAITING_PER_BATCH;
 }
 

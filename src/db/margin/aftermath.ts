@@ -4,7 +4,8 @@ import { MAIN_VENUE } from '../../domain/venue';
 import { ARE_BOOKS_COMPLETE } from '../books';
 import { isolateInTurn } from '../isolation';
 import { storeAttention } from '../orders/attention';
-import { cancellingSince, IS_OPEN } from '../orders/open-orders';
+import { isAcknowledged, isOpen } from '../order-status';
+import { cancellingSince } from '../orders/open-orders';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { allRows, type Pool } from '../pool';
 import { isUnpaused } from '../task-failures';
@@ -17,7 +18,7 @@ const MAX_CHANGES = 200;
 
 const CONFIRMED_STOPS = `(
   select coalesce(sum(s.quantity - s.cumulative_quantity), 0) from orders s
-  where s.account_id = o.account_id and s.side = closing_side and s.stop_price is not null and s.status in ('NEW', 'PARTIALLY_FILLED')
+  where s.account_id = o.account_id and s.side = closing_side and s.stop_price is not null and ${isAcknowledged('s')}
     and ${cancellingSince('s')} is null and counted_symbol(s.account_id, s.client_order_id, s.symbol) = traded)`;
 
 /** True while an order that is no younger than the stop `o` can still open its position. */
@@ -28,8 +29,8 @@ const AWAITS_ENTRY = `exists (
 const STATE = `case
   when o.closes_out then case
     when o.cumulative_quantity > 0 and least(net, at_venue) < 0 then 'raised'
-    when o.${IS_OPEN} or o.missing_quantity is not null or not is_overdue then 'watched' else 'settled' end
-  when o.${IS_OPEN} then case
+    when ${isOpen('o')} or o.missing_quantity is not null or not is_overdue then 'watched' else 'settled' end
+  when ${isOpen('o')} then case
     -- The venue may have carried out a cancel whose answer isn't booked.
     when is_overdue and ${cancellingSince('o')} is not null and net > ${CONFIRMED_STOPS}
       and (not is_entry or o.cumulative_quantity > 0) then 'raised'

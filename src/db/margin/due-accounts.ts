@@ -1,7 +1,7 @@
 import { assert } from '../../domain/assert';
 import type { ValuedAccount } from '../../domain/margin/level';
 import { ARE_BOOKS_COMPLETE } from '../books';
-import { IS_OPEN } from '../orders/open-orders';
+import { isOpen } from '../order-status';
 import { firstRow, type Queryable } from '../pool';
 import { accountsToRetry, failedAccounts } from '../task-failures';
 
@@ -120,7 +120,7 @@ const DOUBTS = `(
 const VALUE_PAGE = `
   with accounts as materialized (
     select a.account_id, r.margin_currency, array(select * from valued_symbols(a.account_id)) as symbols,
-           case when r.close_out and (select true from orders o where o.account_id = a.account_id and o.${IS_OPEN} limit 1)
+           case when r.close_out and (select true from orders o where o.account_id = a.account_id and ${isOpen('o')} limit 1)
              then exists (select from adding_orders(a.account_id, false, null, 'best', null) where is_open) else false end as has_orders
     from unnest($1::text[]) a (account_id)
     left join lateral (select * from trading_rules r where r.account_id = a.account_id and r.symbol = '' offset 0) r on true

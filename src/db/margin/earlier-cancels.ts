@@ -1,4 +1,4 @@
-import { IS_OPEN } from '../orders/open-orders';
+import { isOpen } from '../order-status';
 import { allRows, type Queryable } from '../pool';
 
 /** What a close-out has in timelines instead of the id of an API key. */
@@ -30,7 +30,7 @@ export async function listEarlierCancels(
     text: `
       with searched as (
         (select id from orders where account_id = $1::text and status = 'CANCELLED' order by id desc limit ${MAX_SEARCHED})
-        union select id from orders where account_id = $1::text and ${IS_OPEN}
+        union select id from orders where account_id = $1::text and ${isOpen('orders')}
         union select order_id from close_out_watches where account_id = $1::text
       )
       select o.client_order_id as "clientOrderId"

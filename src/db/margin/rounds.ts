@@ -1,5 +1,5 @@
 import { STEP_MS } from '../../domain/margin/holdings';
-import { IS_OPEN } from '../orders/open-orders';
+import { isOpen } from '../order-status';
 import { allRows, type Queryable } from '../pool';
 import { defineQueue, isWaiting } from '../queue';
 
@@ -22,10 +22,10 @@ const CANDIDATES = `
  * order or another claim, the account has a round in the time of each step.
  */
 const IS_WAITING = `(
-  select o.${IS_OPEN} and strpos(l.obstacle, o.client_order_id) > 0
+  select ${isOpen('o')} and strpos(l.obstacle, o.client_order_id) > 0
     and not exists (select from close_out_claims c where c.account_id = l.account_id and c.symbol <> o.symbol and c.claimed_at > o.accepted_at)
     and (l.round_at - ${PAUSE} between now() - interval '${STEP_MS} ms' and now()
-         or not exists (select from orders where account_id = l.account_id and ${IS_OPEN} and id <> o.id)
+         or not exists (select from orders where account_id = l.account_id and ${isOpen('orders')} and id <> o.id)
             and not exists (select from close_out_claims where account_id = l.account_id and symbol <> o.symbol)
             and (select sum(abs(quantity)) from positions where account_id = l.account_id) = live_quantity(o))
   from orders o where o.account_id = l.account_id and closes_out order by id desc limit 1)`;

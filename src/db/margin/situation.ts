@@ -5,11 +5,10 @@ import type { PriceSnapshot } from '../../domain/margin/valuation';
 import { MAIN_VENUE } from '../../domain/venue';
 import { subjectOfScope } from '../audit-log';
 import { ARE_BOOKS_COMPLETE } from '../books';
-import { IS_LIVE } from '../order-groups/groups';
+import { isLive } from '../order-groups/groups';
 import { remainingGroups } from '../orders/remaining-groups';
-import { millisecondsOf } from '../order-groups/situation';
-import { IS_SALE } from '../orders/close-link';
-import { firstRow, type Queryable } from '../pool';
+import { isClosingOrder } from '../orders/close-link';
+import { firstRow, listOf, millisecondsOf, type Queryable } from '../pool';
 
 /** The pause after failed closing orders stops growing after this many. */
 const COUNTED_FAILURES = 5;
@@ -71,7 +70,7 @@ const ORDERS = `
     'id', o.id::text, 'clientOrderId', o.client_order_id, 'status', o.status, 'reports', o.venue_reports, 'side', o.side,
     'symbol', counted_symbol($1::text, o.client_order_id, o.symbol), 'venue', coalesce(o.venue, '${MAIN_VENUE}'),
     'kind', case when o.closes_out then 'closing' when o.stop_price is not null then 'stop'
-                 when o.limit_price is null or o.time_in_force in ('ioc', 'fok') then 'immediate' else 'resting' end, 'isSale', ${IS_SALE},
+                 when o.limit_price is null or o.time_in_force in ('ioc', 'fok') then 'immediate' else 'resting' end, 'isSale', ${isClosingOrder('o')},
     'unfilledQuantity', trim_scale(greatest(o.quantity, o.requested_quantity) - o.cumulative_quantity)::text,
     'missingQuantity', trim_scale(coalesce(c.quantity, o.missing_quantity, 0))::text, 'hasFills', o.cumulative_quantity > 0,
     'price', coalesce(case o.side when 'buy' then c.cost else -c.cost end, o.limit_price, o.stop_price,
@@ -90,8 +89,6 @@ const GROUPS = `
   from ${remainingGroups('account_id = $1::text')} g where cancel_requested_at is null`;
 
 const CLAIMS = `select symbol, side, cancelled, ${millisecondsOf('claimed_at')} as "claimedAtMs" from claims`;
-
-const listOf = (rows: string): string => `(select coalesce(json_agg(listed), '[]') from (${rows}) listed)`;
 
 export interface StoredCloseOut extends CloseOutSituation {
   readonly prices: PriceSnapshot;
@@ -117,7 +114,7 @@ export async function readCloseOut(queryable: Queryable, accountId: string): Pro
              ${BRAKE} as "brake", ${listOf(HOLDINGS)} as "holdings", (${ORDERS}) as "orders", ${listOf(GROUPS)} as "groups",
              ${listOf(CLAIMS)} as "claims", (select count(*) > 1 from venues) as "hasSeveralVenues",
              array(select g.symbol from group_wakes w join order_groups g using (account_id, group_id)
-                   where w.account_id = $1::text and w.cause = 'order' and not g.${IS_LIVE} and g.cancel_requested_at is null) as "wakingSymbols"
+                   where w.account_id = $1::text and w.cause = 'order' and not ${isLive('g')} and g.cancel_requested_at is null) as "wakingSymbols"
       from snapshot left join margin_levels l on l.account_id = $1::text
       left join trading_rules r on r.account_id = $1::text and r.symbol = ''`,
     values: [accountId],

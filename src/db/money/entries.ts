@@ -53,10 +53,11 @@ export async function postEntries(connection: PoolClient, entries: readonly Mone
 
 export type BalanceKey = Pick<MoneyEntry, 'accountId' | 'currency'>;
 
-/** The members of an entry `e`, apart from its balance. */
-export const ENTRY_COLUMNS = `
-  e.sequence::float8 as "sequence", e.kind as "kind", e.source as "source", e.reference as "reference", e.symbol as "symbol",
-  ${rfc3339('e.occurred_at')} as "occurredAt", ${rfc3339('e.recorded_at')} as "recordedAt", trim_scale(e.amount)::text as "amount"`;
+/** The members of an entry, apart from its balance. */
+export const entryColumns = (entry: string): string => `
+  ${entry}.sequence::float8 as "sequence", ${entry}.kind as "kind", ${entry}.source as "source",
+  ${entry}.reference as "reference", ${entry}.symbol as "symbol", ${rfc3339(`${entry}.occurred_at`)} as "occurredAt",
+  ${rfc3339(`${entry}.recorded_at`)} as "recordedAt", trim_scale(${entry}.amount)::text as "amount"`;
 
 /** Lists the entries of a balance, newest first. */
 export function listEntries(
@@ -66,7 +67,7 @@ export function listEntries(
 ): Promise<EntryBody[]> {
   return allRows<EntryBody>(queryable, {
     text: `
-      select ${ENTRY_COLUMNS}, trim_scale(e.balance)::text as "balance" from money_entries e
+      select ${entryColumns('e')}, trim_scale(e.balance)::text as "balance" from money_entries e
       where e.account_id = $1::text and e.currency = $2::text and ($3::bigint is null or e.sequence < $3::bigint)
       order by e.sequence desc limit $4::integer`,
     values: [accountId, currency, before, limit],

@@ -4,7 +4,7 @@ import type { EventFeed } from '../event-feed';
 import { takesTurn, TURNS } from '../locks';
 import { allRows, firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
-import { ENTRY_COLUMNS } from './entries';
+import { entryColumns } from './entries';
 
 const ENTRIES_PER_BATCH = 5_000;
 const MAX_BATCHES = 10;
@@ -56,7 +56,7 @@ export const MONEY_FEED: EventFeed = {
   list: (queryable, { accountId, afterNumber, limit }) =>
     allRows<MoneyEvent>(queryable, {
       text: `
-        select to_json(e.number) as "number", e.account_id as "accountId", e.currency as "currency", ${ENTRY_COLUMNS},
+        select to_json(e.number) as "number", e.account_id as "accountId", e.currency as "currency", ${entryColumns('e')},
                trim_scale(e.balance)::text as "balance"
         from money_entries e
         where e.number > 0 and e.number > $1::bigint and ($2::text is null or e.account_id = $2::text)

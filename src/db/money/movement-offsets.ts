@@ -1,6 +1,6 @@
 import type { BooksState } from '../../contracts/system-state';
 import { allRows, type Queryable } from '../pool';
-import { BOOKS_STATE } from '../books';
+import { booksState } from '../books';
 
 /**
  * Records that movements are booked up to these messages, if the books are in this state. While a database is in doubt, only its
@@ -15,7 +15,7 @@ export async function recordMovementOffsets(
     text: `
       insert into movement_offsets (topic, partition, next_offset)
       select topic, partition, max("offset") + 1 from json_to_recordset($1::json) as m (topic text, partition integer, "offset" bigint)
-      where (select ${BOOKS_STATE} from event_publication) = $2::text
+      where (select ${booksState('event_publication')} from event_publication) = $2::text
       group by topic, partition
       on conflict on constraint movement_offsets_pkey do update set next_offset = excluded.next_offset`,
     values: [JSON.stringify(messages), books],

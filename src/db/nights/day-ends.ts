@@ -6,7 +6,7 @@ import { sumOf, type Amounts, type Settled } from '../../domain/settlement';
 import { allRows, type Queryable } from '../pool';
 import { findPositionsByTrade } from '../positions/day-positions';
 import { findMoneySince } from '../positions/settle-position';
-import { IS_PAYOUT, listFlows } from './payouts';
+import { isPayout, listFlows } from './payouts';
 
 /** Reads accounts as they were at the ends of days, by the times of their trades. */
 
@@ -63,7 +63,7 @@ const NIGHT_BEFORE_ENTRY = `select day from nights where ends_at <= occurred_at 
 
 const LATER_ENTRIES = `
   select json_build_object(
-    'after', after, 'currency', b.currency, 'amount', sum(amount)::text, 'hasPayout', bool_or(${IS_PAYOUT}))
+    'after', after, 'currency', b.currency, 'amount', sum(amount)::text, 'hasPayout', bool_or(${isPayout('e')}))
   from balances b, lateral (
     select kind, amount, (${NIGHT_BEFORE_ENTRY}) as after
     from money_entries

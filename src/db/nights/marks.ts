@@ -76,15 +76,15 @@ const BOUNDS = `
          (select min(number) - 1 from night_revisions where booked_to is not null) as booked
   from nights`;
 
-/** True if the price of the wait `w` has come. */
-export const HAS_ITS_PRICE = `exists (
-  select from ${NIGHT_PRICES} n where (n.day, n.symbol) = (w.day, w.symbol) and (n.price > 0 or n.source = 'operator') offset 0)`;
+export const hasItsPrice = (wait: string): string => `exists (
+  select from ${NIGHT_PRICES} night
+  where (night.day, night.symbol) = (${wait}.day, ${wait}.symbol) and (night.price > 0 or night.source = 'operator') offset 0)`;
 
 // Each of these gives the first night that is due for one reason, or null.
 const DUE_FOR_CHANGE = `case when since.is_unknown or changed.day < oldest then oldest else changed.day end`;
 const DUE_FOR_PAYOUT = `case when m.spent_from < oldest then oldest else m.spent_from end`;
 const DUE_FOR_PRICE = `(
-  select min(day) from jsonb_to_recordset(m.waits) w (day date, symbol text) where ${HAS_ITS_PRICE})`;
+  select min(day) from jsonb_to_recordset(m.waits) w (day date, symbol text) where ${hasItsPrice('w')})`;
 const DUE_FOR_REVISION = `(
   select min(from_day) from night_revisions where number > coalesce(m.revision, booked) and from_day <= last)`;
 

@@ -6,7 +6,7 @@ import { valuesOf } from '../known-names';
 import { listUnconverted } from '../trading/plan-decimals';
 import { firstRow, rfc3339, type Queryable } from '../pool';
 import { listDoubtfulPrices } from '../valuation/closing-doubts';
-import { HAS_ITS_PRICE } from './marks';
+import { hasItsPrice } from './marks';
 import { endOf, listUnopenedDays, readNights, requireNight, type Calendar } from './nights';
 import { findProgress } from './revisions';
 import { WITHOUT_RATE } from './swap-notes';
@@ -50,7 +50,7 @@ export async function findNightState(
       select (select max(day)::text from nights) as "lastDay", array(
         select json_build_object('day', day, 'symbol', symbol, 'accounts', sum(accounts))
         from (select waits, count(*) as accounts from ${WAITING_MARKS} group by waits) m, jsonb_to_recordset(waits) w (day date, symbol text)
-        where not ${HAS_ITS_PRICE}
+        where not ${hasItsPrice('w')}
         group by day, symbol order by day, symbol limit ${MAX_LISTED}) as "missingPrices"`,
     values: [accountId],
   });

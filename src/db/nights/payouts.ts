@@ -6,8 +6,8 @@ import type { Mark } from './marks';
 
 /** Money can leave an account between the day's end and the booking of its night. That money is not converted. */
 
-/** SQL for whether the entry `e` is a payout. */
-export const IS_PAYOUT = `e.kind = any ('{${PAYOUT_KINDS.join()}}') and e.amount < 0`;
+export const isPayout = (entry: string): string =>
+  `${entry}.kind = any ('{${PAYOUT_KINDS.join()}}') and ${entry}.amount < 0`;
 
 /**
  * Lists the flows since the end of a night in their order, each with the last night before it. A bust or correction belongs to the time
@@ -27,7 +27,7 @@ export function listFlows(
         where e.kind in ('BUST', 'CORRECT') and (x.source, x.event_type, x.execution_id) = (e.source, e.kind, e.reference)), e.occurred_at) at
       where e.account_id = $1::text and e.currency = any ($3::text[]) and e.occurred_at >= (select ends_at from nights where day = $2::date)
         and (e.source = '${FIRM_SOURCE}' and e.reference ~ '^(swap:|conversion:.*:from$)') is not true
-      group by at, e.currency, e.source, e.kind, e.reference having sum(e.amount) > 0 or bool_or(${IS_PAYOUT})
+      group by at, e.currency, e.source, e.kind, e.reference having sum(e.amount) > 0 or bool_or(${isPayout('e')})
       order by at, sum(e.amount) desc`,
     values: [accountId, from, currencies],
   });
@@ -45,7 +45,7 @@ export async function holdPayouts(connection: PoolClient, marks: readonly Mark[]
       select "accountId" from json_to_recordset($1::json) m ("accountId" text, entries json), json_each_text(m.entries) seen, lateral (
         select kind, amount from money_entries where account_id = "accountId" and currency = seen.key and sequence > seen.value::bigint
         order by sequence offset 0) e
-      where ${IS_PAYOUT}`,
+      where ${isPayout('e')}`,
     values: [JSON.stringify(marks.map(({ accountId, entries }) => ({ accountId, entries })))],
   });
   return new Set(rows.map(({ accountId }) => accountId));

@@ -3,7 +3,7 @@ import { rateFinder, swapOf, type SwapRate, type SwapTerms } from '../../domain/
 import { nextDay } from '../../domain/trading-day';
 import { allRows, type Queryable } from '../pool';
 import { namesOf } from '../valuation/guard';
-import { IS_HELD } from '../valuation/prices';
+import { isHeld } from '../valuation/prices';
 import { planAt } from './day-ends';
 
 /** Says whose swaps an import ends or leaves as they are, and when it changes the length of a week. */
@@ -17,7 +17,7 @@ const ratesUpTo = (scope: string): string =>
 /** SQL for the held symbols that have no rate on the day $1, or none for the present plan of a holder. */
 export const WITHOUT_RATE = `
   select symbol from instrument_terms t
-  where settlement = 'profit' and exists (select from swap_rates) and ${IS_HELD} and case
+  where settlement = 'profit' and exists (select from swap_rates) and ${isHeld('t')} and case
     when exists (${ratesUpTo(`r.plan = '' and r.symbol = t.symbol`)}) then false
     when not exists (${ratesUpTo('r.symbol = t.symbol')}) then true
     else exists (

@@ -3,7 +3,7 @@ import { lowerCase } from '../../domain/letter-case';
 import { ACCOUNT_ID } from '../../domain/order';
 import { lockSubject, recordAction, type Author } from '../audit-log';
 import { requireAccount, UnknownNameError } from '../known-names';
-import { IS_OPEN } from '../orders/open-orders';
+import { isOpen } from '../order-status';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { contains, lowerId, searchFor } from '../text-search';
 import { atomically, type Database } from '../transaction';
@@ -38,7 +38,7 @@ export async function listAccounts(
   const rows = await allRows<Record<keyof AccountBody, unknown>>(queryable, {
     text: `
       select a.account_id as "accountId",
-             (select count(*) from orders o where o.account_id = a.account_id and o.${IS_OPEN})::integer as "openOrders",
+             (select count(*) from orders o where o.account_id = a.account_id and ${isOpen('o')})::integer as "openOrders",
              (select display_name from display_names n where n.account_id = a.account_id) as "displayName",
              ${rfc3339(ofRule('opened_at'))} as "openedAt",
              ${rfc3339(ofRule('closed_at'))} as "closedAt"

@@ -1,7 +1,7 @@
 import type { PurgedTable } from '../../contracts/maintenance';
 import { SET_ASIDE_REASONS, type SetAsideReason } from '../../contracts/operator-api';
 import { CHECK_REASONS, CLOSE_OUT_REASONS, REASONS } from '../../domain/attention';
-import { ALL_REASONS } from '../orders/order-updates';
+import { allReasons } from '../orders/order-updates';
 import { allRows, firstRow, type Queryable } from '../pool';
 
 const DEDUP_TABLES = ['processed_events', 'idempotency_keys'] as const satisfies readonly PurgedTable[];
@@ -96,7 +96,7 @@ export async function countAttention(queryable: Queryable): Promise<Map<string, 
     // The limit doesn't apply to the orders that are read, or a flood of one reason would hide another.
     text: `
       select ($3::text[])[array_position($1::text[], reason)] as "reason", least(count(distinct id), $2::integer)::integer as "count"
-      from orders, unnest(${ALL_REASONS}) as reason
+      from orders, unnest(${allReasons('orders')}) as reason
       where attention is not null and reason = any ($1::text[])
       group by 1`,
     values: [reasons.map(([, text]) => text), MAX_COUNTED, reasons.map(([name]) => name)],

@@ -6,7 +6,7 @@ import { WITHOUT_STANDBY } from './console-sessions';
 const MAX_SESSIONS_OF_PERSON = 20;
 const IS_CONFIRMED = `confirmed_at > now() - interval '5 minutes'`;
 /** The pause is longer than a refresh can take: a provider that rotates tokens ends the session if it gets one twice. */
-const IS_DUE = `not ${IS_CONFIRMED} and asked_at < now() - interval '30 seconds'`;
+const NEEDS_REFRESH = `not ${IS_CONFIRMED} and asked_at < now() - interval '30 seconds'`;
 
 export interface PersonSession extends KeyHolder {
   readonly person: Person;
@@ -62,7 +62,7 @@ export async function claimCheck(queryable: Queryable, idHash: Buffer): Promise<
   const row = await firstRow<{ token: Buffer }>(queryable, {
     text: `
       update person_sessions set asked_at = now(), is_asking = true
-      where id_hash = $1::bytea and ${IS_DUE} returning sealed_token as "token", ${WITHOUT_STANDBY}`,
+      where id_hash = $1::bytea and ${NEEDS_REFRESH} returning sealed_token as "token", ${WITHOUT_STANDBY}`,
     values: [idHash],
   });
   return row?.token;

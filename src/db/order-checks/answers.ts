@@ -4,9 +4,9 @@ import { CHECK_REASONS, withReasons, type Attention } from '../../domain/attenti
 import type { OrderKey } from '../../domain/order';
 import { judgeCheck, type CheckedOrder, type Verdict } from '../../domain/order-checks';
 import { REQUESTS_AFTER_CHECKS } from '../../domain/venue-command';
-import { IS_OPEN } from '../order-status';
+import { isOpen } from '../order-status';
 import { storeAttention } from '../orders/attention';
-import { ALL_REASONS } from '../orders/order-updates';
+import { allReasons } from '../orders/order-updates';
 import { statusRequestOf, storeCommands } from '../orders/planned-commands';
 import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
 import { isMarketClosed, WITH_ORDER, type CheckedVenue } from './checked-orders';
@@ -43,12 +43,13 @@ export async function storeCheckAnswers(
   });
 }
 
-/** True for a row `c` whose difference may still lead to a status request or to attention, as SQL. */
-export const IS_PURSUED = `(c.judge_at is not null and c.difference is not null and not c.difference @> '{"isConcluded": true}')`;
+/** True for a check whose difference may still lead to a status request or to attention. */
+export const isPursued = (check: string): string =>
+  `(${check}.judge_at is not null and ${check}.difference is not null and not ${check}.difference @> '{"isConcluded": true}')`;
 
 export async function hasPursuedDifference(queryable: Queryable, venue: string): Promise<boolean> {
   const row = await firstRow(queryable, {
-    text: `select from order_checks c where c.venue = $1::text and ${IS_PURSUED} limit 1`,
+    text: `select from order_checks c where c.venue = $1::text and ${isPursued('c')} limit 1`,
     values: [venue],
   });
   return row !== undefined;
@@ -104,13 +105,13 @@ function lockAnswered(connection: PoolClient, venue: string): Promise<AnsweredOr
   return allRows<AnsweredOrder>(connection, {
     name: 'lock-answered-checks',
     text: `
-      select o.id::text as "id", o.account_id as "accountId", o.client_order_id as "clientOrderId", ${ALL_REASONS} as "attention",
+      select o.id::text as "id", o.account_id as "accountId", o.client_order_id as "clientOrderId", ${allReasons('o')} as "attention",
              c.answer as "answer", (extract(epoch from c.asked_at) * 1000)::float8 as "askedAtMs", c.difference as "difference",
-             o.${IS_OPEN} as "isOpen", o.cumulative_quantity::text as "filled",
+             ${isOpen('o')} as "isOpen", o.cumulative_quantity::text as "filled",
              (o.cumulative_quantity + coalesce(f.taken, 0))::text as "everFilled",
              o.cancel_requested_at is not null or r.is_open is true or r.is_recent is true as "isCrossed",
-             o.${IS_OPEN} and r.is_open is true as "isReplacing", r.is_confirmed is true as "wasReplaced",
-             ${isMarketClosed('c.asked_at')} as "wasMarketClosed"
+             ${isOpen('o')} and r.is_open is true as "isReplacing", r.is_confirmed is true as "wasReplaced",
+             ${isMarketClosed('o', 'c.asked_at')} as "wasMarketClosed"
       from ${WITH_ORDER},
            lateral (select sum(greatest(quantity, corrected) - effective_quantity) as taken
                     from fills, lateral (select max(a.quantity) as corrected from fill_amendments a
@@ -138,7 +139,7 @@ async function applyToOrder(
   const isChanged = isNews === true || reason !== order.difference?.reason;
   if (!isChanged && needsRequest !== true) return true;
   const locked = await firstRow<{ attention: Attention }>(connection, {
-    text: `select ${ALL_REASONS} as "attention" from orders where id = $1::bigint for update skip locked`,
+    text: `select ${allReasons('orders')} as "attention" from orders where id = $1::bigint for update skip locked`,
     values: [order.id],
   });
   if (locked === undefined) return false;

@@ -1,5 +1,5 @@
 import { MAIN_VENUE } from '../../domain/venue';
-import { IS_OPEN } from '../order-status';
+import { isAcknowledged, isOpen } from '../order-status';
 import type { Queryable } from '../pool';
 
 /** Keeps a row of `order_checks` for each open order. The order's own transactions never touch that table. */
@@ -13,10 +13,8 @@ export interface CheckedVenue {
 /** Each check `c` with its order `o`, as SQL. */
 export const WITH_ORDER = 'order_checks c, lateral (select * from orders where id = c.order_id offset 0) o';
 
-/** True if the market of the order `o` is closed at a time, as SQL. */
-export function isMarketClosed(time: string): string {
-  return `exists (select from closed_hours(o.symbol, ${time}) offset 0)`;
-}
+export const isMarketClosed = (order: string, time: string): string =>
+  `exists (select from closed_hours(${order}.symbol, ${time}) offset 0)`;
 
 /** Maximum number of orders that one call adds. */
 const MAX_ADDED = 10_000;
@@ -42,8 +40,8 @@ export async function listCheckedOrders(
         returning venue
       ), open_orders as materialized (
         -- Comparing the two sets costs a fraction of a look-up for each order.
-        select id, status in ('NEW', 'PARTIALLY_FILLED') and accepted_at < now() - $3::integer / 2 * interval '1 ms' as is_due
-        from orders where ${IS_OPEN} and coalesce(venue, '${MAIN_VENUE}') = $1::text and exists (select from turn)
+        select id, ${isAcknowledged('orders')} and accepted_at < now() - $3::integer / 2 * interval '1 ms' as is_due
+        from orders where ${isOpen('orders')} and coalesce(venue, '${MAIN_VENUE}') = $1::text and exists (select from turn)
       ), listed as materialized (
         select order_id as id from order_checks where venue = $1::text and exists (select from turn)
       ), ended as (

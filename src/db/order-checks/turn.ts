@@ -4,13 +4,13 @@ import { shareTurns, TURNS_PER_CYCLE, WAITS } from '../../domain/order-checks';
 import type { Routed } from '../../domain/venue';
 import { FREE_STATUS_REQUESTS } from '../../domain/venue-command';
 import { ARE_BOOKS_COMPLETE } from '../books';
-import { IS_OPEN } from '../order-status';
+import { isOpen } from '../order-status';
 import { reportsWait } from '../orders/backlogs';
 import { listOrdersById } from '../orders/orders';
 import { orderRequestOf } from '../orders/resumable-orders';
 import { allRows, firstRow, type Pool, type PoolClient } from '../pool';
 import { inTransaction } from '../transaction';
-import { IS_PURSUED, judgeAnswers } from './answers';
+import { isPursued, judgeAnswers } from './answers';
 import { isMarketClosed, WITH_ORDER, type CheckedVenue } from './checked-orders';
 
 /** One turn of a venue's checks. The venue's rate covers the checks and the status requests that follow from them. */
@@ -63,7 +63,7 @@ function lockRate(connection: PoolClient, venue: string): Promise<Rate | undefin
 
 /** An order with a new difference is asked about again before its round is over, so that a passing error calls nobody. */
 const NEEDS_SECOND_LOOK = `
-  ${IS_PURSUED} and c.sent_at < to_timestamp(((c.difference ->> 'sinceMs')::float8 + ${WAITS.secondLook} * $2::integer) / 1000)`;
+  ${isPursued('c')} and c.sent_at < to_timestamp(((c.difference ->> 'sinceMs')::float8 + ${WAITS.secondLook} * $2::integer) / 1000)`;
 
 async function chooseOrders(
   connection: PoolClient,
@@ -74,7 +74,7 @@ async function chooseOrders(
   if (room === 0) return [];
   const longestUnchecked = (condition: string): string => `(
     select c.order_id::text as "id", c.is_urgent as "isUrgent" from ${WITH_ORDER}
-    where c.venue = $1::text and ${condition} and c.sent_at <= now() - $2::integer * interval '1 ms' and o.${IS_OPEN}
+    where c.venue = $1::text and ${condition} and c.sent_at <= now() - $2::integer * interval '1 ms' and ${isOpen('o')}
     order by c.sent_at limit $3::integer)`;
   const due = await allRows<{ id: string; isUrgent: boolean }>(connection, {
     name: 'list-due-checks',
@@ -103,7 +103,7 @@ async function recordChecks(
       )
       update order_checks c
       set sent_at = now(), attempt = $3::integer,
-          awaited_at = case when (select ${isMarketClosed('now()')} from orders o where id = c.order_id) then now() else awaited_at end
+          awaited_at = case when (select ${isMarketClosed('o', 'now()')} from orders o where id = c.order_id) then now() else awaited_at end
       where order_id = any ($2::bigint[])`,
     values: [venue, sent.ids, sent.attempt, sent.requests],
   });

@@ -1,7 +1,7 @@
 import type { OrderCheck, VenueChecks } from '../../contracts/venues';
 import { TURNS_PER_CYCLE } from '../../domain/order-checks';
 import { MAIN_VENUE } from '../../domain/venue';
-import { IS_OPEN } from '../order-status';
+import { isOpen } from '../order-status';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { isMarketClosed, WITH_ORDER, type CheckedVenue } from './checked-orders';
 
@@ -20,7 +20,7 @@ export async function findVenueChecks(queryable: Queryable): Promise<Map<string,
              from_records is true as "fromRecords"
       from venue_checks v, lateral (
         select min(coalesce(c.confirmed_at, o.accepted_at)) as oldest, bool_or(c.from_records) as from_records
-        from ${WITH_ORDER} where c.venue = v.venue and o.${IS_OPEN}) checks
+        from ${WITH_ORDER} where c.venue = v.venue and ${isOpen('o')}) checks
       where ${IS_CHECKED}`,
   });
   return new Map(rows.map(({ venue, ...checks }) => [venue, checks]));
@@ -32,7 +32,7 @@ export function findOrderCheck(queryable: Queryable, orderId: string): Promise<O
     text: `
       select (select ${rfc3339('confirmed_at')} from order_checks where order_id = o.id) as "confirmedAt"
       from orders o join venue_checks v on v.venue = coalesce(o.venue, '${MAIN_VENUE}')
-      where o.id = $1::bigint and o.${IS_OPEN} and ${IS_CHECKED}`,
+      where o.id = $1::bigint and ${isOpen('o')} and ${IS_CHECKED}`,
     values: [orderId],
   });
 }
@@ -54,7 +54,7 @@ export async function countUnanswered(
       select count(*)::integer as "count" from ${WITH_ORDER}
       where c.venue = $1::text
         and c.awaited_at < now() - greatest(${MIN_SILENCE}, (select ${MISSED_ROUNDS} * length from rounds where is_urgent = c.is_urgent))
-        and o.${IS_OPEN} and not ${isMarketClosed('now()')}`,
+        and ${isOpen('o')} and not ${isMarketClosed('o', 'now()')}`,
     values: [venue, perMinute, intervalMs],
   });
   return row?.count ?? 0;

@@ -9,7 +9,7 @@ import { findGroupFaults, firstPlacement } from '../../domain/order-groups/plan'
 import { incrementsOf, type KnownIncrements } from '../../domain/order-groups/situation';
 import { quoteOf, type GateVerdict } from '../../domain/quote-gate';
 import { venueOf } from '../../domain/venue';
-import { BOOKS_STATE } from '../books';
+import { booksState } from '../books';
 import { exclusive, LOCKS } from '../locks';
 import { gateRefusal, type Refusal } from '../orders/accept-order';
 import { findSubmission } from '../orders/submissions';
@@ -26,7 +26,7 @@ import {
   type GroupRow,
 } from './groups';
 import { checkedDecision, storeChild } from './place-child';
-import { INCREMENTS } from './situation';
+import { knownIncrements } from './situation';
 import { withQuotes } from './with-quotes';
 
 interface AcceptGroupParts extends GroupParts {
@@ -111,8 +111,8 @@ async function readFacts(
   const row = await firstRow<Facts>(queryable, {
     name: 'read-group-facts',
     text: `
-      select ${rfc3339(`date_trunc('milliseconds', clock_timestamp())`)} as "now", ${BOOKS_STATE} as "books",
-             case when i.symbol is not null then ${INCREMENTS} end as "instrument",
+      select ${rfc3339(`date_trunc('milliseconds', clock_timestamp())`)} as "now", ${booksState('event_publication')} as "books",
+             case when i.symbol is not null then ${knownIncrements('i')} end as "instrument",
              coalesce(string_to_array(i.stop_orders, ' '), '{}') as "stopOrders",
              (held.least < 0) is true as "isOpposed", (held.most > 0) is true as "isHeld"
       from event_publication left join instruments i on i.symbol = $2::text, (

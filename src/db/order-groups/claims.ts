@@ -1,7 +1,7 @@
 import type { CloseOutPlan } from '../../domain/margin/close-out';
 import { exclusive, LOCKS } from '../locks';
 import type { GroupRow } from './groups';
-import { IS_OPEN } from '../orders/open-orders';
+import { isOpen } from '../order-status';
 import { firstRow, type Queryable } from '../pool';
 import { together } from '../transaction';
 
@@ -58,7 +58,7 @@ export async function isClaimed(queryable: Queryable, { request, acceptedAt }: G
       union all
       select from orders
       where account_id = $1::text and closes_out and symbol = $2::text and side <> $3::text and accepted_at >= $4::timestamptz
-        and (${IS_OPEN} or updated_at >= now() or exists (select from claim))
+        and (${isOpen('orders')} or updated_at >= now() or exists (select from claim))
       limit 1`,
     values: [accountId, symbol, side, acceptedAt],
   });

@@ -1,6 +1,7 @@
 import type { Queryable } from '../pool';
-import { HAS_EXITS, IS_LIVE } from './groups';
-import { ANNOUNCED, HELD } from './held';
+import { closingSince } from './exit-room';
+import { hasExits, isLive } from './groups';
+import { announcedOfExits, heldForExits } from './held';
 import { POSITION } from './situation';
 import { takenByExits } from './unreserved';
 
@@ -12,13 +13,14 @@ import { takenByExits } from './unreserved';
 export const RETURNS_FOR = `interval '7 days'`;
 /** A settled bracket stays listed for this long, so that `wakeByCorrections` sees it, and bookings that were under way commit. */
 export const SETTLE_MS = 30_000;
-export const HAS_ENDED = `status in ('DONE', 'CANCELLED')`;
+export const hasEnded = (group: string): string => `${group}.status in ('DONE', 'CANCELLED')`;
 
 /** True if a part of the position `g` with the quantity `booked` is only reserved, or another order stands in for an exit. */
 const IS_HELD_BACK = `(
-  closing_since(g.account_id, g.symbol, g.side, g.venue) is not null or g.has_later_exits
-  or booked is distinct from ${HELD} - ${ANNOUNCED} + case g.side when 'buy' then unbooked_fees_at(g.account_id, g.symbol, g.venue) else 0 end
-  or ${takenByExits(`coalesce(o.group_role, 'slice') not in ('stopLoss', 'takeProfit')`)} > 0)`;
+  ${closingSince('g')} is not null or g.has_later_exits
+  or booked is distinct from ${heldForExits('g')} - ${announcedOfExits('g')}
+    + case g.side when 'buy' then unbooked_fees_at(g.account_id, g.symbol, g.venue) else 0 end
+  or ${takenByExits('g', (order) => `coalesce(${order}.group_role, 'slice') not in ('stopLoss', 'takeProfit')`)} > 0)`;
 
 /**
  * Selects the ids of the check's `brackets` that have become settled, unless they have a gap. A bracket whose purchase was busted has not,
@@ -41,10 +43,10 @@ export const SETTLED = `
 
 /** The live brackets, and the listed ones that may come back, as a table for SQL. */
 export const LISTED_BRACKETS = `(
-  select * from order_groups g where ${IS_LIVE} and ${HAS_EXITS}
+  select * from order_groups g where ${isLive('g')} and ${hasExits('g')}
   union all
   select g.* from (
-    select account_id, group_id from open_brackets except select account_id, group_id from order_groups where ${IS_LIVE}) l,
+    select account_id, group_id from open_brackets except select account_id, group_id from order_groups where ${isLive('order_groups')}) l,
   lateral (select * from order_groups where (account_id, group_id) = (l.account_id, l.group_id) offset 0) g
   where g.status = 'DONE' and g.updated_at > now() - ${RETURNS_FOR})`;
 
@@ -55,14 +57,14 @@ const MAX_CORRECTIONS = 10_000;
 function listingBrackets(corrections: string): string {
   const changed = `
     select group_id from order_groups g
-    where (g.account_id, g.symbol) = (c.account_id, p.symbol) and g.updated_at >= c.since and ${HAS_EXITS}`;
+    where (g.account_id, g.symbol) = (c.account_id, p.symbol) and g.updated_at >= c.since and ${hasExits('g')}`;
   return `
     with corrections as (${corrections})
     insert into open_brackets (account_id, group_id)
     select c.account_id, g.group_id
     from (select account_id, greatest(min(since), now() - ${RETURNS_FOR}) as since from corrections group by account_id) c,
     lateral (select symbol from positions where account_id = c.account_id offset 0) p,
-    lateral (${changed} and ${HAS_ENDED} union all ${changed} and ${IS_LIVE} offset 0) g`;
+    lateral (${changed} and ${hasEnded('g')} union all ${changed} and ${isLive('g')} offset 0) g`;
 }
 
 /** Lists the brackets of the latest corrections. Those stay, so that no bracket is dropped before `wakeByCorrections` has seen it. */

@@ -1,6 +1,6 @@
 import type { OrderKey } from '../../domain/order';
 import { LIVE_GROUP_STATUSES, type GroupKey } from '../../domain/order-groups/group';
-import { IS_OPEN } from '../orders/open-orders';
+import { isOpen } from '../order-status';
 import { allRows, type Queryable } from '../pool';
 
 /** Takes orders and groups under any names, and returns the names of those that have ended. */
@@ -13,7 +13,7 @@ export async function listEnded(
     text: `
       select k.place::integer as "place"
       from unnest($1::text[], $2::text[], $3::text[]) with ordinality k (account_id, client_order_id, group_id, place)
-      where (select not ${IS_OPEN} from orders o where (o.account_id, o.client_order_id) = (k.account_id, k.client_order_id))
+      where (select not ${isOpen('o')} from orders o where (o.account_id, o.client_order_id) = (k.account_id, k.client_order_id))
          or (select status <> all ($4::text[]) from order_groups g where (g.account_id, g.group_id) = (k.account_id, k.group_id))`,
     values: [
       values.map(({ accountId }) => accountId),

@@ -8,7 +8,7 @@ import {
   type GroupStatus,
 } from '../../domain/order-groups/group';
 import { isOfKindThat } from '../orders/group-kinds';
-import { IS_MASS_CANCELLED } from '../orders/open-orders';
+import { isMassCancelled } from '../orders/open-orders';
 import { listOrdersOfGroup, type OrderRow } from '../orders/orders';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { remainingGroups } from '../orders/remaining-groups';
@@ -24,13 +24,13 @@ export interface GroupRow extends StoredGroup {
 }
 
 /** Written out, so that PostgreSQL can use the index `order_groups_live`. */
-export const IS_LIVE = `status in ('WAITING', 'OPEN')`;
+export const isLive = (group: string): string => `${group}.status in ('WAITING', 'OPEN')`;
 
-/** True if a group `g` has exits, as SQL. */
-export const HAS_EXITS = isOfKindThat('g.request', 'hasExits');
+export const hasExits = (group: string): string => isOfKindThat(`${group}.request`, 'hasExits');
 
-/** True unless a group `g` was cancelled, on request or by Tekil, as SQL. */
-export const IS_PLANNED = `g.cancel_requested_at is null and not g.progress -> 'state' ? 'interruption'`;
+/** True unless a group was cancelled, on request or by Tekil. */
+export const isPlanned = (group: string): string =>
+  `${group}.cancel_requested_at is null and not ${group}.progress -> 'state' ? 'interruption'`;
 
 const COLUMNS = `
   g.id::text as "id", g.request as "request", g.progress as "progress", g.revision as "revision", g.next_step as "nextStep",
@@ -45,7 +45,7 @@ const COLUMNS = `
 /** Only for showing a group, so a plan doesn't read it. */
 const CURRENT_PRICES = `(
   select jsonb_object_agg(o.group_role, trim_scale(coalesce(o.stop_price, o.limit_price))::text order by o.id) from orders o
-  where o.account_id = g.account_id and o.group_id = g.group_id and ${HAS_EXITS}
+  where o.account_id = g.account_id and o.group_id = g.group_id and ${hasExits('g')}
     and coalesce(o.stop_price, o.limit_price) is not null) as "currentPrices"`;
 
 const BY_KEY = 'order_groups g where g.account_id = $1::text and g.group_id = $2::text';
@@ -70,7 +70,7 @@ export async function lockGroup(connection: PoolClient, key: GroupKey): Promise<
   const values = [key.accountId, key.groupId];
   const group = await firstRow<GroupRow & { readonly isMassCancelled: boolean }>(connection, {
     name: 'lock-group',
-    text: `select ${COLUMNS}, ${IS_MASS_CANCELLED} as "isMassCancelled" from ${BY_KEY} for update of g`,
+    text: `select ${COLUMNS}, ${isMassCancelled('g')} as "isMassCancelled" from ${BY_KEY} for update of g`,
     values,
   });
   if (group?.isMassCancelled !== true) return group;

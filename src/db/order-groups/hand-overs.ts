@@ -1,17 +1,17 @@
 import type { DeadlineRules } from '../../domain/deadlines';
 import type { OrderKey, ReplaceRequest } from '../../domain/order';
-import { IS_UNSENT_COMMAND } from '../books';
-import { FOLLOWS_COMMAND } from '../orders/cancels';
-import { IS_OPEN } from '../orders/open-orders';
+import { isUnsentCommand } from '../books';
+import { mustFollowCommand } from '../orders/cancels';
+import { isOpen } from '../order-status';
 import { allRows, firstRow, type Queryable } from '../pool';
 import { defineQueue } from '../queue';
 import { reportsWait } from '../orders/backlogs';
 import {
-  IS_UNANSWERED,
-  KEY,
+  isUnanswered,
+  keyOf,
   KEYS,
   keyValues,
-  NEEDS_ACCEPTANCE,
+  needsAcceptance,
   WITH_ORDER,
   type CommandKey,
 } from '../orders/planned-commands';
@@ -49,16 +49,16 @@ export async function forgetSettledCommands(queryable: Queryable, limits: Limits
         where ${COMMAND_HAND_OVERS.isDue('c', '$1::integer')} and c.publish_at is null and not ${NEEDS_WORKFLOW}
         for update of c skip locked
       )
-      delete from group_commands c using settled s where ${KEY} = (s.order_id, s.command, s.attempt)`,
+      delete from group_commands c using settled s where ${keyOf('c')} = (s.order_id, s.command, s.attempt)`,
     values: [limits.sendWindowMs + limits.answerTimeoutMs],
   });
 }
 
 const NEEDS_WORKFLOW = `
-  case c.command when 'NEW_ORDER' then o.${IS_OPEN} or o.status = 'REFUSED' when 'REPLACE' then ${IS_UNANSWERED} else false end`;
+  case c.command when 'NEW_ORDER' then ${isOpen('o')} or o.status = 'REFUSED' when 'REPLACE' then ${isUnanswered('c', 'o')} else false end`;
 
 /** A new workflow begins by publishing a pending cancel, so the hand-over waits as long as that cancel does. */
-const AWAITS_CANCEL = `(o.cancel_requested_at is not null and ${FOLLOWS_COMMAND})`;
+const AWAITS_CANCEL = `(o.cancel_requested_at is not null and ${mustFollowCommand('c')})`;
 
 /**
  * Takes the next hand-overs. Unpublished and overdue commands come first. The others wait while groups have to plan or reports wait
@@ -75,20 +75,20 @@ export function takeHandOvers(
       with next as materialized (
         select c.order_id, c.command, c.attempt, o.account_id, o.client_order_id, o.status
         from ${WITH_ORDER},
-             lateral (select (c.published_at > now() - $2::integer * interval '1 ms') is not true and ${IS_UNANSWERED}) u (is_urgent)
+             lateral (select (c.published_at > now() - $2::integer * interval '1 ms') is not true and ${isUnanswered('c', 'o')}) u (is_urgent)
         where ${COMMAND_HAND_OVERS.isDue('c', '$3::integer')} and not ${AWAITS_CANCEL} and ${NEEDS_WORKFLOW}
           and (is_urgent or not ${hasDuePlans()}) and (c.published_at is null or not ${reportsWait('o.venue', 'c.hand_over_at')})
         order by is_urgent desc, c.hand_over_at limit $1::integer for update of c skip locked
       )
       update group_commands c set ${COMMAND_HAND_OVERS.renew('c')}
-      from next o where ${KEY} = (o.order_id, o.command, o.attempt)
+      from next o where ${keyOf('c')} = (o.order_id, o.command, o.attempt)
       returning c.order_id::text as "orderId", c.command as "command", c.attempt as "attempt",
                 json_build_object('accountId', o.account_id, 'clientOrderId', o.client_order_id) as "order",
                 (select json_build_object('replaceId', r.replace_id, 'quantity', trim_scale(r.sent_quantity)::text)
                  from order_replacements r
                  where c.command = 'REPLACE'
                    and (r.account_id, r.client_order_id, r.attempt) = (o.account_id, o.client_order_id, c.attempt)) as "replacement",
-                ${NEEDS_ACCEPTANCE} as "needsAcceptance", ${IS_UNSENT_COMMAND} as "isUnsent"`,
+                ${needsAcceptance('o')} as "needsAcceptance", ${isUnsentCommand('c')} as "isUnsent"`,
     values: [limit, answerTimeoutMs, sendWindowMs + answerTimeoutMs],
   });
 }
@@ -101,12 +101,12 @@ export async function endHandOvers(queryable: Queryable, commands: readonly Comm
     text: `
       with ended as materialized (
         select c.order_id, c.command, c.attempt, c.publish_at is null as is_closed from group_commands c
-        where c.order_id = any ($1::bigint[]) and ${KEY} in ${KEYS} for update skip locked
+        where c.order_id = any ($1::bigint[]) and ${keyOf('c')} in ${KEYS} for update skip locked
       ), deleted as (
-        delete from group_commands c using ended e where ${KEY} = (e.order_id, e.command, e.attempt) and e.is_closed
+        delete from group_commands c using ended e where ${keyOf('c')} = (e.order_id, e.command, e.attempt) and e.is_closed
       )
       update group_commands c set hand_over_at = null
-      from ended e where ${KEY} = (e.order_id, e.command, e.attempt) and not e.is_closed`,
+      from ended e where ${keyOf('c')} = (e.order_id, e.command, e.attempt) and not e.is_closed`,
     values: keyValues(commands),
   });
 }
@@ -122,7 +122,7 @@ export async function areGroupsBehind(queryable: Queryable): Promise<boolean> {
     name: 'are-groups-behind',
     text: `
       select where ${hasDuePlans(LATE_AFTER)}
-        or exists (select from ${WITH_ORDER} where c.publish_at < now() - ${LATE_AFTER} and c.tries = 0 and ${IS_UNANSWERED})
+        or exists (select from ${WITH_ORDER} where c.publish_at < now() - ${LATE_AFTER} and c.tries = 0 and ${isUnanswered('c', 'o')})
         or exists (select from ${WITH_ORDER}
                    where c.hand_over_at <= now() and not ${AWAITS_CANCEL} and c.command = 'NEW_ORDER' offset ${MAX_WAITING_STARTS - 1})`,
   });

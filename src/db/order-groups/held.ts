@@ -1,5 +1,9 @@
-/** What the account of a group `g` holds on its side at its venue, as SQL. Null while that is in doubt. */
-export const HELD = 'held_for_exits(g.account_id, g.symbol, g.side, g.venue)';
+export const positionOf = (row: string): string =>
+  `${row}.account_id, ${row}.symbol, ${row}.side, ${row}.venue`;
 
-/** The part of `HELD` that exits have sold, and whose fills are missing, as SQL. */
-export const ANNOUNCED = `(select coalesce(sum(quantity), 0) from announced_of_exits(g.account_id, g.symbol, g.side, g.venue))`;
+/** The quantity that the account of a group holds on its side at its venue. Null while that is in doubt. */
+export const heldForExits = (group: string): string => `held_for_exits(${positionOf(group)})`;
+
+/** The part of `heldForExits` that exits have sold, and whose fills are missing. */
+export const announcedOfExits = (group: string): string =>
+  `(select coalesce(sum(quantity), 0) from announced_of_exits(${positionOf(group)}))`;

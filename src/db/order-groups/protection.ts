@@ -2,20 +2,21 @@ import { assert } from '../../domain/assert';
 import { REASONS, withoutReason, withReasons } from '../../domain/attention';
 import type { GroupKey } from '../../domain/order-groups/group';
 import { findGaps, type Gap, type UncoveredPosition } from '../../domain/order-groups/share-checks';
-import { BOOKS_STATE } from '../books';
+import { booksState } from '../books';
 import { isolateInTurn } from '../isolation';
 import { takesTurn, TURNS } from '../locks';
 import { storeAttention } from '../orders/attention';
 import { isOfKindThat } from '../orders/group-kinds';
-import { cancellingSince, IS_OPEN } from '../orders/open-orders';
+import { isAcknowledged, isOpen } from '../order-status';
+import { cancellingSince } from '../orders/open-orders';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { isUnpaused } from '../task-failures';
 import { inTransaction } from '../transaction';
-import { HAS_ENDED, listCorrectedBrackets, RETURNS_FOR, SETTLE_MS, SETTLED } from './ended-brackets';
-import { IS_LIVE, listChildren } from './groups';
-import { HELD } from './held';
-import { LOT, POSITION, REDEFINITIONS } from './situation';
+import { hasEnded, listCorrectedBrackets, RETURNS_FOR, SETTLED, SETTLE_MS } from './ended-brackets';
+import { isLive, listChildren } from './groups';
+import { heldForExits } from './held';
+import { exitLot, POSITION, REDEFINITIONS } from './situation';
 
 /**
  * Checks that positions have their stops. It reads requests, orders, fills and positions, and nothing that a plan has worked out.
@@ -25,14 +26,13 @@ import { LOT, POSITION, REDEFINITIONS } from './situation';
  * only reserved is still held.
  */
 
-const IS_CONFIRMED = `o.status in ('NEW', 'PARTIALLY_FILLED')`;
 /** True if a client or an operator has asked for the cancel of an order `o` since the venue last refused one. */
 const IS_ASKED_FOR = `(
   select type = 'CANCEL_REQUESTED' from order_events
   where (account_id, client_order_id) = (o.account_id, o.client_order_id)
     and (type = 'CANCEL_REJECTED' or type = 'CANCEL_REQUESTED' and detail ? 'keyId') order by sequence desc limit 1) is true`;
 /** A stop that Tekil is cancelling may be gone, although that isn't booked. */
-const PROTECTS = `${IS_CONFIRMED} and (${cancellingSince('o')} is null or ${IS_ASKED_FOR})`;
+const PROTECTS = `${isAcknowledged('o')} and (${cancellingSince('o')} is null or ${IS_ASKED_FOR})`;
 const UNFILLED = 'greatest(o.quantity - o.cumulative_quantity - coalesce(o.missing_quantity, 0), 0)';
 /** Fills that never come must not cost a stop in silence. */
 const SHOWS_MISSING_FILLS = `'${REASONS.fills_missing}' = any (o.attention || o.further_attention)`;
@@ -56,8 +56,8 @@ const IS_SETTLED_AND_FLAT = `case when l.settled_at > g.updated_at then
  * left its position to the account once it has no open order.
  */
 const BRACKETS = `
-  select l.id, g.account_id, g.group_id, g.symbol, g.side, g.venue, g.accepted_at, g.request ? 'entry' as has_entry, ${LOT} as lot,
-         g.cancel_requested_at, g.${IS_LIVE} as is_live, g.${HAS_ENDED} and not has_open_order as has_ended,
+  select l.id, g.account_id, g.group_id, g.symbol, g.side, g.venue, g.accepted_at, g.request ? 'entry' as has_entry, ${exitLot('g', 'i')} as lot,
+         g.cancel_requested_at, ${isLive('g')} as is_live, ${hasEnded('g')} and not has_open_order as has_ended,
          case when l.settled_at > g.updated_at then l.settled_at end as settled_at,
          case when is_entering and not i.is_sample then i.min_quantity else 0 end as least_stop,
          entered, stops, own.changed_at, has_open_order, wants_stop, not (wants_stop or has_open_order) as has_left,
@@ -71,8 +71,8 @@ const BRACKETS = `
            coalesce(sum(o.cumulative_quantity) filter (where o.group_role <> 'entry'), 0) as exited,
            coalesce(sum(o.missing_quantity) filter (where o.group_role <> 'entry' and ${SHOWS_MISSING_FILLS}), 0) as announced,
            coalesce(sum(${UNFILLED}) filter (where o.group_role = 'stopLoss' and ${PROTECTS}), 0) as stops,
-           coalesce(sum(${UNFILLED}) filter (where o.group_role = 'takeProfit' and ${IS_CONFIRMED}), 0) as profits,
-           bool_or(o.group_role = 'entry' and o.${IS_OPEN}) as is_entering, bool_or(o.${IS_OPEN}) as has_open_order,
+           coalesce(sum(${UNFILLED}) filter (where o.group_role = 'takeProfit' and ${isAcknowledged('o')}), 0) as profits,
+           bool_or(o.group_role = 'entry' and ${isOpen('o')}) as is_entering, bool_or(${isOpen('o')}) as has_open_order,
            max(o.updated_at) as changed_at,
            g.request ? 'stopLoss' and g.cancel_requested_at is null and not case
              when not bool_or(o.group_role = 'stopLoss' and o.cancel_attempt > 0 and is_cancelled_exit(o)) then false
@@ -94,7 +94,7 @@ const POSITIONS = `
     from brackets group by ${POSITION} having bool_or(wants_stop and lacking > 0)
   ) g, cast(case g.side when 'buy' then 1 else -1 end as integer) sign, lateral (
     select sign * q.quantity as booked,
-           coalesce(${HELD} + (reserved_for_closes(g.account_id, g.symbol, g.side, g.venue)).reserved, sign * q.quantity) as held
+           coalesce(${heldForExits('g')} + (reserved_for_closes(g.account_id, g.symbol, g.side, g.venue)).reserved, sign * q.quantity) as held
     from venue_quantities(g.account_id, g.symbol) q where q.venue = g.venue and sign * q.quantity > 0 offset 0) q`;
 
 /**
@@ -286,7 +286,7 @@ export async function checkProtection(pool: Pool, graceMs: number, settleMs = SE
     const turn = await firstRow(connection, {
       text: `
         select ${PLAN_FOR_MANY} from event_publication
-        where ${BOOKS_STATE} = 'complete' and ${takesTurn(TURNS.protection)}`,
+        where ${booksState('event_publication')} = 'complete' and ${takesTurn(TURNS.protection)}`,
     });
     if (turn === undefined) return [];
     await listCorrectedBrackets(connection);

@@ -9,22 +9,24 @@ import { heldDuringClose, needsKept, quantitiesOf } from '../../domain/order-gro
 import { sharePosition } from '../../domain/order-groups/shares';
 import { incrementsOf, type KnownIncrements, type Situation } from '../../domain/order-groups/situation';
 import type { Route } from '../../domain/venue';
-import { AWAITED, CLOSING_SINCE, HISTORY_OF_CLOSE, UNCLAIMED } from './exit-room';
-import { cancellingSince, IS_OPEN } from '../orders/open-orders';
-import { ROUTE } from '../orders/orders';
-import { firstRow, type Queryable } from '../pool';
-import { ANNOUNCED, HELD } from './held';
+import { awaitedByCloses, closingSince, historyOfClose, unclaimedOf } from './exit-room';
+import { isOpen } from '../order-status';
+import { cancellingSince } from '../orders/open-orders';
+import { routeOf } from '../orders/orders';
+import { firstRow, millisecondsOf, type Queryable } from '../pool';
+import { announcedOfExits, heldForExits } from './held';
 import { reportsWait } from '../orders/backlogs';
-import { IS_LIVE, type GroupRow } from './groups';
+import { isLive, type GroupRow } from './groups';
 import { isStopUnfunded } from './unfunded';
-import { findKept, IS_CHECKED, lockRoom } from './unreserved';
+import { findKept, hasCashCheck, lockRoom } from './unreserved';
 
 /** The columns of `order_groups` that name a position, as SQL. */
 export const POSITION = 'account_id, symbol, side, venue';
 
-/** The step in which the exits of a group `g` are rounded, or a larger one, with the row `i` of `instruments`, as SQL. */
-export const LOT = `case when not i.is_sample then i.lot_size
-                         else greatest(i.lot_size, power(10::numeric, -scale((g.request ->> 'quantity')::numeric))) end`;
+/** The step in which the exits of a group are rounded, or a larger one. */
+export const exitLot = (group: string, instrument: string): string => `
+  case when not ${instrument}.is_sample then ${instrument}.lot_size
+       else greatest(${instrument}.lot_size, power(10::numeric, -scale((${group}.request ->> 'quantity')::numeric))) end`;
 
 /** The splits and symbol changes of all accounts, as SQL. */
 export const REDEFINITIONS = `(
@@ -32,18 +34,15 @@ export const REDEFINITIONS = `(
   union all
   select account_id, symbol, effective_at from adjustments where kind = 'RENAMING' and (decision ->> 'isBooked')::boolean)`;
 
-/** True unless the market of a group `g` is closed or trading is halted, as SQL. */
-export const IS_TRADING = `(
-  (combined_rule(g.account_id, g.symbol, null, '{}')).state <> 'HALTED'
-  and not exists (select from closed_hours(g.symbol, now()))
-  and not exists (select from venues v where v.name = g.venue and v.state = 'HALTED'))`;
+/** True unless the market of a group is closed or trading is halted. */
+export const isTrading = (group: string): string => `(
+  (combined_rule(${group}.account_id, ${group}.symbol, null, '{}')).state <> 'HALTED'
+  and not exists (select from closed_hours(${group}.symbol, now()))
+  and not exists (select from venues where venues.name = ${group}.venue and venues.state = 'HALTED'))`;
 
-/** The `KnownIncrements` of a row `i` of `instruments`, as SQL. */
-export const INCREMENTS = `json_build_object(
-  'lotSize', trim_scale(i.lot_size)::text, 'tickSize', trim_scale(i.tick_size)::text, 'isSample', i.is_sample,
-  'minQuantity', trim_scale(i.min_quantity)::text, 'maxQuantity', trim_scale(i.max_quantity)::text)`;
-
-export const millisecondsOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)::float8`;
+export const knownIncrements = (instrument: string): string => `json_build_object(
+  'lotSize', trim_scale(${instrument}.lot_size)::text, 'tickSize', trim_scale(${instrument}.tick_size)::text, 'isSample', ${instrument}.is_sample,
+  'minQuantity', trim_scale(${instrument}.min_quantity)::text, 'maxQuantity', trim_scale(${instrument}.max_quantity)::text)`;
 
 const SENT_REPLACEMENTS = `
   order_replacements r where (r.account_id, r.client_order_id) = (o.account_id, o.client_order_id) and r.attempt is not null`;
@@ -66,11 +65,11 @@ const CHILD = `json_build_object(
   'limitPrice', trim_scale(o.limit_price)::text, 'stopPrice', trim_scale(o.stop_price)::text,
   'requestedQuantity', trim_scale(o.requested_quantity)::text, 'cumulativeQuantity', trim_scale(o.cumulative_quantity)::text,
   'missingQuantity', trim_scale(coalesce(o.missing_quantity, 0))::text, 'reports', o.venue_reports,
-  'placedAtMs', ${millisecondsOf('o.accepted_at')}, 'changedAtMs', ${millisecondsOf('o.updated_at')}, 'route', ${ROUTE},
+  'placedAtMs', ${millisecondsOf('o.accepted_at')}, 'changedAtMs', ${millisecondsOf('o.updated_at')}, 'route', ${routeOf('o')},
   'quote', o.quote_evidence ->> case g.side when 'buy' then 'ask' else 'bid' end,
   'cancelRejections', o.cancel_rejections, 'unansweredCancels', o.unanswered_cancels, 'isCancelPending', o.cancel_requested_at is not null,
   'cancellingSinceMs', ${millisecondsOf(cancellingSince('o'))},
-  'isCancelledOnRequest', case when o.${IS_OPEN} then false else is_cancelled_exit(o) end,
+  'isCancelledOnRequest', case when ${isOpen('o')} then false else is_cancelled_exit(o) end,
   'replacement', ${latestReplacement('true')}, 'resizing', ${latestReplacement('r.quantity is not null')},
   'unmovedSinceMs', case when g.request -> 'stopLoss' ? 'trailingDistance' then ${UNMOVED_SINCE} end)`;
 
@@ -80,7 +79,7 @@ const CHILD = `json_build_object(
  */
 const CLAIMED_BY_OLDER = `(
   select coalesce(sum(older.claimed_quantity), 0) from order_groups older
-  where (older.account_id, older.symbol, older.side, older.venue) = (g.account_id, g.symbol, g.side, g.venue) and older.${IS_LIVE}
+  where (older.account_id, older.symbol, older.side, older.venue) = (g.account_id, g.symbol, g.side, g.venue) and ${isLive('older')}
     and (older.accepted_at, older.group_id) < (g.accepted_at, g.group_id) and older.cancel_requested_at is null
     and not exists (select from group_wakes w
                     where (w.account_id, w.group_id) = (older.account_id, older.group_id) and w.cause = 'order'))`;
@@ -129,17 +128,17 @@ export async function readSituation(
     text: `
       select (select coalesce(json_agg(${CHILD}), '[]') from orders o
               where o.account_id = g.account_id and o.group_id = g.group_id) as "children",
-             trim_scale(held - ${ANNOUNCED} - case when held > 0 and ($4::boolean or ${LACKS_FEES})
+             trim_scale(held - ${announcedOfExits('g')} - case when held > 0 and ($4::boolean or ${LACKS_FEES})
                                  then ${CLAIMED_BY_OLDER} else 0 end)::text as "held",
-             ${IS_CHECKED} as "isChecked", ${HISTORY_OF_CLOSE} as "history", ${CLOSING_SINCE} is not null as "isClosing",
-             awaited as "awaited", case when awaited is not null then ${UNCLAIMED} end as "unclaimed",
+             ${hasCashCheck('g')} as "isChecked", ${historyOfClose('g')} as "history", ${closingSince('g')} is not null as "isClosing",
+             awaited as "awaited", case when awaited is not null then ${unclaimedOf('g')} end as "unclaimed",
              (select margin_currency from trading_rules where account_id = g.account_id and symbol = '') is not null as "hasMargin",
              ${reportsWait('g.venue', 'now()')} as "areReportsWaiting",
              exists (select from ${REDEFINITIONS} r
                      where (r.account_id, r.symbol) = (g.account_id, g.symbol) and r.effective_at > g.accepted_at) as "isOutdated",
-             $3::boolean and ${IS_TRADING} as "isTrading", ${millisecondsOf('clock_timestamp()')} as "nowMs",
-             (select ${INCREMENTS} from instruments i where i.symbol = g.symbol) as "instrument"
-      from order_groups g, ${HELD} held, lateral (select case when g.request ? 'takeProfit' then ${AWAITED} end as awaited offset 0) a
+             $3::boolean and ${isTrading('g')} as "isTrading", ${millisecondsOf('clock_timestamp()')} as "nowMs",
+             (select ${knownIncrements('i')} from instruments i where i.symbol = g.symbol) as "instrument"
+      from order_groups g, ${heldForExits('g')} held, lateral (select case when g.request ? 'takeProfit' then ${awaitedByCloses('g')} end as awaited offset 0) a
       where g.account_id = $1::text and g.group_id = $2::text`,
     values: [
       request.accountId,

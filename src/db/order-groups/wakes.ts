@@ -9,19 +9,19 @@ import {
 } from '../../domain/order-groups/share-checks';
 import type { PositionHistory } from '../../domain/order-groups/shares';
 import { quoteText, type Quote } from '../../domain/price';
-import { IS_UNSETTLED } from '../close-status';
+import { isUnsettled } from '../close-status';
 import { isolateBatch, isolateInTurn } from '../isolation';
-import { IS_OPEN } from '../orders/open-orders';
+import { isOpen } from '../order-status';
 import { allRows, firstRow, type Queryable } from '../pool';
 import { defineQueue } from '../queue';
 import type { FailureKey } from '../task-failures';
 import { BLOCKED_VENUES } from '../orders/planned-commands';
 import { LISTED_BRACKETS, takeCorrections } from './ended-brackets';
-import { HAS_EXITS, IS_LIVE, IS_PLANNED } from './groups';
-import { ANNOUNCED, HELD } from './held';
-import { IS_TRADING, LOT, POSITION, REDEFINITIONS } from './situation';
+import { hasExits, isLive, isPlanned } from './groups';
+import { announcedOfExits, heldForExits } from './held';
+import { exitLot, isTrading, POSITION, REDEFINITIONS } from './situation';
 import { unfundedStops } from './unfunded';
-import { HISTORY, IS_CHECKED, RELEASED, takenByExits } from './unreserved';
+import { hasCashCheck, positionHistory, releasedOf, takenByExits } from './unreserved';
 
 /**
  * The rows of `group_wakes`. A trigger adds one for each change of a child, and only the group's next plan deletes it. Groups wait
@@ -60,9 +60,8 @@ const WITH_GROUP = `
     on g.venue <> all (array(${BLOCKED_VENUES}))`;
 
 /** True if a group has waited for its plan for this long, as SQL. */
-export function hasDuePlans(interval = `interval '0'`): string {
-  return `exists (select from group_wakes w ${WITH_GROUP} where w.cause <> 'workflow' and w.due_at <= now() - ${interval})`;
-}
+export const hasDuePlans = (interval = `interval '0'`): string =>
+  `exists (select from group_wakes w ${WITH_GROUP} where w.cause <> 'workflow' and w.due_at <= now() - ${interval})`;
 
 /** Queues a planner run for each group, and an update of its page in the Temporal UI. */
 export async function wakeGroups(queryable: Queryable, keys: readonly GroupKey[]): Promise<void> {
@@ -108,7 +107,7 @@ export async function settleWakes(
 
 /** True if a group `g` wants a stop loss, has a fill, and has no stop that works or is on its way, as SQL. */
 const LACKS_STOP = `g.request ? 'stopLoss' and (
-  select bool_or(o.cumulative_quantity > 0 or o.group_role <> 'entry') and not bool_or(o.group_role = 'stopLoss' and o.${IS_OPEN})
+  select bool_or(o.cumulative_quantity > 0 or o.group_role <> 'entry') and not bool_or(o.group_role = 'stopLoss' and ${isOpen('o')})
   from orders o where (o.account_id, o.group_id) = (g.account_id, g.group_id))`;
 
 /**
@@ -207,35 +206,35 @@ async function wakeForPosition(queryable: Queryable, keys: readonly GroupKey[]):
 
 const OPEN = `g.progress ->> 'openQuantity'`;
 
-/** The booked position of `g`. `HELD` is never more, and costs many times as much. */
+/** The booked position of `g`. `heldForExits` is never more, and costs many times as much. */
 const BOOKED = `(
   select coalesce(there, 0) from held_against(g.account_id, g.symbol, case g.side when 'buy' then 'sell' else 'buy' end, g.venue))`;
 
 /** True if `held_for_exits` or announced fills may take something off that. */
 const MAY_HOLD_LESS = `(
   g.symbol in (select symbol from instrument_terms where settlement = 'spot')
-  or g.account_id in (select account_id from position_closes where ${IS_UNSETTLED})
+  or g.account_id in (select account_id from position_closes where ${isUnsettled('position_closes')})
   or g.account_id in (select account_id from orders where missing_quantity is not null))`;
 
 /** Wakes the brackets whose share of a position has become too small, and the groups whose position was split or renamed. */
 export async function wakeByPositions(queryable: Queryable): Promise<void> {
   const outdated = `
     select account_id, group_id from order_groups g join ${REDEFINITIONS} r using (account_id, symbol)
-    where ${IS_LIVE} and ${IS_PLANNED} and r.effective_at > g.accepted_at`;
-  const isOpen = `${IS_LIVE} and ${IS_PLANNED} and ${HAS_EXITS} and (${OPEN})::numeric > 0`;
+    where ${isLive('g')} and ${isPlanned('g')} and r.effective_at > g.accepted_at`;
+  const isExposed = `${isLive('g')} and ${isPlanned('g')} and ${hasExits('g')} and (${OPEN})::numeric > 0`;
   const positions = await allRows<FailureKey & { held: string; brackets: PlannedBracket[] }>(queryable, {
     name: 'wake-by-positions',
     text: `
       with outdated as (${wakingOnce('position', outdated)}), positions as materialized (
-        select ${POSITION}, sum((${OPEN})::numeric) as open, ${HELD} - ${ANNOUNCED} as held
-        from order_groups g where ${isOpen} group by ${POSITION} having ${MAY_HOLD_LESS} or sum((${OPEN})::numeric) > ${BOOKED}
+        select ${POSITION}, sum((${OPEN})::numeric) as open, ${heldForExits('g')} - ${announcedOfExits('g')} as held
+        from order_groups g where ${isExposed} group by ${POSITION} having ${MAY_HOLD_LESS} or sum((${OPEN})::numeric) > ${BOOKED}
       )
       select account_id as "accountId", symbol as "item", trim_scale(held)::text as "held", (
         select json_agg(json_build_object(
           'groupId', group_id, 'open', ${OPEN}, 'claimed', trim_scale(claimed_quantity)::text,
           'isChanged', exists (select from group_wakes w where (w.account_id, w.group_id, w.cause) = (g.account_id, g.group_id, 'order'))
         ) order by accepted_at, group_id)
-        from order_groups g where (${POSITION}) = (p.account_id, p.symbol, p.side, p.venue) and ${isOpen}) as "brackets"
+        from order_groups g where (${POSITION}) = (p.account_id, p.symbol, p.side, p.venue) and ${isExposed}) as "brackets"
       from positions p where open > held`,
   });
   await isolateBatch(queryable, 'group_markets', positions, async (some) => {
@@ -272,17 +271,18 @@ function listSparePositions(queryable: Queryable): Promise<SparePosition[]> {
     name: 'list-spare-positions',
     text: `
       with positions as materialized (
-        select ${POSITION}, sum(claimed_quantity) as claimed, array_agg(group_id) filter (where ${RELEASED} <> '0') as shrunk
-        from ${LISTED_BRACKETS} g where ${IS_PLANNED}
-        group by ${POSITION} having bool_or(${RELEASED} <> '0') and ${BOOKED} > sum(claimed_quantity)
+        select ${POSITION}, sum(claimed_quantity) as claimed, array_agg(group_id) filter (where ${releasedOf('g')} <> '0') as shrunk
+        from ${LISTED_BRACKETS} g where ${isPlanned('g')}
+        group by ${POSITION} having bool_or(${releasedOf('g')} <> '0') and ${BOOKED} > sum(claimed_quantity)
       ), spare as materialized (
-        select account_id, symbol, shrunk, ${IS_CHECKED} as is_checked, ${HISTORY} as history
-        from positions g where ${HELD} - ${ANNOUNCED} > claimed
+        select account_id, symbol, shrunk, ${hasCashCheck('g')} as is_checked, ${positionHistory('g')} as history
+        from positions g where ${heldForExits('g')} - ${announcedOfExits('g')} > claimed
       )
       select account_id as "accountId", symbol as "item", history as "history", (
         select json_agg(json_build_object(
-          'accountId', g.account_id, 'groupId', g.group_id, 'open', ${OPEN}, 'released', ${RELEASED}, 'lot', trim_scale(${LOT})::text,
-          'needsRoom', p.is_checked or not g.${IS_LIVE}))
+          'accountId', g.account_id, 'groupId', g.group_id, 'open', ${OPEN}, 'released', ${releasedOf('g')},
+          'lot', trim_scale(${exitLot('g', 'i')})::text,
+          'needsRoom', p.is_checked or not ${isLive('g')}))
         from order_groups g left join instruments i using (symbol)
         where g.account_id = p.account_id and g.group_id = any (p.shrunk)) as "brackets"
       from spare p`,
@@ -293,7 +293,7 @@ function listSparePositions(queryable: Queryable): Promise<SparePosition[]> {
 async function findFreeRoom(queryable: Queryable, key: GroupKey): Promise<string> {
   const row = await firstRow<{ room: string | null }>(queryable, {
     text: `
-      select trim_scale(${HELD} - ${takenByExits('true')})::text as "room"
+      select trim_scale(${heldForExits('g')} - ${takenByExits('g', () => 'true')})::text as "room"
       from order_groups g where g.account_id = $1::text and g.group_id = $2::text`,
     values: [key.accountId, key.groupId],
   });
@@ -308,7 +308,7 @@ export async function wakeByFunds(queryable: Queryable): Promise<void> {
       'position',
       `
       select account_id, group_id from (${unfundedStops('true')}) found full join (
-        select account_id, group_id from order_groups g where ${IS_LIVE} and side = 'sell' and g.progress -> 'attention' ? $1::text
+        select account_id, group_id from order_groups g where ${isLive('g')} and side = 'sell' and g.progress -> 'attention' ? $1::text
       ) told using (account_id, group_id)
       where found.group_id is null or told.group_id is null`,
     ),
@@ -320,7 +320,7 @@ export async function wakeByFunds(queryable: Queryable): Promise<void> {
 export async function listTrailingSymbols(queryable: Queryable): Promise<string[]> {
   const rows = await allRows<{ symbol: string }>(queryable, {
     name: 'list-trailing-symbols',
-    text: `select distinct symbol as "symbol" from order_groups where ${IS_LIVE} and wake_price is not null`,
+    text: `select distinct symbol as "symbol" from order_groups where ${isLive('order_groups')} and wake_price is not null`,
   });
   return rows.map(({ symbol }) => symbol);
 }
@@ -334,9 +334,9 @@ export async function wakeByQuotes(queryable: Queryable, quotes: ReadonlyMap<str
       with reached as materialized (
         select g.account_id, g.group_id, g.symbol, g.venue
         from order_groups g join jsonb_to_recordset($1::jsonb) as q (symbol text, bid numeric, ask numeric) using (symbol)
-        where ${IS_LIVE} and case g.side when 'buy' then q.bid >= g.wake_price else q.ask <= g.wake_price end
+        where ${isLive('g')} and case g.side when 'buy' then q.bid >= g.wake_price else q.ask <= g.wake_price end
       )
-      select account_id, group_id from reached g where ${IS_TRADING}`,
+      select account_id, group_id from reached g where ${isTrading('g')}`,
     ),
     values: [JSON.stringify([...quotes].map(([symbol, quote]) => ({ symbol, ...quoteText(quote) })))],
   });

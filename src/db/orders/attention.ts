@@ -11,7 +11,7 @@ import type { OrderKey } from '../../domain/order';
 import { recordAction, subjectOfOrder, type Author } from '../audit-log';
 import { allRows, firstRow, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
-import { ALL_REASONS, lockOrder, type LockedOrder } from './order-updates';
+import { allReasons, lockOrder, type LockedOrder } from './order-updates';
 
 /** A second venue acknowledges an order early, so later acknowledgements needn't be compared. */
 const MAX_COMPARED_ACKNOWLEDGEMENTS = 100;
@@ -19,7 +19,7 @@ const MAX_COMPARED_ACKNOWLEDGEMENTS = 100;
 /** Finds every reason why an order needs attention. */
 export async function findAttention(queryable: Queryable, key: OrderKey): Promise<Attention> {
   const row = await firstRow<{ attention: Attention }>(queryable, {
-    text: `select ${ALL_REASONS} as "attention" from orders where account_id = $1::text and client_order_id = $2::text`,
+    text: `select ${allReasons('orders')} as "attention" from orders where account_id = $1::text and client_order_id = $2::text`,
     values: [key.accountId, key.clientOrderId],
   });
   return row?.attention ?? [];

@@ -12,22 +12,21 @@ const ago = (milliseconds: number): string => `now() - interval '${milliseconds}
 export const LATE_VENUES = `
   select venue, beat_at as since from booking_heartbeats where beat_at between ${ago(MAX_BACKLOG_WAIT_MS)} and ${ago(LATE_AFTER_MS)}`;
 
-/** True for a row of `waiting_executions` that can count for a delay. */
-export const IS_NOTICED = `noticed_at between ${ago(MAX_DELAY_MS)} and now()`;
-/** True for one that has waited so long that it is late. */
-export const IS_LATE_EXECUTION = `noticed_at between ${ago(MAX_DELAY_MS)} and ${ago(LATE_AFTER_MS - NOTICED_AFTER_MS)}`;
+/** True for a waiting execution that can count for a delay. */
+export const isNoticed = (execution: string): string =>
+  `${execution}.noticed_at between ${ago(MAX_DELAY_MS)} and now()`;
+export const isLateExecution = (execution: string): string =>
+  `${execution}.noticed_at between ${ago(MAX_DELAY_MS)} and ${ago(LATE_AFTER_MS - NOTICED_AFTER_MS)}`;
 const IS_RECENT = `noticed_at between ${ago(STUCK_AFTER_MS)} and now()`;
 
 /** Since when the executions in a condition wait for many accounts. It has no row unless they do. */
-function manyWaitSince(condition: string): string {
-  return `
-    select min(noticed_at) - interval '${NOTICED_AFTER_MS} ms' from waiting_executions where ${condition}
-    group by account_id order by 1 offset ${MIN_LATE_ACCOUNTS - 1} limit 1`;
-}
+const manyWaitSince = (condition: string): string => `
+  select min(noticed_at) - interval '${NOTICED_AFTER_MS} ms' from waiting_executions where ${condition}
+  group by account_id order by 1 offset ${MIN_LATE_ACCOUNTS - 1} limit 1`;
 
 /** Since when the workers are behind. An old execution is only stuck if other fills pass it; otherwise all booking stands still. */
 export const WORKERS_LATE_SINCE = manyWaitSince(`
-  ${IS_NOTICED} and (${IS_RECENT} or not exists (select from fills where booked_at between ${ago(STUCK_AFTER_MS)} and now()))`);
+  ${isNoticed('waiting_executions')} and (${IS_RECENT} or not exists (select from fills where booked_at between ${ago(STUCK_AFTER_MS)} and now()))`);
 
 /** True if executions of many accounts have begun to wait lately. Stuck ones never count, because they need the work that this holds back. */
 export const ARE_WORKERS_BUSY = `exists (${manyWaitSince(IS_RECENT)})`;

@@ -3,13 +3,14 @@ import type { OrderKey, OrderRequest } from '../../domain/order';
 import { MAX_CANCEL_ATTEMPTS } from '../../domain/order-progress';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import type { Routed } from '../../domain/venue';
-import { BOOKS_STATE } from '../books';
+import { booksState } from '../books';
 import { isolateInTurn } from '../isolation';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { defineQueue, isWaiting } from '../queue';
 import { isUnpaused } from '../task-failures';
-import { IS_OPEN, MAY_BE_LIVE } from './open-orders';
-import { ROUTE } from './orders';
+import { isAcknowledged, isOpen } from '../order-status';
+import { mayBeLive } from './open-orders';
+import { routeOf } from './orders';
 
 /**
  * The way of a cancel: it is recorded, published, and then answered or handed to the order's workflow. Each step is one statement
@@ -40,19 +41,19 @@ export const CANCEL_OUTBOX = defineQueue({
   duringRecovery: 'goes on',
 });
 
-const IS_ACKNOWLEDGED = `status in ('NEW', 'PARTIALLY_FILLED')`;
 /** True if the row `c` of `pending_cancels` still counts for the row `o` of `orders`. An ended order has no workflow to pursue it. */
 const IS_PENDING = `
-  (o.${IS_OPEN} or (o.${MAY_BE_LIVE}) is true and c.answer_by is null) and o.cancel_requested_at is not null and o.cancel_attempt = c.attempt`;
+  (${isOpen('o')} or (${mayBeLive('o')}) is true and c.answer_by is null) and o.cancel_requested_at is not null and o.cancel_attempt = c.attempt`;
 
-/** True if a group may be publishing a command for the order of the row `c`, which a cancel must not overtake, as SQL. */
-export const FOLLOWS_COMMAND = `exists (
-  select from group_commands g
-  where g.order_id = c.order_id and g.command <> 'STATUS_REQUEST' and g.publish_at is not null and g.send_by > now() offset 0)`;
+/** True if a group may be publishing a command for the same order, which the cancel must not overtake. */
+export const mustFollowCommand = (cancel: string): string => `exists (
+  select from group_commands earlier
+  where earlier.order_id = ${cancel}.order_id and earlier.command <> 'STATUS_REQUEST'
+    and earlier.publish_at is not null and earlier.send_by > now() offset 0)`;
 
 /** A restored database may have forgotten attempts, which adapters would ignore. There was at most one in each second. */
 const NEXT_ATTEMPT = `greatest(o.cancel_attempt + 1, (
-  select extract(epoch from now() - o.accepted_at)::integer from event_publication where ${BOOKS_STATE} <> 'complete'))`;
+  select extract(epoch from now() - o.accepted_at)::integer from event_publication where ${booksState('event_publication')} <> 'complete'))`;
 
 const TAKES_NEW_ATTEMPT = `
   set attempt = excluded.attempt, publish_at = excluded.publish_at, published_at = null, answer_by = null, tell_at = excluded.tell_at
@@ -85,10 +86,10 @@ export function recordCancels(
     text: `
       with locked as (
         select id, status, cancel_attempt, unanswered_cancels, requested_quantity,
-               case when ${IS_OPEN} or (select coalesce(answer_by > now(), true) from pending_cancels where order_id = orders.id)
+               case when ${isOpen('orders')} or (select coalesce(answer_by > now(), true) from pending_cancels where order_id = orders.id)
                  then cancel_requested_at end as cancel_requested_at
         from orders
-        where id = any ($1::bigint[]) and (${IS_OPEN} or ${MAY_BE_LIVE}) is true
+        where id = any ($1::bigint[]) and (${isOpen('orders')} or ${mayBeLive('orders')}) is true
         order by account_id, client_order_id for update ${skipsLocked ? 'skip locked' : ''}
       ), begun as (
         update orders o
@@ -126,13 +127,14 @@ export function recordCancels(
         insert into pending_cancels (order_id, attempt, tell_at)
         -- From tell_at on, a process of 0.7.0 deletes the row of an ended order.
         select id, cancel_attempt,
-               clock_timestamp() + case when ${IS_ACKNOWLEDGED} then ${TELL_AFTER} when ${IS_OPEN} then '0' else '${MAX_TELL_PAUSE_MS} ms' end
+               clock_timestamp() + case when ${isAcknowledged('pending')} then ${TELL_AFTER}
+                                        when ${isOpen('pending')} then '0' else '${MAX_TELL_PAUSE_MS} ms' end
         from pending
         on conflict (order_id) do update ${TAKES_NEW_ATTEMPT}
       ), early as (
         insert into early_cancels (order_id, attempt, sent_by)
         select l.id, coalesce(b.cancel_attempt, l.cancel_attempt - l.unanswered_cancels), $2::jsonb
-        from locked l left join begun b using (id) where not l.${IS_ACKNOWLEDGED} or l.requested_quantity is not null
+        from locked l left join begun b using (id) where not ${isAcknowledged('l')} or l.requested_quantity is not null
         on conflict (order_id) do update
         set attempt = excluded.attempt, sent_by = excluded.sent_by, requested_at = excluded.requested_at
         where early_cancels.attempt <> excluded.attempt or early_cancels.sent_by = '{}'
@@ -163,9 +165,9 @@ export async function repeatEarlyCancels(queryable: Queryable): Promise<void> {
     text: `
       with early as (
         select e.*, o.account_id, o.client_order_id, o.cancel_attempt, o.cancel_requested_at is null as is_answered,
-               o.${IS_OPEN} and o.cancel_attempt - o.unanswered_cancels = e.attempt
+               ${isOpen('o')} and o.cancel_attempt - o.unanswered_cancels = e.attempt
                  and o.unanswered_cancels < ${MAX_CANCEL_ATTEMPTS} as counts,
-               o.${IS_ACKNOWLEDGED} and (o.requested_quantity is null or not exists (
+               ${isAcknowledged('o')} and (o.requested_quantity is null or not exists (
                  select from order_replacements r
                  where (r.account_id, r.client_order_id) = (o.account_id, o.client_order_id)
                    and r.status in ('PENDING', 'UNANSWERED') and r.created_at <= e.requested_at offset 0)) as is_ready
@@ -199,7 +201,7 @@ export async function followsCommand(queryable: Queryable, key: OrderKey): Promi
   const row = await firstRow(queryable, {
     text: `
       select from (select id as order_id from orders where account_id = $1::text and client_order_id = $2::text) c
-      where ${FOLLOWS_COMMAND}`,
+      where ${mustFollowCommand('c')}`,
     values: [key.accountId, key.clientOrderId],
   });
   return row !== undefined;
@@ -210,7 +212,7 @@ export async function isBeyondReplacing(queryable: Queryable, key: OrderKey): Pr
   const row = await firstRow(queryable, {
     text: `
       select from orders
-      where account_id = $1::text and client_order_id = $2::text and (cancel_requested_at is not null or not ${IS_OPEN})`,
+      where account_id = $1::text and client_order_id = $2::text and (cancel_requested_at is not null or not ${isOpen('orders')})`,
     values: [key.accountId, key.clientOrderId],
   });
   return row !== undefined;
@@ -248,11 +250,11 @@ export async function takeUnpublishedCancels(
                  'accountId', o.account_id, 'clientOrderId', o.client_order_id, 'symbol', o.symbol, 'side', o.side,
                  'quantity', trim_scale(o.quantity)::text, 'type', o.order_type, 'timeInForce', o.time_in_force,
                  'limitPrice', trim_scale(o.limit_price)::text, 'stopPrice', trim_scale(o.stop_price)::text,
-                 'expireAt', ${rfc3339('o.expire_at')}, 'route', ${ROUTE})) as "order"
+                 'expireAt', ${rfc3339('o.expire_at')}, 'route', ${routeOf('o')})) as "order"
         from pending_cancels c, lateral (select * from orders where id = c.order_id offset 0) o
-        where ${CANCEL_OUTBOX.isDue('c', '$2::integer')} and ${IS_PENDING} and not ${FOLLOWS_COMMAND}
+        where ${CANCEL_OUTBOX.isDue('c', '$2::integer')} and ${IS_PENDING} and not ${mustFollowCommand('c')}
           and not (${MAY_OVERTAKE_REPLACEMENT})
-          and (o.${IS_ACKNOWLEDGED} or o.venue_reports #> '{answers,LIVE}' is not null
+          and (${isAcknowledged('o')} or o.venue_reports #> '{answers,LIVE}' is not null
                or o.accepted_at < now() - $1::integer * interval '1 ms')
         order by c.publish_at limit ${CANCELS_PER_BATCH} for update of c skip locked
       )
@@ -377,7 +379,7 @@ export function takeCancelsForWorkflows(
       ), next as (
         select c.order_id, o.account_id, o.client_order_id, o.cancel_requested_at
         from pending_cancels c, lateral (select * from orders where id = c.order_id offset 0) o
-        where ${IS_TO_TELL} and ${IS_PENDING} and not ${FOLLOWS_COMMAND}
+        where ${IS_TO_TELL} and ${IS_PENDING} and not ${mustFollowCommand('c')}
           and (c.answer_by >= (select since from backlog)) is not true
         order by c.tell_at limit $2::integer for update of c skip locked
       )

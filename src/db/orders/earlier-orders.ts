@@ -17,28 +17,28 @@ export interface OrderTimeline {
   readonly events: readonly TimelineEvent[];
 }
 
-/** SQL for the terms with which the order `o` was accepted. The stored answer has them; it is deleted long after the order has ended. */
-export const ACCEPTED_TERMS = `
+/** The terms with which an order was accepted. The stored answer has them; it is deleted long after the order has ended. */
+export const acceptedTerms = (order: string): string => `
   (select jsonb_build_object(
-            'quantity', coalesce(k.answer ->> 'quantity', trim_scale(o.quantity)::text),
-            'limitPrice', coalesce(k.answer ->> 'limitPrice', trim_scale(o.limit_price)::text))
+            'quantity', coalesce(stored.answer ->> 'quantity', trim_scale(${order}.quantity)::text),
+            'limitPrice', coalesce(stored.answer ->> 'limitPrice', trim_scale(${order}.limit_price)::text))
           || jsonb_strip_nulls(jsonb_build_object(
-            'stopPrice', coalesce(k.answer ->> 'stopPrice', trim_scale(o.stop_price)::text)))
+            'stopPrice', coalesce(stored.answer ->> 'stopPrice', trim_scale(${order}.stop_price)::text)))
    from (select) as always
-   left join idempotency_keys k on k.account_id = o.account_id and k.client_order_id = o.client_order_id)`;
+   left join idempotency_keys stored on stored.account_id = ${order}.account_id and stored.client_order_id = ${order}.client_order_id)`;
 
-/** Columns of `OrderTimeline` for a query that reads `orders o`. Of the fills, only the latest with each of the venue's ids counts. */
-export const TIMELINE_COLUMNS = `
-  ${ACCEPTED_TERMS} as "accepted",
-  (select coalesce(jsonb_agg(jsonb_build_object('type', e.type, 'detail', e.detail) order by e.sequence), '[]')
+/** Columns of `OrderTimeline`. Of the fills, only the latest with each of the venue's ids counts. */
+export const timelineColumns = (order: string): string => `
+  ${acceptedTerms(order)} as "accepted",
+  (select coalesce(jsonb_agg(jsonb_build_object('type', events.type, 'detail', events.detail) order by events.sequence), '[]')
    from (
      select sequence, type, detail from order_events
-     where account_id = o.account_id and client_order_id = o.client_order_id and type <> 'FILL'
+     where account_id = ${order}.account_id and client_order_id = ${order}.client_order_id and type <> 'FILL'
      union all
      (select distinct on (detail ->> 'venueOrderId') sequence, type, detail from order_events
-      where account_id = o.account_id and client_order_id = o.client_order_id and type = 'FILL'
+      where account_id = ${order}.account_id and client_order_id = ${order}.client_order_id and type = 'FILL'
       order by detail ->> 'venueOrderId', (detail ->> 'executedAt')::timestamptz desc)
-   ) e) as "events"`;
+   ) events) as "events"`;
 
 /**
  * Rebuilds the summary of an order that version 0.1.0 has stored or changed, and completes its replacements. It happens
@@ -49,7 +49,7 @@ export async function rebuildReports(
   key: OrderKey,
 ): Promise<Pick<OrderFacts, 'reports' | 'requestedQuantity'>> {
   const timeline = await firstRow<OrderTimeline>(connection, {
-    text: `select ${TIMELINE_COLUMNS} from orders o where o.account_id = $1::text and o.client_order_id = $2::text`,
+    text: `select ${timelineColumns('o')} from orders o where o.account_id = $1::text and o.client_order_id = $2::text`,
     values: [key.accountId, key.clientOrderId],
   });
   assert(timeline !== undefined, 'orders are never deleted');

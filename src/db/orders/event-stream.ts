@@ -1,6 +1,6 @@
 import type { StreamedEvent } from '../../contracts/event-stream';
 import { assert } from '../../domain/assert';
-import { BOOKS_STATE } from '../books';
+import { booksState } from '../books';
 import type { EventFeed, EventPage } from '../event-feed';
 import { allRows, firstRow, rfc3339, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
@@ -15,7 +15,7 @@ const MAX_NUMBERED = 5_000;
 export async function numberEvents(queryable: Queryable): Promise<void> {
   await queryable.query({
     name: 'number-events',
-    text: `select number_events($1::integer) from event_publication where only_row and ${BOOKS_STATE} = 'complete'`,
+    text: `select number_events($1::integer) from event_publication where only_row and ${booksState('event_publication')} = 'complete'`,
     values: [MAX_NUMBERED],
   });
 }
@@ -87,7 +87,7 @@ export async function publishNextEvents(
     const last = await firstRow<{ number: string }>(connection, {
       text: `
         select last_number::text as "number" from event_publication
-        where ${BOOKS_STATE} = 'complete' for update skip locked`,
+        where ${booksState('event_publication')} = 'complete' for update skip locked`,
     });
     if (last === undefined) return 0;
     const events = await listEvents(connection, { afterNumber: Number(last.number), limit });

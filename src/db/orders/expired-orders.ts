@@ -3,7 +3,7 @@ import { isolateBatch } from '../isolation';
 import { allRows, type Queryable } from '../pool';
 import { isUnpaused } from '../task-failures';
 import { CANCELS_PER_BATCH, recordCancels } from './cancels';
-import { IS_OPEN } from './open-orders';
+import { isOpen } from '../order-status';
 
 /** Lists the open good-till-date orders that have had no cancel since their expiry. A recovery ends first. */
 export function listExpiredOrders(queryable: Queryable): Promise<(OrderKey & { readonly id: string })[]> {
@@ -11,7 +11,7 @@ export function listExpiredOrders(queryable: Queryable): Promise<(OrderKey & { r
     name: 'list-expired-orders',
     text: `
       select id::text as "id", account_id as "accountId", client_order_id as "clientOrderId" from orders o
-      where expire_at <= now() and cancel_requested_at is null and ${IS_OPEN}
+      where expire_at <= now() and cancel_requested_at is null and ${isOpen('o')}
         and not exists (
           select from order_events e
           where (e.account_id, e.client_order_id) = (o.account_id, o.client_order_id)

@@ -32,11 +32,11 @@ export interface TaskFailures {
 export const RUN_COLUMNS = `run_id as "runId", workflow_id as "workflowId", account_id as "accountId",
   client_order_id as "clientOrderId"`;
 
-/** True if the order of a row of `order_repairs` has a cancel that the venue hasn't answered. */
-export const HAS_CANCEL = `exists (
-  select from orders o
-  where (o.account_id, o.client_order_id) = (order_repairs.account_id, order_repairs.client_order_id)
-    and o.cancel_requested_at is not null offset 0)`;
+/** True if the order of a repair has a cancel that the venue hasn't answered. */
+export const hasCancel = (repair: string): string => `exists (
+  select from orders repaired
+  where (repaired.account_id, repaired.client_order_id) = (${repair}.account_id, ${repair}.client_order_id)
+    and repaired.cancel_requested_at is not null offset 0)`;
 
 const MAX_CAUSE_LENGTH = 1_000;
 /** Temporal repeats a failing task at least every ten minutes. */
@@ -146,7 +146,7 @@ export function takeRunsToInspect(queryable: Queryable, limit: number): Promise<
       update order_repairs set ${INSPECTIONS.renew('order_repairs')}
       where run_id = any (array(
         select run_id from order_repairs where ${INSPECTIONS.isDue('order_repairs')}
-        order by inspected_at nulls first, not ${HAS_CANCEL}, failed_at limit $1::integer
+        order by inspected_at nulls first, not ${hasCancel('order_repairs')}, failed_at limit $1::integer
         for update skip locked))
       returning ${RUN_COLUMNS}`,
     values: [limit],

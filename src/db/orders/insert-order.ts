@@ -11,7 +11,7 @@ import { exclusive, LOCKS } from '../locks';
 import { withNamedParameters } from '../named-parameters';
 import { firstRow, rfc3339, type Queryable } from '../pool';
 import type { Refusal } from './explain-refusal';
-import { ROUTE } from './orders';
+import { routeOf } from './orders';
 
 export interface EarlierDecision {
   /** RFC 3339; undefined for the present time. */
@@ -113,7 +113,7 @@ const INSERT_ORDER = withNamedParameters({
            @status::text, @refusalCode::text, @evidence::jsonb, 1, created_at, created_at,
            @requestedVenue::text, venue, routed_by, @reduceOnly::boolean, @groupId::text, @role::text, @closeOut::boolean, terms
     from key, verdict
-    returning account_id, client_order_id, accepted_at, ${ROUTE} as route
+    returning account_id, client_order_id, accepted_at, ${routeOf('orders')} as route
   ), event as (
     insert into order_events (account_id, client_order_id, sequence, type, detail, recorded_at)
     select account_id, client_order_id, 1, @eventType::text, @eventDetail::jsonb || coalesce(route::jsonb, '{}'), accepted_at

@@ -2,9 +2,9 @@ import { assert } from '../../domain/assert';
 import { judgeBackpressure, type LateOrders } from '../../domain/backpressure';
 import { MAIN_VENUE } from '../../domain/venue';
 import { okIf, type CheckResult } from '../../platform/check-result';
-import { IS_OPEN } from '../order-status';
+import { isOpen } from '../order-status';
 import { firstRow, type Queryable } from '../pool';
-import { IS_LATE_EXECUTION, LATE_VENUES } from './booking-delay';
+import { isLateExecution, LATE_VENUES } from './booking-delay';
 
 /** The orders that wait because booking is behind. They are only counted while it is, so a slow venue stops nobody. */
 
@@ -15,9 +15,8 @@ const MAX_ACCOUNTS = 100;
 const NAMED_ACCOUNTS = 3;
 
 /** True if the reports of a venue or of this account are booked late, as SQL. */
-export function isBookingLate(accountId: string): string {
-  return `(exists (${LATE_VENUES}) or exists (select from waiting_executions w where w.account_id = ${accountId} and ${IS_LATE_EXECUTION} offset 0))`;
-}
+export const isBookingLate = (accountId: string): string =>
+  `(exists (${LATE_VENUES}) or exists (select from waiting_executions w where w.account_id = ${accountId} and ${isLateExecution('w')} offset 0))`;
 
 /** Both lists are pairs of an account and its number of orders. */
 type Counts = [string, number][];
@@ -33,8 +32,8 @@ export async function findLateOrders(queryable: Queryable, maxOrders: number): P
           select account_id, venue, status, accepted_at from orders where accepted_at between (select min(since) from venues) and now()
           order by accepted_at desc limit $1::bigint * ${READ_FACTOR}
         ) o join venues v on v.venue = coalesce(o.venue, '${MAIN_VENUE}') and o.accepted_at >= v.since
-        where o.${IS_OPEN} group by o.account_id) end as "atVenues", array(
-        select json_build_array(account_id, count(distinct client_order_id)) from waiting_executions where ${IS_LATE_EXECUTION}
+        where ${isOpen('o')} group by o.account_id) end as "atVenues", array(
+        select json_build_array(account_id, count(distinct client_order_id)) from waiting_executions where ${isLateExecution('waiting_executions')}
         group by account_id order by count(distinct client_order_id) desc limit ${MAX_ACCOUNTS}) as "ofAccounts"`,
     values: [maxOrders],
   });

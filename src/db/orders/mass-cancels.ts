@@ -8,13 +8,13 @@ import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { defineQueue, isWaiting } from '../queue';
 import type { Failure } from '../task-failures';
 import { CANCELS_PER_BATCH, recordCancels, type RecordedCancel } from './cancels';
+import { isOpen } from '../order-status';
 import {
   cancelOpenGroups,
-  IS_OPEN,
   listOpenOrders,
   listOrdersInDoubt,
-  MAY_BE_LIVE,
-  REACH,
+  mayBeLive,
+  reachOf,
   type OpenOrder,
   type Sweep,
 } from './open-orders';
@@ -225,8 +225,8 @@ const PROGRESS = `(
            'requestedAt', ${rfc3339('m.requested_at')}, 'endedAt', ${rfc3339('m.ended_at')},
            'requested', count(*),
            'confirmed', count(*) filter (
-             where status = 'CANCELLED' and end_reason is distinct from '${OPERATOR_END.reason}' and (${MAY_BE_LIVE}) is not true),
-           'stillOpen', count(*) filter (where ${IS_OPEN} or ${MAY_BE_LIVE})))
+             where status = 'CANCELLED' and end_reason is distinct from '${OPERATOR_END.reason}' and (${mayBeLive('orders')}) is not true),
+           'stillOpen', count(*) filter (where ${isOpen('orders')} or ${mayBeLive('orders')})))
   from orders where id = any (m.order_ids))`;
 
 export async function findMassCancelProgress(queryable: Queryable, id: string): Promise<MassCancelBody> {
@@ -257,7 +257,7 @@ export async function noteMassCancels(
   const rows = await allRows<{ progress: MassCancelBody }>(queryable, {
     text: `
       select ${PROGRESS} as "progress" from mass_cancels m
-      where cancel_id is null and ended_at is null and ${REACH} > clock_timestamp()
+      where cancel_id is null and ended_at is null and ${reachOf('m')} > clock_timestamp()
         and not exists (select from jsonb_each_text($1::jsonb) asked where asked.value <> m.scope ->> asked.key)
       order by id limit ${MAX_REQUESTS}`,
     values: [{ accountId, symbol, venue }],

@@ -6,9 +6,9 @@ import { MAX_CANCEL_ATTEMPTS } from '../../domain/order-progress';
 import { MAIN_VENUE } from '../../domain/venue';
 import { isOfKindThat } from './group-kinds';
 import { remainingGroups } from './remaining-groups';
-import { IS_OPEN } from '../order-status';
+import { isOpen } from '../order-status';
 import { allRows, firstRow, type Queryable } from '../pool';
-import { IS_SALE } from './close-link';
+import { isClosingOrder } from './close-link';
 
 export interface OpenOrder extends OrderKey {
   readonly id: string;
@@ -18,15 +18,12 @@ export interface OpenOrder extends OrderKey {
   readonly mayBeUnstarted: boolean;
 }
 
-export { IS_OPEN };
-
 /** True for an order that has ended, and whose cancel is sent all the same. See `isCancellable`. */
-export const MAY_BE_LIVE = `attention = '${REASONS.may_be_live}'`;
+export const mayBeLive = (order: string): string => `${order}.attention = '${REASONS.may_be_live}'`;
 
-/** Since when a cancel of an open order has had no answer, as SQL. Null if there is none. One that was given up is long overdue. */
-export function cancellingSince(order: string): string {
-  return `coalesce(${order}.cancel_requested_at, case when ${order}.unanswered_cancels >= ${MAX_CANCEL_ATTEMPTS} then ${order}.accepted_at end)`;
-}
+/** Since when a cancel of an open order has had no answer. Null if there is none. One that was given up is long overdue. */
+export const cancellingSince = (order: string): string =>
+  `coalesce(${order}.cancel_requested_at, case when ${order}.unanswered_cancels >= ${MAX_CANCEL_ATTEMPTS} then ${order}.accepted_at end)`;
 
 const COUNTED_SYMBOL = 'counted_symbol(o.account_id, o.client_order_id, o.symbol)';
 
@@ -36,7 +33,7 @@ const COUNTED_SYMBOL = 'counted_symbol(o.account_id, o.client_order_id, o.symbol
  */
 const ONLY_REDUCES = `((o.group_role in ('stopLoss', 'takeProfit')) is true or o.id in (
   select reducing_orders(account_id)
-  from (select distinct account_id from orders where ${IS_OPEN} and ($1::text is null or account_id = $1::text)) a))`;
+  from (select distinct account_id from orders where ${isOpen('orders')} and ($1::text is null or account_id = $1::text)) a))`;
 
 const IN_SCOPE = `
   ($1::text is null or o.account_id = $1::text)
@@ -56,12 +53,13 @@ export interface Sweep {
   readonly isRound: boolean;
 }
 
-/** The row `m` of `mass_cancels` concerns only what was accepted before this time. It can be set while a sweep is under way. */
-export const REACH = `least((m.scope ->> 'acceptedBefore')::timestamptz, m.ended_at, 'infinity')`;
+/** A mass cancel concerns only what was accepted before this time. It can be set while a sweep is under way. */
+export const reachOf = (mass: string): string =>
+  `least((${mass}.scope ->> 'acceptedBefore')::timestamptz, ${mass}.ended_at, 'infinity')`;
 
 /** A client's request doesn't reach a closing order. */
-const IS_DUE = `
-  $10::bigint is null or o.accepted_at < (select ${REACH} from mass_cancels m where m.id = $10::bigint)
+const IS_LEFT_TO_CANCEL = `
+  $10::bigint is null or o.accepted_at < (select ${reachOf('m')} from mass_cancels m where m.id = $10::bigint)
   and (not o.closes_out or (select cancel_id is null from mass_cancels where id = $10::bigint)) and (
     o.id not in (select unnest(order_ids) from mass_cancels where id = $10::bigint)
     or ($11::boolean and o.cancel_requested_at is null))`;
@@ -77,9 +75,9 @@ export async function listOpenOrders(
     text: `
       select account_id as "accountId", client_order_id as "clientOrderId",
              id::text as "id", cancel_requested_at is not null as "isCancelPending",
-             (group_id is not null or closes_out or ${IS_SALE}) and (status = 'PENDING_NEW' or exists (
+             (group_id is not null or closes_out or ${isClosingOrder('o')}) and (status = 'PENDING_NEW' or exists (
                select from group_commands c where c.order_id = o.id and c.command = 'NEW_ORDER')) as "mayBeUnstarted"
-      from orders o where o.${IS_OPEN} and ${IN_SCOPE} and (account_id, client_order_id) > ($7::text, $8::text) and (${IS_DUE})
+      from orders o where ${isOpen('o')} and ${IN_SCOPE} and (account_id, client_order_id) > ($7::text, $8::text) and (${IS_LEFT_TO_CANCEL})
       order by account_id, client_order_id limit $9::integer`,
     values: [
       ...scopeValues(scope),
@@ -106,7 +104,7 @@ export function listOrdersInDoubt(
     text: `
       select o.id::text as "id", o.account_id as "accountId", o.client_order_id as "clientOrderId", is_due as "isDue"
       from orders o, mass_cancels m, lateral (select o.id <> all (m.order_ids)) d (is_due)
-      where m.id = $7::bigint and o.${MAY_BE_LIVE} and ${IN_SCOPE} and o.accepted_at < ${REACH}
+      where m.id = $7::bigint and ${mayBeLive('o')} and ${IN_SCOPE} and o.accepted_at < ${reachOf('m')}
         and (not o.closes_out or m.cancel_id is null)
         and (is_due or exists (select from pending_cancels c where c.order_id = o.id and coalesce(c.answer_by > now(), true)))
       order by is_due desc, o.id limit $8::integer`,
@@ -119,7 +117,7 @@ export async function countOpenOrders(queryable: Queryable, scope: OpenOrderScop
     text: `
       select count(*)::integer as "openOrders", count(cancel_requested_at)::integer as "cancelsRequested",
              count(*) filter (where case when o.stop_price is not null then ${ONLY_REDUCES} end)::integer as "protectiveStops"
-      from orders o where (o.${IS_OPEN} or o.${MAY_BE_LIVE}) and ${IN_SCOPE}`,
+      from orders o where (${isOpen('o')} or ${mayBeLive('o')}) and ${IN_SCOPE}`,
     values: scopeValues(scope),
   });
   assert(row !== undefined, 'an aggregate always returns one row');
@@ -127,45 +125,46 @@ export async function countOpenOrders(queryable: Queryable, scope: OpenOrderScop
 }
 
 /** A sweep marks such a bracket, so a request that has ended isn't judged again. */
-const HAS_MADE_ROOM = `(m.ended_at is null and has_made_room(g))`;
+const hasMadeRoom = (mass: string, group: string): string =>
+  `(${mass}.ended_at is null and has_made_room(${group}))`;
 
 /**
- * True if the row `m` of `mass_cancels` names the side of the exits of a bracket `g` that had a position by then. Cancelling its orders
+ * True if a mass cancel names the side of the exits of a bracket that had a position by then. Cancelling its orders
  * one by one would miss an exit that is still to be placed. An entry ends with its stop loss, but without one it has to go on.
  */
-const REACHES_EXITS = `
-  m.scope ->> 'side' <> g.side and (g.status <> 'DONE' or ${HAS_MADE_ROOM}) and (not g.request ? 'entry' or exists (
-    select from orders o join fills f using (account_id, client_order_id)
-    where (o.account_id, o.group_id, o.group_role) = (g.account_id, g.group_id, 'entry')
-      and f.booked_at < ${REACH} and (g.request ? 'stopLoss' or not o.${IS_OPEN})
-    having sum(f.effective_quantity) > (g.progress #>> '{state,released}')::numeric
-        or sum(f.effective_quantity) > 0 and ${HAS_MADE_ROOM}))`;
+const reachesExits = (mass: string, group: string): string => `
+  ${mass}.scope ->> 'side' <> ${group}.side and (${group}.status <> 'DONE' or ${hasMadeRoom(mass, group)}) and (not ${group}.request ? 'entry' or exists (
+    select from orders join fills using (account_id, client_order_id)
+    where (orders.account_id, orders.group_id, orders.group_role) = (${group}.account_id, ${group}.group_id, 'entry')
+      and fills.booked_at < ${reachOf(mass)} and (${group}.request ? 'stopLoss' or not ${isOpen('orders')})
+    having sum(fills.effective_quantity) > (${group}.progress #>> '{state,released}')::numeric
+        or sum(fills.effective_quantity) > 0 and ${hasMadeRoom(mass, group)}))`;
 
 /**
- * True if the row `m` of `mass_cancels` concerns the row `g` of `order_groups`. If it spares a bracket, the orders of that are treated
- * one by one. A group trades at each venue that has got one of its orders.
+ * True if a mass cancel concerns a group. If it spares a bracket, the orders of that are treated one by one.
+ * A group trades at each venue that has got one of its orders.
  */
-const REACHES_GROUP = `
-  g.accepted_at < ${REACH} and g.account_id = coalesce(m.scope ->> 'accountId', g.account_id)
-  and g.symbol = coalesce(m.scope ->> 'symbol', g.symbol)
-  and (g.venue = coalesce(m.scope ->> 'venue', g.venue) or exists (
-    select from orders o
-    where (o.account_id, o.group_id) = (g.account_id, g.group_id) and o.status <> 'REFUSED'
-      and coalesce(o.venue, '${MAIN_VENUE}') = m.scope ->> 'venue' offset 0))
-  and case when ${isOfKindThat('g.request', 'isOneSided')}
-        then g.side = coalesce(m.scope ->> 'side', g.side)
-             and not (m.scope @> '{"keepReducing": true}' and g.request @> '{"twap": {"reduceOnly": true}}')
-        else not m.scope @> '{"keepReducing": true}' and (not m.scope ? 'side' or ${REACHES_EXITS}) end`;
+const reachesGroup = (mass: string, group: string): string => `
+  ${group}.accepted_at < ${reachOf(mass)} and ${group}.account_id = coalesce(${mass}.scope ->> 'accountId', ${group}.account_id)
+  and ${group}.symbol = coalesce(${mass}.scope ->> 'symbol', ${group}.symbol)
+  and (${group}.venue = coalesce(${mass}.scope ->> 'venue', ${group}.venue) or exists (
+    select from orders
+    where (orders.account_id, orders.group_id) = (${group}.account_id, ${group}.group_id) and orders.status <> 'REFUSED'
+      and coalesce(orders.venue, '${MAIN_VENUE}') = ${mass}.scope ->> 'venue' offset 0))
+  and case when ${isOfKindThat(`${group}.request`, 'isOneSided')}
+        then ${group}.side = coalesce(${mass}.scope ->> 'side', ${group}.side)
+             and not (${mass}.scope @> '{"keepReducing": true}' and ${group}.request @> '{"twap": {"reduceOnly": true}}')
+        else not ${mass}.scope @> '{"keepReducing": true}' and (not ${mass}.scope ? 'side' or ${reachesExits(mass, group)}) end`;
 
 /**
- * True for a row `g` of `order_groups` that a mass cancel has reached without marking it. A sweep skips a group that is locked, and
+ * True for a group that a mass cancel has reached without marking it. A sweep skips a group that is locked, and
  * leaves out the many that are `DONE`, although a bust would open them again.
  */
-export const IS_MASS_CANCELLED = `case
-  when g.cancel_requested_at is not null then false
-  when g.status in ('WAITING', 'OPEN') then exists (select from mass_cancels m where m.ended_at is null and ${REACHES_GROUP})
-  else g.status = 'DONE' and exists (
-    select from mass_cancels m where (m.ended_at is null or m.ended_at > g.accepted_at) and ${REACHES_GROUP}) end`;
+export const isMassCancelled = (group: string): string => `case
+  when ${group}.cancel_requested_at is not null then false
+  when ${group}.status in ('WAITING', 'OPEN') then exists (select from mass_cancels mass where mass.ended_at is null and ${reachesGroup('mass', group)})
+  else ${group}.status = 'DONE' and exists (
+    select from mass_cancels mass where (mass.ended_at is null or mass.ended_at > ${group}.accepted_at) and ${reachesGroup('mass', group)}) end`;
 
 /**
  * Cancels the open order groups that a mass cancel concerns, so that they place no further order.
@@ -180,7 +179,7 @@ export async function cancelOpenGroups(
     text: `
       with wanted as materialized (
         select g.id from mass_cancels m, ${remainingGroups('($2::text is null or account_id = $2::text)')} g
-        where m.id = $1::bigint and g.cancel_requested_at is null and ${REACHES_GROUP}
+        where m.id = $1::bigint and g.cancel_requested_at is null and ${reachesGroup('m', 'g')}
       ), cancelled as (
         update order_groups set cancel_requested_at = coalesce(cancel_requested_at, clock_timestamp())
         where id = any (array(select id from order_groups where id = any (array(select id from wanted)) for update skip locked))

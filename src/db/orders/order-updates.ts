@@ -42,8 +42,9 @@ interface RawLockedOrder extends Omit<LockedOrder, DecimalColumn> {
   readonly reportedThrough: number;
 }
 
-/** Every reason for attention of a row of `orders`, as SQL. */
-export const ALL_REASONS = 'array_remove(array_prepend(attention, further_attention), null)';
+/** Every reason for attention of an order. */
+export const allReasons = (order: string): string =>
+  `array_remove(array_prepend(${order}.attention, ${order}.further_attention), null)`;
 
 /** Lock order: a transaction locks the order first and its position second. */
 export async function lockOrder(connection: PoolClient, key: OrderKey): Promise<LockedOrder | undefined> {
@@ -60,7 +61,7 @@ export async function lockOrders(connection: PoolClient, keys: readonly OrderKey
              symbol as "symbol", side as "side", status as "status", quantity::text as "quantity",
              cumulative_quantity::text as "cumulativeQuantity", cumulative_cost::text as "cumulativeCost",
              trim_scale(limit_price)::text as "limitPrice", trim_scale(stop_price)::text as "stopPrice", overfilled as "overfilled",
-             ${ALL_REASONS} as "attention", unanswered_cancels as "unansweredCancels",
+             ${allReasons('locked')} as "attention", unanswered_cancels as "unansweredCancels",
              venue_order_id as "venueOrderId", cancel_attempt as "cancelAttempt",
              cancel_requested_at is not null as "isCancelPending", cancel_rejections as "cancelRejections",
              end_reason as "endReason", last_event_sequence as "lastEventSequence", venue_reports as "reports",

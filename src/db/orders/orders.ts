@@ -19,7 +19,7 @@ import type { Route } from '../../domain/venue';
 import { SOURCES } from '../positions/fill-list';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { lowerId } from '../text-search';
-import { IS_OPEN } from './open-orders';
+import { isOpen } from '../order-status';
 
 /** The current state of an order. Decimals are canonical text, times RFC 3339 UTC. */
 export interface OrderRow extends OrderKey {
@@ -69,8 +69,8 @@ interface OrderEventRow {
   readonly recordedAt: string;
 }
 
-/** The `Route` of a row of `orders`, as SQL. */
-export const ROUTE = `case when venue is not null then json_build_object('venue', venue, 'routedBy', routed_by) end`;
+export const routeOf = (order: string): string =>
+  `case when ${order}.venue is not null then json_build_object('venue', ${order}.venue, 'routedBy', ${order}.routed_by) end`;
 
 const ORDER_COLUMNS = `
   o.id::text as "id", o.account_id as "accountId", o.client_order_id as "clientOrderId",
@@ -85,11 +85,11 @@ const ORDER_COLUMNS = `
   (select jsonb_strip_nulls(jsonb_build_object(
             'replaceId', r.replace_id, 'quantity', trim_scale(r.quantity)::text,
             'limitPrice', trim_scale(r.limit_price)::text, 'stopPrice', trim_scale(r.stop_price)::text, 'reason', r.reason,
-            'status', case when r.status = 'PENDING' and not o.${IS_OPEN} then 'UNANSWERED' else r.status end))
+            'status', case when r.status = 'PENDING' and not ${isOpen('o')} then 'UNANSWERED' else r.status end))
    from order_replacements r
    where r.account_id = o.account_id and r.client_order_id = o.client_order_id and r.attempt is not null
    order by r.attempt desc limit 1) as "replacement",
-  ${ROUTE} as "route", o.requested_venue as "requestedVenue",
+  ${routeOf('o')} as "route", o.requested_venue as "requestedVenue",
   o.reduce_only as "reduceOnly", o.group_id as "groupId", o.group_role as "role",
   o.closes_out as "closeOut", o.commission as "commission",
   ${rfc3339('o.accepted_at')} as "acceptedAt", ${rfc3339('o.updated_at')} as "updatedAt"`;
@@ -254,7 +254,7 @@ export async function countOrders(
              count(*)::integer as "openOrders", count(cancel_requested_at)::integer as "cancelsRequested",
              count(distinct account_id)::integer as "accounts",
              coalesce((array_agg(distinct account_id))[1:10], '{}') as "accountIds"
-      from orders o where o.${IS_OPEN} and ${MATCHES}`,
+      from orders o where ${isOpen('o')} and ${MATCHES}`,
     values: await matchValues(queryable, { ...filter, limit }),
   });
   assert(row !== undefined, 'an aggregate always returns one row');

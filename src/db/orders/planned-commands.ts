@@ -7,10 +7,10 @@ import type { GroupLink, Linked } from '../../domain/order-groups/group';
 import type { Routed } from '../../domain/venue';
 import { FREE_STATUS_REQUESTS, type CommandName } from '../../domain/venue-command';
 import { ARE_BOOKS_COMPLETE, THIS_DATABASE } from '../books';
-import { CLOSE_LINK } from './close-link';
-import { IS_OPEN } from './open-orders';
+import { closeLink } from './close-link';
+import { isOpen } from '../order-status';
 import { listOrdersById } from './orders';
-import { GROUP_LINK, orderRequestOf } from './resumable-orders';
+import { groupLink, orderRequestOf } from './resumable-orders';
 import { allRows, firstRow, growingPause, type Queryable } from '../pool';
 import { defineQueue } from '../queue';
 
@@ -36,7 +36,8 @@ export const COMMANDS_PER_BATCH = 250;
 /** The workflow of an order is started this long after its publication. By then, most are acknowledged and need no timer. */
 const START_AFTER = `interval '2 s'`;
 
-export const KEY = '(c.order_id, c.command, c.attempt)';
+export const keyOf = (command: string): string =>
+  `(${command}.order_id, ${command}.command, ${command}.attempt)`;
 /** The keys in the parameters 1 to 3, as SQL. */
 export const KEYS = '(select * from unnest($1::bigint[], $2::text[], $3::integer[]))';
 
@@ -47,14 +48,14 @@ export function keyValues(keys: readonly CommandKey[]): unknown[] {
 /** Each command `c` with its order `o`, as SQL. */
 export const WITH_ORDER = 'group_commands c, lateral (select * from orders where id = c.order_id offset 0) o';
 
-/** True if the venue still has to answer the command `c`, as SQL. A group repeats its status requests by itself. */
-export const IS_UNANSWERED = `
-  case c.command when 'NEW_ORDER' then o.status = 'PENDING_NEW' when 'STATUS_REQUEST' then c.published_at is null
-  else o.${IS_OPEN} and (
-    select r.status from order_replacements r
-    where (r.account_id, r.client_order_id, r.attempt) = (o.account_id, o.client_order_id, c.attempt)) = 'PENDING' end`;
+/** True if the venue still has to answer a command. A group repeats its status requests by itself. */
+export const isUnanswered = (command: string, order: string): string => `
+  case ${command}.command when 'NEW_ORDER' then ${order}.status = 'PENDING_NEW' when 'STATUS_REQUEST' then ${command}.published_at is null
+  else ${isOpen(order)} and (
+    select asked.status from order_replacements asked
+    where (asked.account_id, asked.client_order_id, asked.attempt) = (${order}.account_id, ${order}.client_order_id, ${command}.attempt)) = 'PENDING' end`;
 
-const IS_IN_TIME = `(c.send_by > now() and ${IS_UNANSWERED})`;
+const IS_IN_TIME = `(c.send_by > now() and ${isUnanswered('c', 'o')})`;
 const IS_CANCELLED = `(c.command <> 'STATUS_REQUEST' and o.cancel_requested_at is not null)`;
 
 /** A venue gets no further orders and replacements while this many wait for its topic. */
@@ -88,11 +89,9 @@ export const BLOCKED_VENUES = `
   where c.publish_at > '-infinity' and c.is_topic_down and c.command <> 'STATUS_REQUEST' and ${IS_WANTED}
   group by 1 having count(*) >= ${MAX_UNPUBLISHED}`;
 
-/**
- * True if the order `o` is left to a workflow that begins with `acceptOrder`, as SQL. That remembers a refusal for a recovery, and
- * applies parked executions.
- */
-export const NEEDS_ACCEPTANCE = `(o.status = 'REFUSED' or has_parked_executions(o.account_id, o.client_order_id))`;
+/** True if an order's workflow begins with `acceptOrder`, which remembers a refusal for a recovery and applies parked executions. */
+export const needsAcceptance = (order: string): string =>
+  `(${order}.status = 'REFUSED' or has_parked_executions(${order}.account_id, ${order}.client_order_id))`;
 
 export function statusRequestOf(orderId: string, nowMs: number): PlannedCommand {
   return {
@@ -116,7 +115,7 @@ export async function storeCommands(
       select order_id, command, attempt, send_by, ${THIS_DATABASE},
              case when not needs_acceptance then now() end, case when needs_acceptance then now() end
       from unnest($1::bigint[], $2::text[], $3::integer[], $4::timestamptz[]) as c (order_id, command, attempt, send_by),
-           lateral (select c.command = 'NEW_ORDER' and ${NEEDS_ACCEPTANCE} from orders o where id = c.order_id) n (needs_acceptance)`,
+           lateral (select c.command = 'NEW_ORDER' and ${needsAcceptance('o')} from orders o where id = c.order_id) n (needs_acceptance)`,
     values: [...keyValues(commands), commands.map(({ sendBy }) => sendBy)],
   });
 }
@@ -173,7 +172,7 @@ export async function claimCommands(queryable: Queryable, timeoutMs: number): Pr
     name: 'claim-group-commands',
     text: `
       with due as materialized (
-        select c.order_id, c.command, c.attempt, ${IS_SENDABLE} as is_sendable, ${GROUP_LINK} as link, ${CLOSE_LINK} as close_link,
+        select c.order_id, c.command, c.attempt, ${IS_SENDABLE} as is_sendable, ${groupLink('o')} as link, ${closeLink('o')} as close_link,
                (select jsonb_strip_nulls(jsonb_build_object(
                          'quantity', trim_scale(r.sent_quantity)::text, 'limitPrice', trim_scale(r.sent_limit_price)::text,
                          'stopPrice', trim_scale(r.sent_stop_price)::text))
@@ -186,12 +185,12 @@ export async function claimCommands(queryable: Queryable, timeoutMs: number): Pr
         order by c.publish_at limit ${COMMANDS_PER_BATCH} for update of c skip locked
       ), closed as (
         update group_commands c set publish_at = null, hand_over_at = case c.command when 'REPLACE' then c.send_by else now() end
-        from due where ${KEY} = (due.order_id, due.command, due.attempt) and not due.is_sendable
+        from due where ${keyOf('c')} = (due.order_id, due.command, due.attempt) and not due.is_sendable
       )
       update group_commands c
       set ${COMMAND_OUTBOX.renew('c', '$1::integer')}, tries = c.tries + 1, claims = c.claims + 1,
           hand_over_at = case when c.command = 'NEW_ORDER' and c.claims = 1 then now() else c.hand_over_at end
-      from due where ${KEY} = (due.order_id, due.command, due.attempt) and due.is_sendable
+      from due where ${keyOf('c')} = (due.order_id, due.command, due.attempt) and due.is_sendable
       returning c.order_id::text as "orderId", c.command as "command", c.attempt as "attempt", c.send_by as "sendBy",
                 due.terms as "terms", due.link as "group", due.close_link as "close"`,
     values: [timeoutMs],
@@ -224,7 +223,7 @@ export async function markPublished(
       update group_commands c
       set publish_at = null, published_at = now(),
           hand_over_at = now() + case c.command when 'REPLACE' then $4::integer * interval '1 ms' else ${START_AFTER} end
-      where c.order_id = any ($1::bigint[]) and ${KEY} in ${KEYS} and c.published_at is null`,
+      where c.order_id = any ($1::bigint[]) and ${keyOf('c')} in ${KEYS} and c.published_at is null`,
     values: [...keyValues(commands), answerTimeoutMs],
   });
 }
@@ -245,7 +244,7 @@ export async function markFailed(queryable: Queryable, commands: readonly Failed
           publish_at = case when c.publish_at is not null then now() + ${growingPause('c.tries - 1', 200, MAX_FAILURE_PAUSE_MS)} end
       from unnest($1::bigint[], $2::text[], $3::integer[], $4::boolean[], $5::boolean[])
            as f (order_id, command, attempt, is_certain, is_topic_down)
-      where c.order_id = any ($1::bigint[]) and ${KEY} = (f.order_id, f.command, f.attempt)`,
+      where c.order_id = any ($1::bigint[]) and ${keyOf('c')} = (f.order_id, f.command, f.attempt)`,
     values: [
       ...keyValues(commands),
       commands.map(({ isCertain }) => isCertain),

@@ -3,7 +3,7 @@ import { lockSubject, recordAction, subjectOfOrder, type Author } from '../audit
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { defineQueue } from '../queue';
 import { inTransaction } from '../transaction';
-import { HAS_CANCEL, lockState, RUN_COLUMNS, showStop, type OrderRunId } from './failing-runs';
+import { hasCancel, lockState, RUN_COLUMNS, showStop, type OrderRunId } from './failing-runs';
 import { lockOrder, updateOrder } from './order-updates';
 
 /** The rows of `order_repairs` from the beginning of a repair. */
@@ -42,7 +42,7 @@ export function listStoppedRuns(queryable: Queryable, limit: number): Promise<Or
   return allRows<OrderRunId>(queryable, {
     text: `
       select ${RUN_COLUMNS} from order_repairs where state = 'stopped'
-      order by not ${HAS_CANCEL}, not has_executions, inspected_at limit least($1::integer, ${FREE_REPAIRS})`,
+      order by not ${hasCancel('order_repairs')}, not has_executions, inspected_at limit least($1::integer, ${FREE_REPAIRS})`,
     values: [limit],
   });
 }

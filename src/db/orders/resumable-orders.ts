@@ -5,9 +5,9 @@ import type { Linked } from '../../domain/order-groups/group';
 import { requestFromRow } from '../../domain/request-fields';
 import type { ResumableOrder } from '../../domain/resumed-order';
 import type { Routed } from '../../domain/venue';
-import { IS_UNSENT_COMMAND } from '../books';
+import { isUnsentCommand } from '../books';
 import { firstRow, rfc3339, type Queryable } from '../pool';
-import { CLOSE_LINK } from './close-link';
+import { closeLink } from './close-link';
 import { findOrder, type OrderRow } from './orders';
 import { findSubmission } from './submissions';
 
@@ -36,10 +36,9 @@ function mayBePlanned({ groupId, closeOut, clientOrderId }: OrderRow): boolean {
   return groupId !== null || closeOut || clientOrderId.startsWith(CLOSING_ORDER_PREFIX);
 }
 
-/** The `GroupLink` of a row `o` of `orders`, as SQL. */
-export const GROUP_LINK = `(
-  select json_build_object('request', g.request, 'acceptedAt', ${rfc3339('g.accepted_at')}, 'role', o.group_role)
-  from order_groups g where (g.account_id, g.group_id) = (o.account_id, o.group_id))`;
+export const groupLink = (order: string): string => `(
+  select json_build_object('request', parent.request, 'acceptedAt', ${rfc3339('parent.accepted_at')}, 'role', ${order}.group_role)
+  from order_groups parent where (parent.account_id, parent.group_id) = (${order}.account_id, ${order}.group_id))`;
 
 type GroupFacts = Pick<ResumableOrder, 'group' | 'close' | 'publication'>;
 
@@ -47,10 +46,10 @@ async function findGroupFacts(queryable: Queryable, orderId: string): Promise<Gr
   const row = await firstRow<{ facts: GroupFacts }>(queryable, {
     name: 'find-group-facts',
     text: `
-      select json_strip_nulls(json_build_object('group', ${GROUP_LINK}, 'close', ${CLOSE_LINK}, 'publication', (
+      select json_strip_nulls(json_build_object('group', ${groupLink('o')}, 'close', ${closeLink('o')}, 'publication', (
         select json_build_object(
           'sendBy', ${rfc3339('c.send_by')}, 'publishedAt', ${rfc3339('c.published_at')},
-          'isUnsent', ${IS_UNSENT_COMMAND})
+          'isUnsent', ${isUnsentCommand('c')})
         from group_commands c where c.order_id = o.id and c.command = 'NEW_ORDER' and o.status <> 'UNACKNOWLEDGED'))) as "facts"
       from orders o where o.id = $1::bigint`,
     values: [orderId],

@@ -2,10 +2,10 @@ import type { StoredAnswer } from '../../contracts/order-messages';
 import type { BooksState } from '../../contracts/system-state';
 import { assert } from '../../domain/assert';
 import type { OrderKey } from '../../domain/order';
-import { BOOKS_STATE } from '../books';
+import { booksState } from '../books';
 import { allRows, firstRow, type Queryable } from '../pool';
 import { isBookingLate } from './late-orders';
-import { ROUTE, type OrderRow } from './orders';
+import { routeOf, type OrderRow } from './orders';
 
 /** What is stored under an idempotency key. Every retry reads it, so it contains only what most retries need. */
 export interface Submission {
@@ -34,12 +34,12 @@ function selectSubmissions(keys: string): string {
   return `
     select to_char(clock_timestamp() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') as "databaseTime",
            encode(k.request_hash, 'hex') as "answerHash", k.request_id as "requestId",
-           k.status_code as "statusCode", k.answer::text as "body", ${ROUTE} as "route", o.commission as "commission",
+           k.status_code as "statusCode", k.answer::text as "body", ${routeOf('o')} as "route", o.commission as "commission",
            encode(o.request_hash, 'hex') as "requestHash", o.status as "status", o.refusal_code as "refusalCode",
            exists (select from parked_executions p
                    where p.account_id = o.account_id and p.client_order_id = o.client_order_id) as "parkedExecutions",
            current_setting('transaction_read_only')::boolean as "isReadOnly",
-           (select ${BOOKS_STATE} from event_publication where only_row) as "books",
+           (select ${booksState('event_publication')} from event_publication where only_row) as "books",
            o.id is null and ${isBookingLate('wanted.account_id')} as "isLate"
     from ${keys}
     left join orders o using (account_id, client_order_id)

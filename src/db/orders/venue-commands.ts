@@ -10,7 +10,7 @@ import { backlogPauseMs } from '../../domain/backlog';
 import { isTerminal } from '../../domain/order';
 import { beginCancel, giveUpCommand, withReport, type OrderProgress } from '../../domain/order-progress';
 import { unsentEnd } from '../../domain/order-state';
-import { IS_UNSENT_COMMAND } from '../books';
+import { isUnsentCommand } from '../books';
 import { firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { areReportsWaiting } from './backlogs';
@@ -83,7 +83,7 @@ async function isPlannedByGroup(queryable: Queryable, given: GivenUpCommand): Pr
     text: `
       select from orders o join group_commands c on c.order_id = o.id
       where o.account_id = $1::text and o.client_order_id = $2::text and c.command = $3::text and c.attempt = $4::integer
-        and not ${IS_UNSENT_COMMAND}`,
+        and not ${isUnsentCommand('c')}`,
     values: [given.accountId, given.clientOrderId, given.command, given.attempt],
   });
   return row !== undefined;

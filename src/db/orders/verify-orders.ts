@@ -7,7 +7,7 @@ import { recordAction, subjectOfOrder, type Author } from '../audit-log';
 import { allRows, firstRow, type Pool, type PoolClient } from '../pool';
 import { recountFills } from '../positions/book-fills';
 import { inTransaction, setSavepoint } from '../transaction';
-import { rebuildReports, TIMELINE_COLUMNS, type OrderTimeline } from './earlier-orders';
+import { rebuildReports, timelineColumns, type OrderTimeline } from './earlier-orders';
 import { lockAcceptedOrder, updateOrder } from './order-updates';
 
 /** An order whose stored state differs from what its messages say. */
@@ -68,7 +68,7 @@ function readPage(
     text: `
       select o.id::text as "id", o.account_id as "accountId", o.client_order_id as "clientOrderId",
              o.status as "status", o.quantity::text as "quantity", o.cumulative_quantity::text as "filled",
-             o.venue_order_id as "venueOrderId", ${TIMELINE_COLUMNS},
+             o.venue_order_id as "venueOrderId", ${timelineColumns('o')},
              exists (select from order_replacements r
                      where r.account_id = o.account_id and r.client_order_id = o.client_order_id)
              or exists (select from fills f join fill_amendments a using (source, execution_id)

@@ -1,6 +1,6 @@
 import type { TradingRule } from '../../contracts/trading';
 import { UNCHECKED } from '../../domain/plans';
-import { IS_OPEN } from '../orders/open-orders';
+import { isOpen } from '../order-status';
 import { allRows, type Pool, type Queryable } from '../pool';
 import type { RuleRow } from '../trading/rule-members';
 import { CHECKED_ACCOUNTS, countUnchecked, ON_UNCHECKED_PLAN, type Counted } from '../money/unchecked';
@@ -18,7 +18,7 @@ export async function listWithoutTerms(queryable: Queryable): Promise<string[]> 
       select account_id as "id" from api_keys where scope = 'trade' and revoked_at is null and coalesce(expires_at > now(), true)
       union all select account_id from trading_rules where opened_at is not null and closed_at is null
       union all select account_id from positions union all select account_id from balances
-      union all select account_id from orders where ${IS_OPEN}
+      union all select account_id from orders where ${isOpen('orders')}
       except ${CHECKED_ACCOUNTS} except ${ON_UNCHECKED_PLAN} order by 1`,
   });
   return rows.map(({ id }) => id);

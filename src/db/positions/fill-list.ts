@@ -18,30 +18,27 @@ export interface FillFilter {
   readonly limit: number;
 }
 
-function commissionIn(amount: string): string {
-  return `json_build_object('currency', f.commission_currency, 'amount', trim_scale(${amount})::text)`;
-}
+const commissionIn = (fill: string, amount: string): string =>
+  `json_build_object('currency', ${fill}.commission_currency, 'amount', trim_scale(${amount})::text)`;
 
 /** Read them with `withCharges`. */
-export const FILL_COLUMNS = `
-  f.source as "source", f.execution_id as "executionId", f.client_order_id as "clientOrderId", f.symbol as "symbol",
-  f.side as "side", trim_scale(f.quantity)::text as "quantity", trim_scale(f.price)::text as "price",
-  trim_scale(f.effective_quantity)::text as "effectiveQuantity",
-  trim_scale(f.effective_price)::text as "effectivePrice", f.amended_by as "amendedBy",
-  ${rfc3339('f.executed_at')} as "executedAt", ${rfc3339('f.booked_at')} as "bookedAt",
-  case when f.commission is not null then ${commissionIn('f.commission')} end as "commission"`;
+export const fillColumns = (fill: string): string => `
+  ${fill}.source as "source", ${fill}.execution_id as "executionId", ${fill}.client_order_id as "clientOrderId", ${fill}.symbol as "symbol",
+  ${fill}.side as "side", trim_scale(${fill}.quantity)::text as "quantity", trim_scale(${fill}.price)::text as "price",
+  trim_scale(${fill}.effective_quantity)::text as "effectiveQuantity",
+  trim_scale(${fill}.effective_price)::text as "effectivePrice", ${fill}.amended_by as "amendedBy",
+  ${rfc3339(`${fill}.executed_at`)} as "executedAt", ${rfc3339(`${fill}.booked_at`)} as "bookedAt",
+  case when ${fill}.commission is not null then ${commissionIn(fill, `${fill}.commission`)} end as "commission"`;
 
-const IS_FEE_OF_FILL = `m.source = f.source and m.execution_id = f.execution_id and m.account_id = f.account_id and m.kind = 'FEE'`;
+const feeMovements = (fill: string): string => `current_movements paid
+  where paid.source = ${fill}.source and paid.execution_id = ${fill}.execution_id and paid.account_id = ${fill}.account_id and paid.kind = 'FEE'`;
 
-/** SQL for the sums of the movements `m` by currency; null if there are none. */
-function feesIn(movements: string): string {
-  return `(
-    select json_agg(fee order by currency) from (
-      select m.currency, trim_scale(sum(m.amount))::text as amount from ${movements} group by m.currency) fee)`;
-}
+/** The sums of the movements `paid` by currency; null if there are none. */
+const feesIn = (movements: string): string => `(
+  select json_agg(fee order by currency) from (
+    select paid.currency, trim_scale(sum(paid.amount))::text as amount from ${movements} group by paid.currency) fee)`;
 
-/** SQL for the fees of the fill `f`. */
-export const FEES = feesIn(`current_movements m where ${IS_FEE_OF_FILL}`);
+export const feesOf = (fill: string): string => feesIn(feeMovements(fill));
 
 type Charges = Pick<FillBody, 'fees' | 'commission'>;
 
@@ -87,7 +84,7 @@ export async function listFills(
   filter: FillFilter & { readonly accountId: string },
 ): Promise<FillBody[]> {
   const rows = await allRows<ChargedRow<FillBody>>(queryable, {
-    text: `select ${FILL_COLUMNS}, ${FEES} as "fees" from fills f where ${MATCHING}`,
+    text: `select ${fillColumns('f')}, ${feesOf('f')} as "fees" from fills f where ${MATCHING}`,
     values: valuesOf(filter),
   });
   return rows.map(withCharges<FillBody>);
@@ -103,7 +100,7 @@ export async function listAllFills(queryable: Queryable, filter: FillFilter): Pr
       : `select * from fills f where ${MATCHING}`;
   const rows = await allRows<ChargedRow<AccountFill>>(queryable, {
     text: `
-      select ${FILL_COLUMNS}, f.account_id as "accountId", ${currencyOf('f.symbol')} as "currency", ${FEES} as "fees",
+      select ${fillColumns('f')}, f.account_id as "accountId", ${currencyOf('f.symbol')} as "currency", ${feesOf('f')} as "fees",
              trim_scale(f.effective_quantity * f.effective_price * ${multiplierOf('f.symbol')})::text as "notional"
       from (${page}) f ${LATEST_FIRST}`,
     values: valuesOf(filter),
@@ -117,12 +114,12 @@ export async function withOrderFees<Order extends OrderKey>(
   orders: readonly Order[],
 ): Promise<(Order & Charges)[]> {
   const ofOrder = `
-    fills f, lateral (select * from current_movements m where ${IS_FEE_OF_FILL} offset 0) m
+    fills f, lateral (select * from ${feeMovements('f')} offset 0) paid
     where f.account_id = o.account_id and f.client_order_id = o.client_order_id`;
   const rows = await allRows<ChargedRow<object>>(queryable, {
     text: `
       select ${feesIn(ofOrder)} as "fees",
-             (select ${commissionIn('sum(f.commission)')} from fills f
+             (select ${commissionIn('f', 'sum(f.commission)')} from fills f
               where f.account_id = o.account_id and f.client_order_id = o.client_order_id and f.commission is not null
               group by f.commission_currency) as "commission"
       from unnest($1::text[], $2::text[]) with ordinality as o (account_id, client_order_id, place) order by o.place`,

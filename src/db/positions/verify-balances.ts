@@ -4,7 +4,7 @@ import { INCOME_KINDS } from '../../domain/money';
 import type { Position } from '../../domain/position';
 import { totalOf, type Settled } from '../../domain/settlement';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
-import { BELONGS_AT, FOLLOWS_TRADES } from './day-money';
+import { belongsAt, followsTrades } from './day-money';
 import type { PositionKey } from './positions';
 import { databaseFault } from '../errors';
 import { inTransaction } from '../transaction';
@@ -97,7 +97,7 @@ async function findNextAccount(queryable: Queryable, after: string): Promise<str
 /** Each amount of an account, with the comparison and the side on which it counts. */
 const AMOUNTS = `
   with closed as materialized (
-    select 'closed day ' || r.day as name, (r.report ->> 'to')::timestamptz as ends_at, ${FOLLOWS_TRADES} as follows_trades,
+    select 'closed day ' || r.day as name, (r.report ->> 'to')::timestamptz as ends_at, ${followsTrades('r')} as follows_trades,
            r.places, b ->> 'currency' as currency, b ->> 'closing' as closing, (b ->> 'lastSequence')::bigint as last_sequence
     from (select * from day_reports where account_id = $1::text order by day desc limit 1) r,
          jsonb_array_elements(r.report -> 'balances') b
@@ -132,7 +132,7 @@ const AMOUNTS = `
   union all
   select c.currency, c.name, 'recomputed', e.amount::text
   from closed c join money_entries e on e.account_id = $1::text and e.currency = c.currency and e.sequence <= c.last_sequence
-  where e.occurred_at < c.ends_at or c.follows_trades and ${BELONGS_AT} < c.ends_at`;
+  where e.occurred_at < c.ends_at or c.follows_trades and ${belongsAt('e')} < c.ends_at`;
 
 type Side = 'stored' | 'recomputed';
 type Compared = Pick<PositionDifference, 'symbol' | 'where'>;

@@ -2,9 +2,9 @@ import type { DayBalance } from '../../contracts/balances';
 import { decimal, decimalText, ZERO, type Decimal } from '../../domain/decimal';
 import { COMMISSION_SOURCE, ENTRY_KINDS, INCOME_KINDS } from '../../domain/money';
 import type { Amounts } from '../../domain/settlement';
-import { ENTRY_COLUMNS } from '../money/entries';
+import { entryColumns } from '../money/entries';
 import { allRows, type Queryable } from '../pool';
-import { BELONGS_AT } from '../positions/day-money';
+import { belongsAt } from '../positions/day-money';
 import type { DayPositions, Span } from './day-entries';
 
 type DayEntry = DayBalance['entries'][number];
@@ -109,10 +109,10 @@ function listDayEntries(
   const lateAfter = previous === undefined ? lastSequence : (previous.entries[currency] ?? 0);
   return allRows(queryable, {
     text: `
-      select ${ENTRY_COLUMNS} from money_entries e
-      where e.account_id = $1::text and e.currency = $2::text and ${BELONGS_AT} < $4::timestamptz and e.sequence <= $7::bigint
+      select ${entryColumns('e')} from money_entries e
+      where e.account_id = $1::text and e.currency = $2::text and ${belongsAt('e')} < $4::timestamptz and e.sequence <= $7::bigint
         and (e.sequence > $5::bigint
-             or e.occurred_at >= $3::timestamptz and (not $6::boolean or ${BELONGS_AT} >= $3::timestamptz))
+             or e.occurred_at >= $3::timestamptz and (not $6::boolean or ${belongsAt('e')} >= $3::timestamptz))
       order by e.occurred_at, e.sequence`,
     values: [
       accountId,

@@ -8,7 +8,7 @@ import { currencyOf, multiplierOf } from '../money/terms';
 import { allRows, rfc3339, type Queryable } from '../pool';
 import { sumLaterEntries, type LaterEntries } from '../positions/day-money';
 import { findPositionsByTrade } from '../positions/day-positions';
-import { FEES, FILL_COLUMNS, withCharges, type ChargedRow } from '../positions/fill-list';
+import { feesOf, fillColumns, withCharges, type ChargedRow } from '../positions/fill-list';
 import { positionOf, positionText, type PositionText } from '../positions/positions';
 import { findMoneySince } from '../positions/settle-position';
 import { stepAsKnown, type LateArrivals } from './late-arrivals';
@@ -233,7 +233,7 @@ export async function listDayTrades(
   const [symbols, sequences] = knownColumns(span);
   const rows = await allRows<ChargedRow<FillBody> & { readonly closeOut: boolean }>(queryable, {
     text: `
-      select ${FILL_COLUMNS}, ${FEES} as "fees",
+      select ${fillColumns('f')}, ${feesOf('f')} as "fees",
              f.client_order_id in (select client_order_id from orders where account_id = $1::text and closes_out) as "closeOut"
       from (
         select * from fills

@@ -4,8 +4,8 @@ import { isTerminal } from '../../domain/order';
 import { stateOf, type VenueReports } from '../../domain/order-state';
 import { summariseTimeline, type TimelineEvent } from '../../domain/order-timeline';
 import { canonicalTimestamp } from '../../domain/timestamp';
-import { ACCEPTED_TERMS, type OrderTimeline } from '../orders/earlier-orders';
-import { IS_OPEN } from '../orders/open-orders';
+import { acceptedTerms, type OrderTimeline } from '../orders/earlier-orders';
+import { isOpen } from '../order-status';
 import { findAmendedFills } from '../orders/amended-fills';
 import { allRows, rfc3339, type Queryable } from '../pool';
 import type { Span } from './day-entries';
@@ -70,14 +70,14 @@ function listCandidates(queryable: Queryable, { accountId, toMs }: Span): Promis
                 where source = f.source and root_execution_id = f.execution_id) a
               where f.account_id = o.account_id and f.client_order_id = o.client_order_id
                 and f.executed_at < $2::timestamptz) as "cumulativeQuantity",
-             ${ACCEPTED_TERMS} as "accepted",
+             ${acceptedTerms('o')} as "accepted",
              (select coalesce(jsonb_agg(jsonb_build_object(
                        'type', e.type, 'detail', e.detail, 'at', coalesce(e.detail ->> 'executedAt', ${rfc3339('e.recorded_at')}))
                      order by e.sequence), '[]')
               from order_events e
               where e.account_id = o.account_id and e.client_order_id = o.client_order_id and e.type <> 'FILL') as "events"
       from (
-        select * from orders where account_id = $1::text and ${IS_OPEN}
+        select * from orders where account_id = $1::text and ${isOpen('orders')}
         union all
         select * from orders
         where $2::timestamptz <= now() and account_id = $1::text and updated_at >= $2::timestamptz

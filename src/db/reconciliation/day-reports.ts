@@ -14,7 +14,7 @@ import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable 
 import { findTradingDays } from '../trading-days';
 import { atomically, inTransaction, type Database } from '../transaction';
 import { listAdjustments } from '../positions/adjustments';
-import { FOLLOWS_TRADES } from '../positions/day-money';
+import { followsTrades } from '../positions/day-money';
 import { findDayBalances } from './day-balances';
 import {
   findDayPositions,
@@ -222,7 +222,7 @@ export function findLastClosed(
   return firstRow<ClosedDay>(queryable, {
     text: `
       select day::text as "day", report ->> 'to' as "to", ${rfc3339('closed_at')} as "closedAt", places as "places",
-             ${FOLLOWS_TRADES} as "followsTrades",
+             ${followsTrades('r')} as "followsTrades",
              (select coalesce(jsonb_object_agg(b ->> 'currency', b -> 'lastSequence'), '{}')
               from jsonb_array_elements(report -> 'balances') b) as "entries"
       from day_reports r where account_id = $1::text and day < $2::date order by day desc limit 1`,

@@ -30,7 +30,8 @@ const COLUMNS = `
   ${rfc3339('found_at')} as "foundAt", proposal as "proposal", decision as "decision",
   ${rfc3339('settled_at')} as "settledAt"`;
 
-export const IS_OPEN = `(d.settled_at is null and d.decision ->> 'decision' is distinct from 'accept')`;
+export const isOpenDifference = (difference: string): string =>
+  `(${difference}.settled_at is null and ${difference}.decision ->> 'decision' is distinct from 'accept')`;
 const ID = /^\d{1,18}$/;
 
 interface DifferenceSubjects {
@@ -55,7 +56,7 @@ export async function listDifferences(
     text: `
       select ${COLUMNS} from statement_differences d
       where ($1::text is null or d.source = $1::text)
-        and ($2::boolean or ${IS_OPEN})
+        and ($2::boolean or ${isOpenDifference('d')})
         and ($3::bigint is null or d.id < $3::bigint)
         and ($5::text is null or d.account_id = $5::text)
         and ($6::text is null or d.kind = $6::text)
@@ -99,7 +100,7 @@ export async function countOpenDifferences(queryable: Queryable, source: string)
   const row = await firstRow<{ count: number }>(queryable, {
     text: `
       select count(*)::integer as "count" from statement_differences d
-      where d.source = $1::text and ${IS_OPEN}`,
+      where d.source = $1::text and ${isOpenDifference('d')}`,
     values: [source],
   });
   return row?.count ?? 0;

@@ -1,10 +1,10 @@
 import type { Unresolved } from '../../contracts/day-report';
 import { MAX_COUNTED } from '../operators/backlog';
 import { allRows, type Queryable } from '../pool';
-import { IS_OPEN } from './differences';
+import { isOpenDifference } from './differences';
 
 const KINDS = [
-  ['breaks', `statement_differences d where ${IS_OPEN}`],
+  ['breaks', `statement_differences d where ${isOpenDifference('d')}`],
   ['reports', 'quarantined_events where decision_id is null'],
   ['reports', 'parked_executions where decision_id is null'],
   ['adjustments', 'adjustments where decision is null'],

@@ -4,10 +4,9 @@ import type { OrderKey } from '../../domain/order';
 import { allRows, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 
-/** The execution that an event `e` of an order `o` records, as SQL. */
-export const EXECUTION_OF_EVENT = `
-  e.detail - 'order' - 'position' || jsonb_build_object(
-    'type', e.type, 'accountId', o.account_id, 'clientOrderId', o.client_order_id, 'symbol', o.symbol, 'side', o.side)`;
+export const executionOfEvent = (event: string, order: string): string => `
+  ${event}.detail - 'order' - 'position' || jsonb_build_object(
+    'type', ${event}.type, 'accountId', ${order}.account_id, 'clientOrderId', ${order}.client_order_id, 'symbol', ${order}.symbol, 'side', ${order}.side)`;
 
 /** Remembers events that were published after the backup. Safe to repeat. */
 export async function rememberEvents(queryable: Queryable, events: readonly PublishedEvent[]): Promise<void> {

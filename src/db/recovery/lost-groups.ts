@@ -1,7 +1,7 @@
 import type { GroupChange } from '../../contracts/order-groups';
 import { REASONS } from '../../domain/attention';
 import type { GroupKey, GroupLink } from '../../domain/order-groups/group';
-import { insertGroup, IS_LIVE, listChildren, lockGroup } from '../order-groups/groups';
+import { insertGroup, isLive, listChildren, lockGroup } from '../order-groups/groups';
 import { isOfKindThat } from '../orders/group-kinds';
 import { storePlan } from '../order-groups/store-plan';
 import { wakeGroups } from '../order-groups/wakes';
@@ -45,7 +45,7 @@ export async function interruptTwaps(queryable: Queryable): Promise<GroupKey[]> 
     text: `
       with interrupted as (
         update order_groups set progress = jsonb_set(progress, '{state,interruption}', to_jsonb($1::text))
-        where ${IS_LIVE} and ${isOfKindThat('request', 'repeatsLostOrders')} and cancel_requested_at is null
+        where ${isLive('order_groups')} and ${isOfKindThat('request', 'repeatsLostOrders')} and cancel_requested_at is null
         returning account_id, group_id
       )
       insert into group_wakes (account_id, group_id, cause) select account_id, group_id, 'request' from interrupted

@@ -6,7 +6,7 @@ import { lockAcceptedOrder, updateOrder } from '../orders/order-updates';
 import { applyReplacementAnswers } from '../orders/replacement-answers';
 import { allRows, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
-import { EXECUTION_OF_EVENT } from './forgotten-events';
+import { executionOfEvent } from './forgotten-events';
 
 /** Cancels and replacements that went on while the database didn't know them. */
 
@@ -46,7 +46,7 @@ export function applyEarlyAnswers(pool: Pool, key: OrderKey): Promise<Execution[
     const order = await lockAcceptedOrder(connection, key);
     const rows = await allRows<{ execution: Execution }>(connection, {
       text: `
-        select ${EXECUTION_OF_EVENT} as "execution" from ${EARLY_ANSWERS}
+        select ${executionOfEvent('e', 'o')} as "execution" from ${EARLY_ANSWERS}
           and account_id = $1::text and client_order_id = $2::text
         order by e.sequence`,
       values: [key.accountId, key.clientOrderId],

@@ -6,7 +6,7 @@ import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '.
 import { defineQueue, isWaiting } from '../queue';
 import { inTransaction } from '../transaction';
 import { storeAttention } from '../orders/attention';
-import { IS_OPEN } from '../orders/open-orders';
+import { isOpen } from '../order-status';
 import { lockOrder } from '../orders/order-updates';
 import { reportsWait } from '../orders/backlogs';
 
@@ -57,7 +57,7 @@ const OVERDUE = `
     where status = 'PENDING' and created_at < ${before('$2')}
       and exists (
         select from orders o
-        where (o.account_id, o.client_order_id) = (r.account_id, r.client_order_id) and o.${IS_OPEN}
+        where (o.account_id, o.client_order_id) = (r.account_id, r.client_order_id) and ${isOpen('o')}
           and not ${mayBeAnswered('o.venue', 'r.created_at', '$2')} offset 0)
     union all
     select ${KEY}, true from waiting_executions where noticed_at < ${before('$3')}
@@ -140,7 +140,7 @@ export function takeOverdueOrders(
         limit 1) as "replacement", exists (
         select from orders
         where (orders.account_id, orders.client_order_id) = (k.account_id, k.client_order_id)
-          and orders.${IS_OPEN} and cancel_requested_at is not null and ${WAITS_SINCE} < ${before('$4')}) as "hasCancel"`,
+          and ${isOpen('orders')} and cancel_requested_at is not null and ${WAITS_SINCE} < ${before('$4')}) as "hasCancel"`,
     values: [limit, minAgeMs, replacementMs, orderMs],
   });
 }

@@ -6,7 +6,7 @@ import { allRows, type Pool, type Queryable } from '../pool';
 import { correctPosition } from '../positions/moved-positions';
 import { lockPosition, type PositionKey } from '../positions/positions';
 import { inTransaction } from '../transaction';
-import { EXECUTION_OF_EVENT } from './forgotten-events';
+import { executionOfEvent } from './forgotten-events';
 
 /** Executions are booked between a restore and its recovery, so they overtake the lost ones. This undoes the consequences. */
 
@@ -90,7 +90,7 @@ export async function reviseAttention(pool: Pool, key: OrderKey): Promise<void> 
     const order = await lockAcceptedOrder(connection, key);
     const rows = await allRows<{ execution: Execution }>(connection, {
       text: `
-        select ${EXECUTION_OF_EVENT} as "execution"
+        select ${executionOfEvent('e', 'o')} as "execution"
         from ${UNPUBLISHED_EVENTS} e join orders o using (account_id, client_order_id)
         where account_id = $1::text and client_order_id = $2::text and e.detail ? 'executedAt' order by e.sequence`,
       values: [key.accountId, key.clientOrderId],

@@ -1,6 +1,6 @@
 import type { PublishedAction } from '../../contracts/published';
 import { ENTRY_COLUMNS } from '../audit-log';
-import { BOOKS_STATE } from '../books';
+import { booksState } from '../books';
 import { takesTurn, TURNS } from '../locks';
 import { allRows, firstRow, rfc3339, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
@@ -78,7 +78,7 @@ export async function publishNextActions(
       text: `
         select ${rfc3339('actions_until')} as "until", actions_end is not null or recovery_from is not null as "isCounted"
         from event_publication
-        where ${BOOKS_STATE} <> 'unknown' and ${takesTurn(TURNS.publishedActions)}`,
+        where ${booksState('event_publication')} <> 'unknown' and ${takesTurn(TURNS.publishedActions)}`,
     });
     if (state === undefined) return 0;
     const earlier = await listEarlierActions(connection, state.until, limit);

@@ -1,5 +1,5 @@
 import type { BooksState } from '../../contracts/system-state';
-import { BOOKS_STATE } from '../books';
+import { booksState } from '../books';
 import { allRows, type Pool, type Queryable } from '../pool';
 
 /** A mirror has the same topics with other offsets. */
@@ -41,7 +41,7 @@ export interface ReadOffsets {
   ) => Promise<ReadGap[]>;
 }
 
-const HAS_STATE = `(select ${BOOKS_STATE} from event_publication where only_row) = $3::text`;
+const HAS_STATE = `(select ${booksState('event_publication')} from event_publication where only_row) = $3::text`;
 const GAP_COLUMNS = `topic as "topic", partition as "partition", to_json(next_offset) as "next", to_json(low_offset) as "low"`;
 
 /**

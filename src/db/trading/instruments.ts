@@ -8,7 +8,7 @@ import { notePairs, preferPairs } from '../valuation/currency-pairs';
 import { findRates, importRates } from './rates';
 import { importTerms } from '../positions/change-terms';
 import { findTerms, markSampleTerms } from '../money/terms';
-import { IS_OPEN } from '../order-status';
+import { isOpen } from '../order-status';
 import { findDecimals, noteStoppedConversions } from './plan-decimals';
 import { allRows, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
@@ -144,7 +144,7 @@ export async function listUnlistedSymbols(queryable: Queryable): Promise<string[
       select symbol as "symbol"
       from (select symbol from positions where quantity <> 0
             union select symbol from orders
-                  where ${IS_OPEN}) held
+                  where ${isOpen('orders')}) held
       where exists (select from instruments where not is_sample)
         and not exists (select from instruments i where i.symbol = held.symbol)
       order by symbol`,

@@ -1,6 +1,6 @@
 import type { TradingRule, TradingRuleChange } from '../../contracts/trading';
 import { FOLLOWED_TERMS, termsIn } from '../../domain/plans';
-import { IS_OPEN } from '../orders/open-orders';
+import { isOpen } from '../order-status';
 import { allRows, type Queryable } from '../pool';
 import type { Database } from '../transaction';
 import { draftOf, judgeAccounts } from '../valuation/change-checks';
@@ -60,7 +60,7 @@ async function listTraders(
     const page = await allRows<Trader>(queryable, {
       text: `
         select account as "accountId", held.symbols > 0 as "hasPositions", held.symbols > held.paid as "hasUnpaid",
-               exists (select from orders where account_id = account and ${IS_OPEN} offset 0) as "hasOrders",
+               exists (select from orders where account_id = account and ${isOpen('orders')} offset 0) as "hasOrders",
                exists (select from balances where account_id = account and balance <> 0 and currency <> $2::text offset 0)
                  as "hasOtherCurrency"
         from unnest($1::text[]) account, lateral (

@@ -3,7 +3,8 @@ import { SAMPLES_AUTHOR } from '../audit-log';
 import type { Noted } from '../known-names';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, inTransaction, setSavepoint, withoutDeferring, type Database } from '../transaction';
-import { IS_OPEN_ORDER, PAGE_SIZE, PLAN_FOR_PAGES, type Assumed } from './dangers';
+import { isOpen } from '../order-status';
+import { PAGE_SIZE, PLAN_FOR_PAGES, type Assumed } from './dangers';
 import { judge, valuePages, type Comparison, type Consent } from './guard';
 import { certain, readLastKnown, withPrices } from './price-views';
 
@@ -184,7 +185,7 @@ export async function listTouched(
         select account_id as "id", $2::text[] is null or exists (
           select from positions p where p.account_id = r.account_id and (p.symbol = any ($2::text[])) is true offset 0
         ) or exists (
-          select from orders o where o.account_id = r.account_id and ${IS_OPEN_ORDER} and (o.symbol = any ($2::text[])) is true offset 0
+          select from orders o where o.account_id = r.account_id and ${isOpen('o')} and (o.symbol = any ($2::text[])) is true offset 0
         ) or $3::text[] <> '{}' and exists (
           select from (
             select currency from balances b where b.account_id = r.account_id

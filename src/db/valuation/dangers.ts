@@ -1,7 +1,7 @@
 import type { PriceSnapshot } from '../../domain/margin/valuation';
 import type { MoneyEntry } from '../../domain/money';
 import { planByKey } from '../../platform/postgres-pool';
-import { IS_OPEN } from '../order-status';
+import { isOpen } from '../order-status';
 import { allRows, type PoolClient } from '../pool';
 import type { PriceViews } from './price-views';
 
@@ -11,8 +11,6 @@ export const PAGE_SIZE = 1_000;
 
 /** Compiling a valuation takes longer than running it, and the statistics of a new table can make it scan for each account. */
 export const PLAN_FOR_PAGES = 'set local jit = off; set local enable_seqscan = off';
-
-export const IS_OPEN_ORDER = `o.${IS_OPEN}`;
 
 export type DueAmount = Pick<MoneyEntry, 'accountId' | 'currency' | 'amount'>;
 
@@ -37,7 +35,7 @@ export interface Troubled {
   readonly isFlat: boolean;
 }
 
-const HAS_ORDERS = `exists (select from orders o where o.account_id = given.id and ${IS_OPEN_ORDER} offset 0)`;
+const HAS_ORDERS = `exists (select from orders o where o.account_id = given.id and ${isOpen('o')} offset 0)`;
 
 /** The accounts $1 that have anything to value, each with the draft for its change in $3. It keeps the rates that it leaves out. */
 const OWN_DRAFTS = `(

@@ -5,7 +5,8 @@ import type { PriceSnapshot } from '../../domain/margin/valuation';
 import { allRows, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { draftOf, listTouched, valuing } from './change-checks';
-import { IS_OPEN_ORDER, PLAN_FOR_PAGES } from './dangers';
+import { isOpen } from '../order-status';
+import { PLAN_FOR_PAGES } from './dangers';
 import { judge, namesOf, type Consent } from './guard';
 import { certain, readLastKnown, withoutSuspects, withPrices, type PriceViews } from './price-views';
 import { beginSample } from './prices';
@@ -79,7 +80,7 @@ async function listExposed(connection: PoolClient, symbol?: string): Promise<str
       select account_id as "id" from (
         select account_id from positions where quantity <> 0 and ($1::text is null or symbol = $1::text)
         union
-        select account_id from orders o where ${IS_OPEN_ORDER} and ($1::text is null or symbol = $1::text)) exposed
+        select account_id from orders o where ${isOpen('o')} and ($1::text is null or symbol = $1::text)) exposed
       where exists (select from trading_rules r where r.account_id = exposed.account_id and r.margin_currency is not null offset 0)
       -- The worst come first, because the check may run out of time.
       order by (select cover from margin_levels l where l.account_id = exposed.account_id), account_id`,

@@ -10,7 +10,7 @@ import { atomically, type Database } from '../transaction';
 import { judgePrice } from './change-checks';
 import {
   beginSample,
-  JUMPED_AT,
+  jumpedAt,
   storeSample,
   SYMBOLS_IN_USE,
   type SampleTerms,
@@ -38,7 +38,7 @@ export async function listPrices(
              case when m.price is not null then coalesce(m.source, 'feed') end as "source",
              case when m.price is not null then ${rfc3339('coalesce(m.priced_at, m.kept_from, m.sampled_at)')} end as "pricedAt",
              case when symbol in (select symbol from converting) then c.base_currency || '/' || c.quote_currency end as "converts",
-             ${rfc3339(`(${JUMPED_AT})`)} as "jumpedAt"
+             ${rfc3339(`(${jumpedAt('m')})`)} as "jumpedAt"
       from (select symbol from (select symbol from sampled union select symbol from instruments where symbol = $1::text) known
             where ($1::text is null or symbol = $1::text) and symbol > $2::text order by symbol limit $3::integer) page
       left join lateral stored_price(page.symbol) m using (symbol) left join currency_pairs c using (symbol)

@@ -8,8 +8,8 @@ import {
 } from '../../domain/margin/readings';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
 import { valuesOf } from '../known-names';
-import { IS_OPEN } from '../order-status';
-import { allRows, firstRow, type Queryable } from '../pool';
+import { isOpen } from '../order-status';
+import { allRows, firstRow, millisecondsOf, type Queryable } from '../pool';
 import { findEarlierPrices, inheritPrices } from './inherited-prices';
 
 /** The rows of `margin_prices`, and the prices at the ends of trading days. */
@@ -21,9 +21,9 @@ const MAX_ENDED_DAYS = 7;
 /** A row gets a new key after this many samples, so a read passes no more old versions. The samples between change no index. */
 export const GENERATION_SAMPLES = 8;
 
-/** True if the symbol `t` is held. With `=`, the planner would expect a match at once, and scan the table. */
-export const IS_HELD = `(
-  select true from positions p where p.symbol between t.symbol and t.symbol and p.quantity <> 0 order by p.symbol limit 1)`;
+/** True if a symbol is held. With `=`, the planner would expect a match at once, and scan the table. */
+export const isHeld = (terms: string): string => `(
+  select true from positions held where held.symbol between ${terms}.symbol and ${terms}.symbol and held.quantity <> 0 order by held.symbol limit 1)`;
 
 /**
  * The queries `valued`, of the symbols that have a rate or are held, `converting`, of those that pair two currencies in use, and `sampled`,
@@ -32,7 +32,7 @@ export const IS_HELD = `(
 export const SYMBOLS_IN_USE = `
   valued as materialized (
     select symbol, quote_currency from instrument_terms t
-    where settlement in ('full', 'profit') and (margin_rate is not null or ${IS_HELD})
+    where settlement in ('full', 'profit') and (margin_rate is not null or ${isHeld('t')})
   ), currencies as materialized (
     select quote_currency from valued
     union ${valuesOf('currency', 'balances')}
@@ -58,9 +58,9 @@ export async function listUrgentSymbols(queryable: Queryable): Promise<string[]>
   const rows = await allRows<{ symbol: string }>(queryable, {
     text: `
       with ${SYMBOLS_IN_USE}
-      select symbol as "symbol" from valued t where ${IS_HELD}
+      select symbol as "symbol" from valued t where ${isHeld('t')}
       union select symbol from converting
-      union select symbol from orders where ${IS_OPEN}`,
+      union select symbol from orders where ${isOpen('orders')}`,
   });
   return rows.map(({ symbol }) => symbol);
 }
@@ -78,32 +78,31 @@ interface StoredHistory extends Omit<PriceHistory, 'readings'> {
   readonly readings: readonly [bid: string, ask: string, ageMs: number, source?: PriceSource][];
 }
 
-const msOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)::float8`;
 const timeOf = (ms: string): string => `to_timestamp(${ms} / 1000)`;
 
-const historyTime = (name: keyof PriceHistory): string => timeOf(`(m.history ->> '${name}')::float8`);
+const lastJump = (price: string): string => timeOf(`(${price}.history ->> 'jumpedMs')::float8`);
+const hasJustJumped = (price: string): string => `${lastJump(price)} > now() - interval '5 minutes'`;
 
-const HAS_JUST_JUMPED = `${historyTime('jumpedMs')} > now() - interval '5 minutes'`;
-
-/** SQL for the time of the last jump of the row `m`, while it is in doubt and for at least five minutes. So an alert sees a short one, too. */
-export const JUMPED_AT = `case when m.history -> 'hasJumped' is not null or ${HAS_JUST_JUMPED} then ${historyTime('jumpedMs')} end`;
+/** The time of a price's last jump, while it is in doubt and for at least five minutes. So an alert sees a short one, too. */
+export const jumpedAt = (price: string): string =>
+  `case when ${price}.history -> 'hasJumped' is not null or ${hasJustJumped(price)} then ${lastJump(price)} end`;
 
 /** A halted or removed symbol gets no readings that end its doubt. It must not keep the alert firing, which would hide the next jump. */
 export async function countJumpedPrices(queryable: Queryable): Promise<number> {
   const text = `
-    select count(${JUMPED_AT})::integer as "count" from stored_prices() m
-    where ${HAS_JUST_JUMPED} or symbol in (
+    select count(${jumpedAt('m')})::integer as "count" from stored_prices() m
+    where ${hasJustJumped('m')} or symbol in (
       select symbol from instruments except select symbol from trading_rules where account_id = '' and state = 'HALTED')`;
   return (await firstRow<{ count: number }>(queryable, { text }))?.count ?? 0;
 }
 
 /** The history of the row `m` without one. A price of 0.6.0 is one reading, so an upgrade keeps that of a closed market or gate. */
-const FIRST_HISTORY = `case when m.price is null then json_build_object('readings', '[]'::json, 'sampledMs', ${msOf('clock.at')})
-  when m.good_until is null then json_build_object('sampledMs', ${msOf('m.sampled_at')}, 'readings', json_build_array(
-    json_build_array(m.price::text, m.price::text, coalesce(${msOf('m.sampled_at - m.kept_from')}, 0))))
+const FIRST_HISTORY = `case when m.price is null then json_build_object('readings', '[]'::json, 'sampledMs', ${millisecondsOf('clock.at')})
+  when m.good_until is null then json_build_object('sampledMs', ${millisecondsOf('m.sampled_at')}, 'readings', json_build_array(
+    json_build_array(m.price::text, m.price::text, coalesce(${millisecondsOf('m.sampled_at - m.kept_from')}, 0))))
   else json_strip_nulls(json_build_object(
-    'readings', json_build_array(json_build_array(m.price::text, m.price::text, 0)), 'sampledMs', ${msOf('m.sampled_at')},
-    'quotedMs', ${msOf('m.sampled_at')}, 'countsFromMs', ${msOf('m.kept_from')})) end`;
+    'readings', json_build_array(json_build_array(m.price::text, m.price::text, 0)), 'sampledMs', ${millisecondsOf('m.sampled_at')},
+    'quotedMs', ${millisecondsOf('m.sampled_at')}, 'countsFromMs', ${millisecondsOf('m.kept_from')})) end`;
 
 /**
  * Reads the symbols that have had no sample for `everyMs`, or one in the future. A sample counts from now, before the gate is asked, so
@@ -119,10 +118,10 @@ export async function beginSample(
     text: `
       with clock as materialized (select clock_timestamp() as at)
       select s.symbol as "symbol", m.version::text as "version", m.place::text as "place",
-             ${msOf('clock.at')} as "nowMs", h.history as "history",
+             ${millisecondsOf('clock.at')} as "nowMs", h.history as "history",
              m.awaits_open is true as "awaitsOpen", exists (select from closed_hours(s.symbol, clock.at) offset 0) as "isClosed",
              (select state = 'HALTED' from trading_rules r where r.account_id = '' and r.symbol = s.symbol) is true as "isHalted",
-             (select ${msOf('moment')} from generate_series(date_trunc('minute', last.at) + '1 minute', clock.at, '15 minutes') moment
+             (select ${millisecondsOf('moment')} from generate_series(date_trunc('minute', last.at) + '1 minute', clock.at, '15 minutes') moment
               where not exists (select from closed_hours(s.symbol, moment) offset 0) limit 1) as "openMs"
       -- The subquery hides the array's length, for which PostgreSQL would plan each call again.
       from clock, unnest((select $1::text[])) s (symbol)

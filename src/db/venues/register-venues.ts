@@ -1,5 +1,5 @@
 import { MAIN_VENUE } from '../../domain/venue';
-import { IS_OPEN } from '../orders/open-orders';
+import { isOpen } from '../order-status';
 import { firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { assignEarlierSources } from './venue-sources';
@@ -25,7 +25,7 @@ async function removeVenue(connection: PoolClient, venue: string): Promise<void>
   await lockRouting(connection);
   const row = await firstRow<{ use: string }>(connection, {
     text: `
-      select 'has open orders' as "use" from orders where venue = $1::text and ${IS_OPEN}
+      select 'has open orders' as "use" from orders where venue = $1::text and ${isOpen('orders')}
       union all select 'has fills to report' from orders where venue = $1::text and missing_quantity is not null
       union all select 'holds positions' from venue_positions where venue = $1::text and quantity <> 0
       union all select 'is listed in a trading rule' from trading_rules where $1::text = any (venues)

@@ -1,5 +1,5 @@
 import { MAIN_VENUE } from '../../domain/venue';
-import { IS_OPEN } from '../orders/open-orders';
+import { isOpen } from '../order-status';
 import { allRows, type Pool, type PoolClient, type Queryable } from '../pool';
 import { SOURCES } from '../positions/fill-list';
 import type { PositionKey } from '../positions/positions';
@@ -17,7 +17,7 @@ export async function assignEarlierSources(queryable: Queryable): Promise<void> 
       select source, $1::text from (
         select source from sources
         union select e.detail ->> 'source' from orders o join order_events e using (account_id, client_order_id)
-              where o.${IS_OPEN} and e.type = 'NEW'
+              where ${isOpen('o')} and e.type = 'NEW'
       ) earlier
       where source is not null
       on conflict (source) do nothing`,

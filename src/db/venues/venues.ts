@@ -8,7 +8,7 @@ import { UnknownNameError, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
 import { Once } from '../once';
 import { findVenueChecks } from '../order-checks/views';
-import { IS_OPEN } from '../orders/open-orders';
+import { isOpen } from '../order-status';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { judgeResumedVenue } from '../valuation/lifted-halts';
 
@@ -26,7 +26,7 @@ export async function listVenues(queryable: Queryable): Promise<Venue[]> {
              coalesce(open.orders, 0)::integer as "openOrders",
              array(select source from venue_sources where venue = name order by source) as "sources"
       from venues left join (
-        select coalesce(venue, '${MAIN_VENUE}') as name, count(*) as orders from orders where ${IS_OPEN} group by 1
+        select coalesce(venue, '${MAIN_VENUE}') as name, count(*) as orders from orders where ${isOpen('orders')} group by 1
       ) open using (name)
       order by ${MAIN_FIRST}`,
   });
