@@ -336,8 +336,6 @@ const checkBody = z.strictObject({
   detail: z.string(),
 });
 
-export type CheckBody = z.output<typeof checkBody>;
-
 export const overviewBody = z
   .strictObject({
     tasks: z.array(taskBody).meta({ description: 'What needs attention.' }),

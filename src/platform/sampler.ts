@@ -1,6 +1,7 @@
+import type { Lifecycle } from './lifecycle';
 import type { Logger } from './logger';
 import type { Metrics } from './metrics';
-import { repeat, type Repetition } from './repeat';
+import { repeat } from './repeat';
 
 /** A set of gauges whose values have to be queried, because no event changes them. */
 export interface Sample {
@@ -20,15 +21,14 @@ const MAX_AGE_INTERVALS = 4;
 
 /**
  * Takes all samples one after the other, waits for `intervalMs`, and repeats. A sample that fails is counted and
- * logged, and the others continue. `stop` waits for the sample in progress.
+ * logged, and the others continue. The process's end waits for the sample in progress.
  */
 export function startSampler(
+  { lifecycle, metrics, logger }: { lifecycle: Lifecycle; metrics: Metrics; logger: Logger },
   samples: readonly Sample[],
   intervalMs: number,
-  metrics: Metrics,
-  logger: Logger,
   round: SamplerRound = (takeAll) => takeAll().then(() => intervalMs),
-): Repetition {
+): void {
   const takers = samples.map((sample) => track(sample, intervalMs * MAX_AGE_INTERVALS, metrics, logger));
   let pauseMs = intervalMs;
   const takeRound = async (signal: AbortSignal): Promise<void> => {
@@ -36,7 +36,7 @@ export function startSampler(
       for (const take of takers) if (!signal.aborted) await take();
     });
   };
-  return repeat(takeRound, () => pauseMs);
+  lifecycle.started('sampler', repeat(takeRound, () => pauseMs).stop);
 }
 
 /** Returns a function that takes the sample and updates the sampler's metrics. It never rejects. */

@@ -112,6 +112,5 @@ export function startLossSampling(
       metrics.lostData.reset();
     },
   };
-  const sampler = startSampler([sample], intervalMs, metrics, logger);
-  lifecycle.started('loss sampler', () => sampler.stop());
+  startSampler({ lifecycle, metrics, logger }, [sample], intervalMs);
 }

@@ -47,13 +47,11 @@ export async function runAlpacaAdapter(): Promise<void> {
     await awaitJournal(lifecycle, { config, logger, metrics }, options);
     const adapter = await awaitServers(() => startAlpacaAdapter(options), logger);
     lifecycle.started('Alpaca adapter', adapter.stop);
-    const sampler = startSampler(
+    startSampler(
+      { lifecycle, metrics, logger },
       [sampleOfJournal(adapter, ALPACA_SOURCE, metrics)],
       SAMPLE_INTERVAL_MS,
-      metrics,
-      logger,
     );
-    lifecycle.started('metrics', () => sampler.stop());
     await openAdminServer(
       lifecycle,
       config,

@@ -35,13 +35,11 @@ export async function runFillRelay(): Promise<void> {
     const relay = createFillRelay(kafka, settings, { admin, producer, decoder, metrics, logger, onFatal });
 
     await awaitServers(() => admin.use((client) => requireTopics(client, settings)), logger);
-    const sampler = startSampler(
+    startSampler(
+      { lifecycle, metrics, logger },
       [lagSample(admin, settings, metrics)],
       config.SAMPLE_INTERVAL_MS,
-      metrics,
-      logger,
     );
-    lifecycle.started('lag sampler', sampler.stop);
     lifecycle.started('consumer', () => relay.stop());
     await awaitServers(() => relay.start(), logger);
     const checks = { fills: () => relay.check() };

@@ -77,8 +77,7 @@ export async function runFixAdapter(): Promise<void> {
     const adapter = await awaitServers(() => startFixAdapter(options), logger);
     lifecycle.started('FIX adapter', () => adapter.stop());
     const samples = [sampleOfLine(adapter, source, metrics), sampleOfJournal(adapter, source, metrics)];
-    const sampler = startSampler(samples, SAMPLE_INTERVAL_MS, metrics, logger);
-    lifecycle.started('metrics', () => sampler.stop());
+    startSampler({ lifecycle, metrics, logger }, samples, SAMPLE_INTERVAL_MS);
     const checks = { line: () => adapter.line.checkReady() };
     // Outside the session's hours the process is ready, but orders would expire.
     const tradingChecks = {

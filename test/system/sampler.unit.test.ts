@@ -1,3 +1,4 @@
+import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { startSampler, type Sample } from '../../src/platform/sampler';
@@ -14,6 +15,15 @@ afterEach(async () => {
   jest.restoreAllMocks();
 });
 
+function start(metrics: ReturnType<typeof createMetrics>, samples: Sample[], intervalMs: number) {
+  const logger = silentLogger();
+  // The test's own time limit is the only one.
+  const lifecycle = new Lifecycle(logger, 3_600_000);
+  startSampler({ lifecycle, metrics, logger }, samples, intervalMs);
+  running.add(lifecycle);
+  return lifecycle;
+}
+
 function setup(take: () => Promise<void>) {
   const metrics = createMetrics();
   let removals = 0;
@@ -29,9 +39,7 @@ function setup(take: () => Promise<void>) {
     sample,
     removals: () => removals,
     start: (...others: Sample[]) => {
-      const sampler = startSampler([sample, ...others], INTERVAL_MS, metrics, silentLogger());
-      running.add(sampler);
-      return sampler;
+      return start(metrics, [sample, ...others], INTERVAL_MS);
     },
     counted: async (outcome: string) => {
       const { values } = await metrics.samplesTaken.get();
@@ -114,7 +122,7 @@ describe('the sampler', () => {
 
   test('stops immediately between two rounds', async () => {
     const sampling = setup(() => Promise.resolve());
-    const sampler = startSampler([sampling.sample], 3_600_000, sampling.metrics, silentLogger());
+    const sampler = start(sampling.metrics, [sampling.sample], 3_600_000);
     await waitFor('the first sample', async () => (await sampling.counted('taken')) === 1);
     // The next round would begin after an hour.
     await expect(sampler.stop()).resolves.toBeUndefined();

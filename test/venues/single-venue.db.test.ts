@@ -13,7 +13,7 @@ import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { planByKey } from '../../src/platform/postgres-pool';
 import { startTask } from '../../src/services/tasks/start-task';
-import { checkHealth, venueHealth } from '../../src/services/tasks/venue-health';
+import { venueHealth } from '../../src/services/tasks/venue-health';
 import { anOrder, startHttpApi, type HttpApi } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, anOrderCommand, applyTo } from '../support/orders';
 import { waitFor } from '../support/wait-for';
@@ -110,7 +110,7 @@ describe('with one venue', () => {
       DATABASE_URL: api.pool.options.connectionString,
       VENUE_HEALTH_URLS: `main=${url}/none,main=${url}/readyz`,
     });
-    const check = checkHealth({ ...parts, config, pool: api.pool, venue: 'main' });
+    const check = venueHealth.create({ ...parts, config, pool: api.pool, venue: 'main' } as never);
     startTask(lifecycle, parts, 'venue_health', check, { ...venueHealth, pauseMs: 10 });
     const routeWhen = async (health: string): Promise<string> => {
       await waitFor(health, async () => (await listVenues(api.pool))[0]?.health === health);

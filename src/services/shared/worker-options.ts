@@ -1,8 +1,9 @@
-import { workflowBundlePath } from '../../temporal/worker';
+import { workflowBundlePath, type WorkerParts } from '../../temporal/worker';
 import type { TemporalParts } from '../tasks/task';
 
-/** The options that all workers of a process have in common. */
-export function workerOptionsOf({ config, temporal, metrics }: TemporalParts) {
+type CommonOptions = Omit<WorkerParts<object>, 'taskQueue' | 'activities'>;
+
+export function workerOptionsOf({ config, temporal, metrics }: TemporalParts): CommonOptions {
   return {
     connection: temporal.connection,
     dataConverter: temporal.dataConverter,

@@ -42,13 +42,12 @@ const SECONDS_PER_DAY = 86_400;
  * for that, so it takes none from an activity. Only order-worker runs it, because one measurement is enough.
  */
 export function startBacklogSampling(parts: ProcessParts): void {
-  const { lifecycle, config, mainPool, metrics, logger } = parts;
+  const { config, mainPool, metrics, logger } = parts;
   const pool = poolOf(parts, 'backlog sampler', { idleMs: config.SAMPLE_INTERVAL_MS + IDLE_MARGIN_MS });
   const shared = shareSamples(mainPool, samplesOf(pool, metrics, config), config.SAMPLE_INTERVAL_MS, logger);
   // The age of a snapshot is kept in memory.
   const all = [...shared.samples, snapshotsSample(mainPool, metrics)];
-  const sampler = startSampler(all, config.SAMPLE_INTERVAL_MS, metrics, logger, shared.round);
-  lifecycle.started('backlog sampler', () => sampler.stop());
+  startSampler(parts, all, config.SAMPLE_INTERVAL_MS, shared.round);
 }
 
 function samplesOf(pool: Pool, m: Metrics, config: Config): SharedSample[] {

@@ -11,7 +11,7 @@ import type { TaskParts, TemporalParts } from './task';
 
 /** Measures and logs the clients of other installations. */
 export function startForeignSampling(own: TemporalParts): void {
-  const { lifecycle, config, temporal, metrics, logger } = own;
+  const { lifecycle, config, temporal, logger } = own;
   const parts = { ...own, pool: own.mainPool };
   const kafka = keepAdmin(createKafkaClient(config, logger, 'tekil-checks'), { retry: { retries: 0 } });
   lifecycle.started('connection for foreign clients', kafka.close);
@@ -19,8 +19,7 @@ export function startForeignSampling(own: TemporalParts): void {
     sampleOf('foreign_consumers', () => kafka.use((admin) => findForeignConsumers(admin, parts)), parts),
     sampleOf('foreign_workers', () => findForeignWorkers(temporal.client, parts), parts),
   ];
-  const sampler = startSampler(samples, config.SAMPLE_INTERVAL_MS, metrics, logger);
-  lifecycle.started('sampler of foreign clients', () => sampler.stop());
+  startSampler(own, samples, config.SAMPLE_INTERVAL_MS);
 }
 
 function sampleOf(

@@ -5,9 +5,9 @@ import { executionFeeds } from '../shared/kafka-settings';
 import type { ProcessParts } from './task';
 
 /** Samples the consumer lag independently of the consumer, so that it is also measured while the consumer is stuck. */
-export function startLagSampling({ lifecycle, config, metrics, logger }: ProcessParts, kafka: Kafka): void {
+export function startLagSampling(parts: ProcessParts, kafka: Kafka): void {
+  const { lifecycle, config, metrics } = parts;
   const { sample, close } = consumerLagSample(kafka, executionFeeds(config), metrics);
   lifecycle.started('lag connection', close);
-  const sampler = startSampler([sample], config.SAMPLE_INTERVAL_MS, metrics, logger);
-  lifecycle.started('lag sampler', () => sampler.stop());
+  startSampler(parts, [sample], config.SAMPLE_INTERVAL_MS);
 }
