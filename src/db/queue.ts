@@ -6,13 +6,6 @@ import { growingPause } from './pool';
  * If the process dies, another one gets the rows when the lease ends. The statements are written by hand, because their plans are tuned.
  */
 
-export interface Lease {
-  /** The pause after the first taking. */
-  readonly firstMs: number;
-  /** If set, the pause doubles with each taking up to this, and the column `counter` counts them. */
-  readonly doubling?: { readonly counter: string; readonly mostMs: number };
-}
-
 export interface QueueDefinition {
   readonly table: string;
   /** The column with the time at which a row is due. */
@@ -22,7 +15,8 @@ export interface QueueDefinition {
   /** True if a row without a time is due. Otherwise it is not in the queue. */
   readonly isDueWithoutTime?: true;
   readonly where?: (row: string) => string;
-  readonly lease: Lease;
+  /** The pause after the first taking. With `doubling`, it doubles with each further one, which the column `counter` counts. */
+  readonly lease: { firstMs: number; doubling?: { counter: string; mostMs: number } };
   /** The furthest that Tekil puts the time ahead, if that is more than the lease. */
   readonly furthestMs?: number;
   /** True for a row that may be planned for any time, so that no time is too far ahead. */

@@ -28,17 +28,8 @@ export async function wakeGroupWorkflow(
   queue: GroupQueue,
   request: GroupRequest,
 ): Promise<void> {
-  const options = startOptions(queue, request);
-  await writeToTemporal(
-    client,
-    { workflowId: options.workflowId, timeoutMs: queue.rpcTimeoutMs },
-    'the order group',
-    () =>
-      client.workflow.signalWithStart<typeof orderGroupWorkflow>('orderGroupWorkflow', {
-        ...options,
-        signal: wakeSignal,
-        signalArgs: [],
-      }),
+  await write(client, queue, request, (options) =>
+    client.workflow.signalWithStart('orderGroupWorkflow', { ...options, signal: wakeSignal, signalArgs: [] }),
   );
 }
 
@@ -52,17 +43,9 @@ export async function startGroupWorkflow(
   queue: GroupQueue,
   request: GroupRequest,
 ): Promise<void> {
-  const options = startOptions(queue, request);
   try {
-    await writeToTemporal(
-      client,
-      { workflowId: options.workflowId, timeoutMs: queue.rpcTimeoutMs },
-      'the order group',
-      () =>
-        client.workflow.start<typeof orderGroupWorkflow>('orderGroupWorkflow', {
-          ...options,
-          requestEagerStart: true,
-        }),
+    await write(client, queue, request, (options) =>
+      client.workflow.start('orderGroupWorkflow', { ...options, requestEagerStart: true }),
     );
   } catch (error) {
     if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;
@@ -70,14 +53,19 @@ export async function startGroupWorkflow(
   }
 }
 
-function startOptions(
-  { taskQueue, workflowTaskTimeoutMs }: GroupQueue,
+type StartOptions = WorkflowStartOptions<typeof orderGroupWorkflow>;
+
+function write(
+  client: Client,
+  { taskQueue, workflowTaskTimeoutMs, rpcTimeoutMs: timeoutMs }: GroupQueue,
   request: GroupRequest,
-): WorkflowStartOptions<typeof orderGroupWorkflow> {
+  call: (options: StartOptions) => Promise<unknown>,
+): Promise<unknown> {
   const { accountId, groupId, symbol } = request;
-  return {
+  const workflowId = groupWorkflowId(request);
+  const options: StartOptions = {
     taskQueue,
-    workflowId: groupWorkflowId(request),
+    workflowId,
     workflowTaskTimeout: workflowTaskTimeoutMs,
     args: [{ accountId, groupId }, groupSummary(request)],
     staticSummary: markdownCode(groupSummary(request)),
@@ -87,6 +75,7 @@ function startOptions(
       { key: symbolAttribute, value: symbol },
     ],
   };
+  return writeToTemporal(client, { workflowId, timeoutMs }, 'the order group', () => call(options));
 }
 
 /**

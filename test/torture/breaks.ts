@@ -167,8 +167,8 @@ export const BREAKS: readonly Break[] = [
   {
     name: 'a change of an order does not wake its group, which forgets the stop',
     file: 'src/db/order-groups/wakes.ts',
-    from: "where: (row) => `${row}.cause <> 'workflow'`",
-    to: "where: () => 'false'",
+    from: "wakesWith(`<> 'workflow'`)",
+    to: "wakesWith(`= 'none'`)",
     rule: 'a position has its stop or needs attention',
   },
   {

@@ -13,6 +13,7 @@ import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { planByKey } from '../../src/platform/postgres-pool';
 import { startTask } from '../../src/services/tasks/start-task';
+import type { TaskTurn } from '../../src/services/tasks/task';
 import { venueHealth } from '../../src/services/tasks/venue-health';
 import { anOrder, startHttpApi, type HttpApi } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, anOrderCommand, applyTo } from '../support/orders';
@@ -110,7 +111,8 @@ describe('with one venue', () => {
       DATABASE_URL: api.pool.options.connectionString,
       VENUE_HEALTH_URLS: `main=${url}/none,main=${url}/readyz`,
     });
-    const check = venueHealth.create({ ...parts, config, pool: api.pool, venue: 'main' } as never);
+    const { create } = venueHealth as { create: (parts: object) => TaskTurn };
+    const check = create({ ...parts, config, pool: api.pool, venue: 'main' });
     startTask(lifecycle, parts, 'venue_health', check, { ...venueHealth, pauseMs: 10 });
     const routeWhen = async (health: string): Promise<string> => {
       await waitFor(health, async () => (await listVenues(api.pool))[0]?.health === health);

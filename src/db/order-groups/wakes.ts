@@ -13,7 +13,7 @@ import { isUnsettled } from '../close-status';
 import { isolateBatch, isolateInTurn } from '../isolation';
 import { isOpen } from '../order-status';
 import { allRows, firstRow, type Queryable } from '../pool';
-import { defineQueue } from '../queue';
+import { defineQueue, type Queue } from '../queue';
 import type { FailureKey } from '../task-failures';
 import { BLOCKED_VENUES } from '../orders/planned-commands';
 import { LISTED_BRACKETS, takeCorrections } from './ended-brackets';
@@ -29,27 +29,20 @@ import { hasCashCheck, positionHistory, releasedOf, takenByExits } from './unres
  */
 
 const RETRY_AFTER_MS = 5_000;
-const WAKES = {
+const WAKES = defineQueue({
   table: 'group_wakes',
   time: 'due_at',
   lease: { firstMs: RETRY_AFTER_MS, doubling: { counter: 'signals', mostMs: 60_000 } },
   // Such as the next slice of a TWAP.
-  isScheduled: (row: string) => `${row}.cause = 'time' and ${row}.signals = 0`,
-} as const;
-const hasWork = `exists (select from group_wakes w where ${defineQueue({ ...WAKES, duringRecovery: 'goes on' }).isDue('w')})`;
+  isScheduled: (row) => `${row}.cause = 'time' and ${row}.signals = 0`,
+  duringRecovery: 'goes on',
+});
+const hasWork = `exists (select from group_wakes w where ${WAKES.isDue('w')})`;
+const wakesWith = (cause: string): Queue =>
+  defineQueue({ ...WAKES, where: (row) => `${row}.cause ${cause}`, duringRecovery: 'waits', hasWork });
 
-export const GROUP_PLANS = defineQueue({
-  ...WAKES,
-  where: (row) => `${row}.cause <> 'workflow'`,
-  duringRecovery: 'waits',
-  hasWork,
-});
-export const GROUP_PAGES = defineQueue({
-  ...WAKES,
-  where: (row) => `${row}.cause = 'workflow'`,
-  duringRecovery: 'waits',
-  hasWork,
-});
+export const GROUP_PLANS = wakesWith(`<> 'workflow'`);
+export const GROUP_PAGES = wakesWith(`= 'workflow'`);
 
 /** The workflow of a group shows all changes of this time together. */
 const SHOW_AFTER = `interval '1 s'`;

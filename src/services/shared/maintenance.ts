@@ -60,8 +60,7 @@ export async function startMaintenance(
     taskQueue: maintenanceTaskQueue(config.TEMPORAL_TASK_QUEUE),
     activities: createMaintenanceActivities(deps),
   });
-  const running = runWorker(worker, fail);
-  lifecycle.started('maintenance worker', () => running.stop());
+  lifecycle.started('maintenance worker', runWorker(worker, fail).stop);
 }
 
 export function retentionReader(config: Config, logger: Logger): MaintenanceDependencies['readRetention'] {

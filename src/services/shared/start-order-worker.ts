@@ -35,17 +35,7 @@ export async function startOrderWorker(
   parts: OrderWorkerParts,
   fail: (error: unknown) => void,
 ): Promise<Checks> {
-  const {
-    lifecycle,
-    config,
-    logger,
-    metrics,
-    mainPool: pool,
-    answers,
-    duplicates,
-    temporal,
-    producer,
-  } = parts;
+  const { config, logger, metrics, mainPool: pool, answers, duplicates, temporal, producer } = parts;
   const wrap = parts.wrap ?? ((deps: ActivityDependencies) => deps);
   // Prometheus sees no increase in the first value of a series.
   for (const at of ['tekil', 'adapter']) metrics.ordersExpiredUnsent.inc({ at }, 0);
@@ -86,8 +76,7 @@ export async function startOrderWorker(
     maxCachedWorkflows: config.WORKER_MAX_CACHED_WORKFLOWS,
   });
   watchTaskFailures(worker, failureLogOf(parts).add);
-  const running = runWorker(worker, fail);
-  lifecycle.started('worker', () => running.stop());
+  parts.lifecycle.started('worker', runWorker(worker, fail).stop);
   startTasks('worker', parts);
   return { kafka: () => producer.check() };
 }

@@ -23,7 +23,7 @@ export const answerTimes = defineTask({
   pauseMs: 1_000,
   maxPauseMs: 8_000,
   alert: 'ticket',
-  create: (parts) => async () => {
+  run: async (parts) => {
     const { latest, changed } = answersOf(parts);
     for (const [venue, answers] of latest)
       if (changed.delete(venue)) await recordAnswerTime(parts.pool, venue, answers);

@@ -15,11 +15,9 @@ export const planChanges = defineTask({
   maxPauseMs: 8_000,
   alert: 'ticket',
   awaits: [WORK.planChanges],
-  create:
-    ({ pool }) =>
-    async () => {
-      if (!(await copyNextBatch(pool))) await retryFailedMembers(pool);
-    },
+  run: async ({ pool }) => {
+    if (!(await copyNextBatch(pool))) await retryFailedMembers(pool);
+  },
 });
 
 export const moneyEvents = defineTask({
@@ -29,10 +27,7 @@ export const moneyEvents = defineTask({
   maxPauseMs: 2_000,
   alert: 'ticket',
   awaits: [WORK.moneyEvents],
-  create:
-    ({ pool }) =>
-    () =>
-      numberMoneyEntries(pool),
+  run: ({ pool }) => numberMoneyEntries(pool),
 });
 
 export const lateFills = defineTask({
@@ -42,10 +37,7 @@ export const lateFills = defineTask({
   maxPauseMs: 30_000,
   isShared: true,
   alert: 'ticket',
-  create:
-    ({ pool }) =>
-    () =>
-      discardNoticesOfLateFills(pool),
+  run: ({ pool }) => discardNoticesOfLateFills(pool),
 });
 
 export const settings = defineTask({
@@ -53,10 +45,8 @@ export const settings = defineTask({
   work: 'store the settings that commands and the API follow',
   pauseMs: 10_000,
   alert: 'ticket',
-  create:
-    ({ pool, config }) =>
-    async () => {
-      await storeDayEnd(pool, config.TRADING_DAY_END);
-      await storeGuardSetting(pool, config.STRICT_CLOSE_OUT_GUARD);
-    },
+  run: async ({ pool, config }) => {
+    await storeDayEnd(pool, config.TRADING_DAY_END);
+    await storeGuardSetting(pool, config.STRICT_CLOSE_OUT_GUARD);
+  },
 });

@@ -42,43 +42,34 @@ export const cancelPublisherOf = perLifecycle((parts: SendingParts) => {
 
 /** The next turn of the publisher tries again, and reports a failure. */
 function publishMeanwhile(parts: SendingParts): void {
-  cancelPublisherOf(parts)
-    .publish()
-    .catch(() => undefined);
+  void Promise.allSettled([cancelPublisherOf(parts).publish()]);
 }
 
+const CANCELLING = { process: 'worker at once', pool: 'cancels', pauseMs: 200, alert: 'page' } as const;
+
 export const cancels = defineTask({
-  process: 'worker at once',
-  pool: 'cancels',
+  ...CANCELLING,
   work: 'publish cancels',
-  pauseMs: 200,
-  alert: 'page',
   awaits: [CANCEL_OUTBOX.hasWork],
   create: (parts) => cancelPublisherOf(parts).turn,
 });
 
 export const massCancels = defineTask({
-  process: 'worker at once',
-  pool: 'cancels',
+  ...CANCELLING,
   work: 'record the cancels of cancel-all',
-  pauseMs: 200,
-  alert: 'page',
   awaits: [MASS_CANCELS.hasWork],
-  create: (parts) => () =>
+  run: (parts) =>
     sweepDueMassCancels(parts.pool, () => {
       publishMeanwhile(parts);
     }),
 });
 
 export const expiries = defineTask({
-  process: 'worker at once',
-  pool: 'cancels',
+  ...CANCELLING,
   work: 'cancel expired orders',
-  pauseMs: 200,
   maxPauseMs: 1_000,
-  alert: 'page',
   awaits: [WORK.expiries],
-  create: (parts) => () =>
+  run: (parts) =>
     inBatches(MAX_BATCHES, async () => {
       if ((await cancelExpiredOrders(parts.pool)) === 0) return false;
       publishMeanwhile(parts);

@@ -1,4 +1,3 @@
-import type { Config } from '../../config/config';
 import {
   COMMAND_OUTBOX,
   claimCommands,
@@ -10,19 +9,13 @@ import type { Pool } from '../../db/pool';
 import { createNameFinder } from '../../db/trading/instrument-names';
 import { createTermsFinder } from '../../db/trading/terms-finder';
 import { venueOf } from '../../domain/venue';
-import { outgoingCommand, type SymbolFinders, type VenueCommandProducer } from '../../kafka/venue-commands';
+import { outgoingCommand, type SymbolFinders } from '../../kafka/venue-commands';
 import { perLifecycle } from '../../platform/lifecycle';
 import { poolOf } from '../shared/process-resources';
 import { createBatchPublisher, type BatchPublisher } from './batch-publisher';
 import { defineTask, type SendingParts } from './task';
 
 const MAX_BATCHES = 10;
-
-interface CommandPublisherParts extends SymbolFinders {
-  readonly config: Pick<Config, 'KAFKA_PUBLISH_TIMEOUT_MS' | 'VENUE_ANSWER_TIMEOUT_MS'>;
-  readonly pool: Pool;
-  readonly producer: Pick<VenueCommandProducer, 'publish' | 'isTopicDown'>;
-}
 
 /** The publisher of the outbox of commands. */
 export const commandPublisherOf = perLifecycle((parts: SendingParts) => {
@@ -44,7 +37,9 @@ export const groupCommands = defineTask({
 });
 
 /** Creates the publisher of what groups and close-outs have planned. */
-export function createCommandPublisher(parts: CommandPublisherParts): BatchPublisher {
+export function createCommandPublisher(
+  parts: Pick<SendingParts, 'config' | 'producer'> & SymbolFinders & { readonly pool: Pool },
+): BatchPublisher {
   const { config, pool, producer } = parts;
   return createBatchPublisher(producer, {
     rowsPerBatch: COMMANDS_PER_BATCH,

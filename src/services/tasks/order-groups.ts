@@ -66,43 +66,37 @@ function planning(plan: typeof planDueGroups, next = ''): (parts: SendingParts &
   };
 }
 
+const PLANNING = { process: 'worker at once', pool: 'groups', alert: 'page' } as const;
+
 export const groupWakes = defineTask({
-  process: 'worker at once',
-  pool: 'groups',
+  ...PLANNING,
   work: 'advance the groups that are due',
   pauseMs: 100,
-  alert: 'page',
   awaits: [GROUP_PLANS.hasWork],
   create: planning(planDueGroups, 'closes'),
 });
 
 export const closeOuts = defineTask({
-  process: 'worker at once',
-  pool: 'groups',
+  ...PLANNING,
   work: 'close out margin accounts',
   pauseMs: 250,
-  alert: 'page',
   awaits: [CLOSE_OUTS.hasWork],
   create: planning(planCloseOuts),
 });
 
 export const closes = defineTask({
-  process: 'worker at once',
-  pool: 'groups',
+  ...PLANNING,
   work: 'close positions',
   pauseMs: 100,
-  alert: 'page',
   awaits: [CLOSES.hasWork],
   create: planning(planCloses, 'group_wakes'),
 });
 
 export const groupMarkets = defineTask({
-  process: 'worker at once',
-  pool: 'groups',
+  ...PLANNING,
   work: 'compare groups with positions and quotes',
   pauseMs: 1_000,
   isShared: true,
-  alert: 'page',
   awaits: [WORK.liveGroups],
   create: (parts) => {
     const quotesOf = createQuoteReader(gateOf(parts));

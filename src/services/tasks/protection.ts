@@ -15,12 +15,10 @@ export const protection = defineTask({
   isShared: true,
   alert: 'page',
   awaits: [WORK.liveGroups, WORK.brackets, WORK.aftermath],
-  create:
-    ({ pool, config }) =>
-    async () => {
-      await checkProtection(pool, config.VENUE_ANSWER_TIMEOUT_MS);
-      await checkAftermath(pool, config.VENUE_ANSWER_TIMEOUT_MS);
-      await inTransaction(pool, wakeByCorrections, { readsByKey: true });
-      await inTransaction(pool, wakeByFunds, { readsByKey: true });
-    },
+  run: async ({ pool, config }) => {
+    await checkProtection(pool, config.VENUE_ANSWER_TIMEOUT_MS);
+    await checkAftermath(pool, config.VENUE_ANSWER_TIMEOUT_MS);
+    await inTransaction(pool, wakeByCorrections, { readsByKey: true });
+    await inTransaction(pool, wakeByFunds, { readsByKey: true });
+  },
 });

@@ -2,7 +2,7 @@ import { perLifecycle, type Lifecycle } from '../../platform/lifecycle';
 import { repeat, type HurriedRepetition } from '../../platform/repeat';
 import { poolOf } from '../shared/process-resources';
 import { shareTurns } from './shared-turns';
-import type { PartsOf, Task, TaskPace, TaskParts, TaskTurn } from './task';
+import type { PartsOf, Task, TaskPace, TaskParts, TaskTurn, Turns } from './task';
 import { TASKS, type TaskName } from './task-list';
 
 const runningTasks = perLifecycle(() => new Map<string, Pick<HurriedRepetition, 'hurry'>>());
@@ -18,9 +18,13 @@ export function startTasks<Process extends keyof PartsOf>(process: Process, part
       const pool = task.pool === undefined ? mainPool : poolOf(parts, task.pool);
       const logger = venue === '' ? parts.logger : parts.logger.child({ venue });
       const own = { ...parts, logger, pool, venue, hurry };
-      runningTasks(parts).set(name, startTask(lifecycle, own, name, task.create(own)));
+      runningTasks(parts).set(name, startTask(lifecycle, own, name, turnOf(task, own)));
     }
   }
+}
+
+function turnOf<Parts>(task: Turns<Parts>, parts: Parts): TaskTurn {
+  return 'run' in task ? () => task.run(parts) : task.create(parts);
 }
 
 /** The conditions that the tasks of a program await. */

@@ -84,15 +84,20 @@ export interface OwnParts {
   readonly hurry: (task: string) => void;
 }
 
-export interface Task<Process extends keyof PartsOf> extends TaskPace {
-  readonly process: Process;
-  /** Default: the main pool of the process. */
-  readonly pool?: PoolName;
-  /** Gives each of these venues a loop of its own. */
-  readonly venues?: (config: Config) => readonly string[];
-  readonly isOff?: (config: Config) => boolean;
-  readonly create: (parts: PartsOf[Process] & OwnParts) => TaskTurn;
-}
+/** `run` is one turn. A task that keeps something between its turns has `create` instead. */
+export type Turns<Parts> =
+  | { readonly run: (parts: Parts) => Promise<unknown> }
+  | { readonly create: (parts: Parts) => TaskTurn };
+
+export type Task<Process extends keyof PartsOf> = TaskPace &
+  Turns<PartsOf[Process] & OwnParts> & {
+    readonly process: Process;
+    /** Default: the main pool of the process. */
+    readonly pool?: PoolName;
+    /** Gives each of these venues a loop of its own. */
+    readonly venues?: (config: Config) => readonly string[];
+    readonly isOff?: (config: Config) => boolean;
+  };
 
 /** Declares background work. It runs once it has its name in `task-list.ts`. */
 export function defineTask<Process extends keyof PartsOf>(task: Task<Process>): Task<Process> {
