@@ -17,8 +17,8 @@ export interface QueueDefinition {
   readonly where?: (row: string) => string;
   /** The pause after the first taking. With `doubling`, it doubles with each further one, which the column `counter` counts. */
   readonly lease: { firstMs: number; doubling?: { counter: string; mostMs: number } };
-  /** The furthest that Tekil puts the time ahead, if that is more than the lease. */
-  readonly furthestMs?: number;
+  /** How much further than its lease a row's time may be put ahead. */
+  readonly marginMs?: number;
   /** True for a row that may be planned for any time, so that no time is too far ahead. */
   readonly isScheduled?: (row: string) => string;
   readonly duringRecovery: 'waits' | 'goes on';
@@ -39,14 +39,13 @@ export interface Queue extends QueueDefinition {
 const interval = (milliseconds: string | number): string => `(${milliseconds}) * interval '1 ms'`;
 
 /** True while a time is ahead, as SQL. One that is further ahead than Tekil ever puts it is from before the clock was put back. */
-export function isWaiting(time: string, furthestMs: string | number): string {
-  return `(${time} > now() and ${time} <= clock_timestamp() + ${interval(furthestMs)})`;
+export function isWaiting(time: string, furthestMs: string | number, plus = interval(0)): string {
+  return `(${time} > now() and ${time} <= clock_timestamp() + ${interval(furthestMs)} + ${plus})`;
 }
 
 export function defineQueue(definition: QueueDefinition): Queue {
   const { table, time, lease, where = () => 'true', isScheduled, exceptFor = () => 'false' } = definition;
-  const { firstMs, doubling } = lease;
-  const furthestMs = definition.furthestMs ?? doubling?.mostMs ?? firstMs;
+  const [{ firstMs, doubling }, { marginMs = 0 }] = [lease, definition];
   const lengthOf = (row: string): string =>
     doubling === undefined
       ? interval(firstMs)
@@ -57,7 +56,7 @@ export function defineQueue(definition: QueueDefinition): Queue {
       where(row),
       // It lets PostgreSQL read the index of the time.
       !definition.isDueWithoutTime && `${row}.${time} >= '-infinity'`,
-      `${isWaiting(dueAt, `${furthestMs} + ${settingMs}`)} is not true`,
+      `${isWaiting(dueAt, `${marginMs} + ${settingMs}`, lengthOf(row))} is not true`,
       isScheduled && `not (${isScheduled(row)} and ${dueAt} > now())`,
       definition.duringRecovery === 'waits' && `(${ARE_BOOKS_COMPLETE} or ${exceptFor(row)})`,
     ];

@@ -25,6 +25,7 @@ export interface PostgresOptions {
   readonly port?: number | undefined;
   /** Further settings of the server, as `name=value`. */
   readonly settings?: readonly string[];
+  readonly env?: NodeJS.ProcessEnv;
   /** The major version of a new cluster, if it must be this one. */
   readonly major?: number;
 }
@@ -58,7 +59,7 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
   const processOptions: ProcessOptions = {
     name: 'PostgreSQL',
     ...invocationAs(user, join(binaries, 'postgres'), ['-D', cluster, ...settings], [binaries, cluster]),
-    env: environment(),
+    env: { ...environment(), ...options.env },
     logFile: files.log,
     log: 'new',
     pidFile: files.pid,

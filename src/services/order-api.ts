@@ -78,8 +78,8 @@ export async function runOrderApi(
     });
     lifecycle.started('api server', () => server.close());
     logger.info({ host: config.API_HOST, port: server.port }, 'API server started');
-    await startSubmissions(parts, server.deps, fail);
     startTasks('order-api', { ...commands, ...parts });
+    await startSubmissions(parts, server.deps, fail);
     const others = { ...workerChecks, temporal: temporalWorkCheck(temporal.client, config) };
     const checkReach = temporalCheck(temporal.client, config);
     const checks = startTemporalReadiness(lifecycle, { config, logger }, 'order-api', checkReach);

@@ -39,5 +39,9 @@ test('every statement that skips locked rows gets what is due from a queue, or h
   const others = definitions.filter(
     (text) => /[^`]skip locked/.test(text) && !/\.isDue\(|IS_TO_TELL/.test(text),
   );
+  const unleased = definitions.filter(
+    (text) => /\.isDue\(.*skip locked/s.test(text) && !text.includes('.renew('),
+  );
+  expect(unleased.map((text) => /\w+/.exec(text)![0])).toEqual(['forgetSettledCommands']);
   expect(others.map((text) => /\w+/.exec(text)![0]).toSorted()).toEqual(Object.keys(REASONS).toSorted());
 });

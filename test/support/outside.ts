@@ -53,6 +53,7 @@ export const OUTSIDE_FOR_DRILLS = {
     remedy: `with Rust: cargo install alpaca-mock@0.35.1 --locked --debug --ignore-rust-version --root ${ALPACA_MOCK_FOLDER}`,
   },
   alertmanager: onPath(ALERTMANAGER, 'prometheus-alertmanager'),
+  faketime: onPath('faketime'),
   ip: onPath('ip', 'iproute2'),
   javac: onPath('javac', 'default-jdk-headless'),
   buildah: onPath('buildah'),

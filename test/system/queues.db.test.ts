@@ -135,9 +135,13 @@ test('every queue has a sample here, and its row in ARCHITECTURE.md', () => {
   const declared = readdirSync(join(packageRoot(), 'src'), { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts'))
     .flatMap((file) =>
-      Array.from(read('src', file).matchAll(/export const (\w+) = defineQueue/g), ([, name]) => name!),
+      Array.from(
+        read('src', file).matchAll(/const ([A-Z_]+) = (?:defineQueue|wakesWith)\(/g),
+        ([, name]) => name!,
+      ),
     );
-  expect(Object.keys(SAMPLES).toSorted()).toEqual(declared.toSorted());
+  const variants = ['WAKES', 'REQUESTED_REPAIRS'];
+  expect([...Object.keys(SAMPLES), ...variants].toSorted()).toEqual(declared.toSorted());
   const rows = read('ARCHITECTURE.md')
     .replaceAll(/ +/g, ' ')
     .matchAll(/^\| `([A-Z_]+)` \| .* \| `(.*)` \| (.*?) s\b.* \| (waits|goes on)/gm);
@@ -236,6 +240,32 @@ test("a TWAP's next slice waits for its time, however far ahead that is, but not
     [1, 1],
     [1, 1],
   ]);
+});
+
+test('a new wake waits for no step of the clock that is longer than its first lease', async () => {
+  await pool.query('delete from group_wakes');
+  await aWake('order')();
+  await pool.query(`update group_wakes set due_at = now() + interval '30 s'`);
+  expect(await takeDueGroups(pool, 9)).toHaveLength(1);
+});
+
+test('the look for wakes reads one row, however many TWAPs wait', async () => {
+  await pool.query(`
+    delete from group_wakes;
+    insert into group_wakes (account_id, group_id, cause, due_at)
+    select 'a', n, 'time', now() + interval '1 hour' from generate_series(1, 5000) n;
+    analyze group_wakes`);
+  const { rows } = await pool.query(`explain (analyze, format json) select ${GROUP_PLANS.hasWork}`);
+  const counts = Array.from(JSON.stringify(rows).matchAll(/"(?:Actual Rows|Rows Removed by Filter)":(\d+)/g));
+  expect(Math.max(...counts.map(([, count]) => Number(count)))).toBe(1);
+});
+
+test("a cancel's lease holds in a process with a lower time limit", async () => {
+  await pool.query('delete from pending_cancels');
+  await aCancel();
+  const take = async (timeoutMs: number) =>
+    (await takeUnpublishedCancels(pool, { sendableMs: 0, timeoutMs })).length;
+  expect([await take(5_000), await take(1_000)]).toEqual([1, 0]);
 });
 
 test('an item that fails is recorded, and the others of its turn are done', async () => {

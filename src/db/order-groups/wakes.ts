@@ -37,7 +37,8 @@ const WAKES = defineQueue({
   isScheduled: (row) => `${row}.cause = 'time' and ${row}.signals = 0`,
   duringRecovery: 'goes on',
 });
-const hasWork = `exists (select from group_wakes w where ${WAKES.isDue('w')})`;
+/** It reads only the earliest row, because there is one for each waiting TWAP. */
+const hasWork = `exists (select from (select * from group_wakes order by due_at limit 1) w where ${WAKES.isDue('w')})`;
 const wakesWith = (cause: string): Queue =>
   defineQueue({ ...WAKES, where: (row) => `${row}.cause ${cause}`, duringRecovery: 'waits', hasWork });
 

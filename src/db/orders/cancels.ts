@@ -29,15 +29,16 @@ export const CANCEL_HAND_OVERS = defineQueue({
   table: 'pending_cancels',
   time: 'tell_at',
   lease: { firstMs: TELL_AFTER_MS },
-  furthestMs: MAX_TELL_PAUSE_MS,
+  marginMs: MAX_TELL_PAUSE_MS,
   duringRecovery: 'goes on',
 });
 
-/** The outbox of cancels. The lease is this much longer than Kafka's time limit. */
+/** The outbox of cancels. The lease is this much longer than Kafka's time limit, which may be higher in another process. */
 export const CANCEL_OUTBOX = defineQueue({
   table: 'pending_cancels',
   time: 'publish_at',
   lease: { firstMs: 1_000 },
+  marginMs: 5_000,
   duringRecovery: 'goes on',
 });
 

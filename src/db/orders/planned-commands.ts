@@ -74,7 +74,7 @@ export const COMMAND_OUTBOX = defineQueue({
   table: 'group_commands',
   time: 'publish_at',
   lease: { firstMs: 1_000 },
-  furthestMs: MAX_FAILURE_PAUSE_MS,
+  marginMs: MAX_FAILURE_PAUSE_MS,
   duringRecovery: 'waits',
   exceptFor: (row) =>
     `${row}.command = 'STATUS_REQUEST' or (select cancel_requested_at is not null from orders where id = ${row}.order_id)`,

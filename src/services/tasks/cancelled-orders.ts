@@ -13,7 +13,7 @@ import { workThrough } from './work-through';
 /** Nothing waits for these workflows, so a process adds only a few tasks to Temporal's queue. */
 const WORKFLOWS_PER_BATCH = 4;
 const MAX_BATCHES = 40;
-/** After a batch, the task rests this many times as long as the batch took. So it slows down when the workers are busy. */
+/** After a full batch, the task rests this many times as long as the batch took. So it slows down when the workers are busy. */
 const REST_FACTOR = 2;
 
 export const cancelledOrders = defineTask({
@@ -35,20 +35,20 @@ export async function endCancelledOrders(
   workflows: Pick<OrderWorkflows, 'requestCancel'>,
   stopping: AbortSignal,
 ): Promise<void> {
-  let startedAtMs = 0;
+  let last: { readonly atMs: number; readonly isFull: boolean } | undefined;
   await workThrough(pool, 'cancelled_orders', {
     take: async () => {
-      startedAtMs = performance.now();
-      return stopping.aborted ? [] : takeCancelledOrders(pool, WORKFLOWS_PER_BATCH);
+      const restMs = last?.isFull === true ? REST_FACTOR * (performance.now() - last.atMs) : 0;
+      await pause(restMs, undefined, { signal: stopping }).catch(() => undefined);
+      if (stopping.aborted || last?.isFull === false) return [];
+      const [atMs, orders] = [performance.now(), await takeCancelledOrders(pool, WORKFLOWS_PER_BATCH)];
+      last = { atMs, isFull: orders.length === WORKFLOWS_PER_BATCH };
+      return orders;
     },
     maxBatches: MAX_BATCHES,
     parallel: WORKFLOWS_PER_BATCH,
     each: ({ accountId, clientOrderId, attempt }) =>
       workflows.requestCancel({ accountId, clientOrderId }, attempt, undefined),
-    afterBatch: async (told) => {
-      await forgetCancelledOrders(pool, told);
-      const restMs = REST_FACTOR * (performance.now() - startedAtMs);
-      await pause(restMs, undefined, { signal: stopping }).catch(() => undefined);
-    },
+    afterBatch: (told) => forgetCancelledOrders(pool, told),
   });
 }
