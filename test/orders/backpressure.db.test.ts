@@ -115,11 +115,12 @@ describe('while fills are booked late', () => {
       await fillBacklog(LIMIT - 1);
       const { answerDeadlineMs, orderQueue } = api.deps;
       const next = jest.spyOn(orderQueue.retries, 'next').mockReturnValue(38_000);
-      const onStart = jest.spyOn(api.workflows, 'onStart');
-      if (status === 202) {
-        Object.assign(api.deps, { answerDeadlineMs: 200 });
-        onStart.mockResolvedValue('elsewhere');
-      }
+      // An order that is accepted and answered within the other one's count of the backlog would be missing from it.
+      const onStart = jest.spyOn(api.workflows, 'onStart').mockImplementation(async (command) => {
+        await waitFor('the refusal', () => next.mock.calls.length > 0);
+        return status === 202 ? 'elsewhere' : api.workflows.acceptHere(command);
+      });
+      if (status === 202) Object.assign(api.deps, { answerDeadlineMs: 200 });
       const [client, orders] = [await api.client(), [anOrder(ORDER), anOrder(ORDER)]];
       const body = JSON.stringify({ orders });
       const { json } = await client.call('POST', '/v1/orders/batch', {

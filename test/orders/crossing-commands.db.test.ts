@@ -1,11 +1,12 @@
 import { sendToVenue } from '../../activities/order-lifecycle';
-import { repeatEarlyCancels } from '../../src/db/orders/cancels';
+import { repeatEarlyCancels, takeUnpublishedCancels } from '../../src/db/orders/cancels';
 import { findOrder } from '../../src/db/orders/orders';
 import { storeReplacement } from '../../src/db/orders/replacements';
 import { recordGivenUp } from '../../src/db/orders/venue-commands';
 import { verifyOrders } from '../../src/db/orders/verify-orders';
+import { inTransaction } from '../../src/db/transaction';
 import { keyOf } from '../support/orders';
-import { anOrder, cancel, database, report, requestsOf, SENDER, take, type Order } from './recorded-cancels';
+import { anOrder, cancel, database, report, requestsOf, SENDER, type Order } from './recorded-cancels';
 
 const replace = (order: Order, replaceId = 'r') =>
   storeReplacement(database.pool, { ...keyOf(order), replaceId, quantity: '8', sentBy: SENDER });
@@ -77,13 +78,14 @@ describe('a replacement', () => {
     const order = await anOrder();
     await replace(order);
     await cancel(order);
-    // The clock of the test: the cancel was requested just now, and then a while ago.
-    const requestedAt = (offset: string) =>
-      database.pool.query('update orders set cancel_requested_at = now() + $1::interval', [offset]);
-    await requestedAt('1 hour');
-    expect(await take()).toEqual([]);
-    await requestedAt('-2 s');
-    expect(await take()).toHaveLength(1);
+    // The time stands still in a transaction.
+    const takeAfter = (age: string) =>
+      inTransaction(database.pool, async (connection) => {
+        await connection.query('update orders set cancel_requested_at = now() - $1::interval', [age]);
+        return takeUnpublishedCancels(connection, { sendableMs: 60_000, timeoutMs: 60_000 });
+      });
+    expect(await takeAfter('0 s')).toEqual([]);
+    expect(await takeAfter('2 s')).toHaveLength(1);
     const publishCommand = jest.fn();
     const deps = { pool: database.pool, publishCommand, findInstruments: () => Promise.resolve([]) };
     const command = {

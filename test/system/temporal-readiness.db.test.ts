@@ -13,9 +13,9 @@ test('a process without Temporal stays ready if the only one with it fails its c
   const database = await createTestDatabase();
   const env = { DATABASE_URL: database.url, TEMPORAL_ADDRESS: 'unused:7233', KAFKA_BROKERS: 'unused:9092' };
   const parts = { config: loadConfig(env), logger: silentLogger() };
-  const lifecycle = new Lifecycle(parts.logger);
+  const [lifecycle, ofOther] = [new Lifecycle(parts.logger), new Lifecycle(parts.logger)];
   try {
-    const other = startTemporalReadiness(lifecycle, parts, 'order-api', passes);
+    const other = startTemporalReadiness(ofOther, parts, 'order-api', passes);
     const checks = startTemporalReadiness(lifecycle, parts, 'order-api', fails);
     const isReady = () =>
       checks.temporal().then(
@@ -38,7 +38,7 @@ test('a process without Temporal stays ready if the only one with it fails its c
     });
     await expect(waitFor('it to take them again', isReady)).resolves.toBe(true);
   } finally {
-    await lifecycle.stop();
+    await Promise.all([lifecycle.stop(), ofOther.stop()]);
     await database.drop();
   }
 });
