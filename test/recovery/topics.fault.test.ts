@@ -212,8 +212,14 @@ test('publishing counts as failed while a silent Temporal keeps the books from b
   await anAcceptedOrder(pool);
   const metrics = createMetrics();
   const config = configWith({ TEMPORAL_RPC_TIMEOUT_MS: '1000' });
-  const { guard, publish } = eventPublisherOf({ lifecycle, config, logger, temporal: { client: temporal } });
+  const { guard, publish, publishActions } = eventPublisherOf({
+    lifecycle,
+    config,
+    logger,
+    temporal: { client: temporal },
+  });
   startTask(lifecycle, { metrics, logger }, 'order-events', publish);
+  startTask(lifecycle, { metrics, logger }, 'operator-actions', publishActions);
   const { labels } = await waitFor('a sample', async () =>
     (await metrics.samplesTaken.get()).values.find(
       (each) => each.labels.sample === 'order-events' && each.value > 0,

@@ -1,11 +1,10 @@
 import type * as Service from '../../src/services/order-worker';
-import type * as Commands from '../../src/services/tasks/group-commands';
+import type * as Publishers from '../../src/services/tasks/batch-publisher';
 import { fromBuild } from './from-build';
 
-/** Runs order-worker, and kills it when it has claimed a command of a group and is about to publish it. */
-const commands = fromBuild('src/services/tasks/group-commands.js') as typeof Commands;
-const { createCommandPublisher } = commands;
+/** Runs order-worker, and kills it when it has claimed a stored command and is about to publish it. */
+const publishers = fromBuild('src/services/tasks/batch-publisher.js') as typeof Publishers;
+const { createBatchPublisher } = publishers;
 const publish = () => new Promise<void>(() => void process.kill(process.pid, 'SIGKILL'));
-commands.createCommandPublisher = (parts) =>
-  createCommandPublisher({ ...parts, producer: { ...parts.producer, publish } });
+publishers.createBatchPublisher = (_producer, stored) => createBatchPublisher({ publish }, stored);
 void (fromBuild('src/services/order-worker.js') as typeof Service).runOrderWorker();

@@ -215,12 +215,20 @@ function translateStatus(
   context: OrderContext,
 ): Translation {
   const hasEnded = orderStatus === 'CANCELLED' || orderStatus === 'EXPIRED';
-  if (kind === 'STATUS')
-    return { reports: [{ type: kind, orderStatus, ...(hasEnded && higherTotal(message, context)) }] };
+  if (kind === 'STATUS') {
+    const end = hasEnded && { ...higherTotal(message, context), ...askedReplacement(context) };
+    return { reports: [{ type: kind, orderStatus, ...end }] };
+  }
   if (hasEnded) return { reports: [{ type: orderStatus, ...totalOf(message, context) }] };
   if (kind !== 'NOTICE') return { reports: [] };
   const isStated = orderStatus !== 'LIVE' || WORKING.has(message.get(39));
   return { reports: isStated ? [{ orderStatus }] : [], doubt: tradeInNotice(message) };
+}
+
+/** A venue that has never got a replacement answers the question about it with the order's earlier id. */
+function askedReplacement({ history, askedId }: OrderContext): Report {
+  const id = openReplacements(history).at(-1)?.id;
+  return id !== undefined && id === askedId ? { id } : {};
 }
 
 function tradeInNotice(message: FixMessage): string | undefined {
