@@ -174,7 +174,7 @@ test('all commands of an order go to its venue, after a reset and from a new wor
   await operator.request('POST', `/v1/operator/orders/${client.accountId}/${clientOrderId}/ask`, {
     reason: 'a test',
   });
-  await temporal.client.workflow.getHandle(`ask-venue:${workflowId}`).result();
+  await b.awaitCommand(clientOrderId, 'STATUS_REQUEST');
   await temporal.client.workflow.getHandle(workflowId).terminate();
   const other = aBody();
   await finalAnswer(client, other);

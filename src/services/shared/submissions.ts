@@ -29,6 +29,6 @@ export async function startSubmissions(
   };
   const { TEMPORAL_NEXUS_ACCOUNTS: pairs, TEMPORAL_RPC_TIMEOUT_MS: rpcTimeoutMs } = config;
   const nexus = pairs.length === 0 ? undefined : { pairs, rpcTimeoutMs };
-  const running = runWorker(await createSubmissionWorker(options, accounts.length, nexus), fail);
-  lifecycle.started('submission worker', () => running.stop());
+  const worker = await createSubmissionWorker(options, accounts.length, nexus);
+  lifecycle.started('submission worker', runWorker(worker, fail).stop);
 }

@@ -1,12 +1,14 @@
+import { checkDedupWindow } from '../../../activities/purge-dedup-rows';
 import { WORK } from '../../db/due-work';
 import { discardNoticesOfLateFills } from '../../db/executions/late-fills';
 import { numberMoneyEntries } from '../../db/money/money-events';
 import { copyNextBatch, retryFailedMembers } from '../../db/plans/members';
 import { storeDayEnd } from '../../db/trading-days';
 import { storeGuardSetting } from '../../db/valuation/guard';
+import { purgePlan, retentionReader } from '../shared/maintenance';
 import { defineTask } from './task';
 
-/** The tasks that only run a statement or two. */
+/** The tasks that only make a call or two. */
 
 export const planChanges = defineTask({
   process: 'order-worker',
@@ -48,5 +50,17 @@ export const settings = defineTask({
   run: async ({ pool, config }) => {
     await storeDayEnd(pool, config.TRADING_DAY_END);
     await storeGuardSetting(pool, config.STRICT_CLOSE_OUT_GUARD);
+  },
+});
+
+/** Its pause is longer than an alert would wait. Each cleanup checks the window again before it deletes anything. */
+export const dedupWindow = defineTask({
+  process: 'order-worker',
+  work: 'read the retention of the topics',
+  pauseMs: 900_000,
+  alert: 'none',
+  create: ({ config, logger, metrics }) => {
+    const deps = { logger, metrics, plan: purgePlan(config), readRetention: retentionReader(config, logger) };
+    return () => checkDedupWindow(deps);
   },
 });

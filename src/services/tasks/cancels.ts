@@ -15,7 +15,6 @@ import {
 } from '../../db/orders/cancels';
 import { cancelExpiredOrders } from '../../db/orders/expired-orders';
 import { MASS_CANCELS, sweepDueMassCancels } from '../../db/orders/mass-cancels';
-import type { Pool } from '../../db/pool';
 import { createNameFinder } from '../../db/trading/instrument-names';
 import { PATIENT_WINDOW_MS } from '../../domain/command-ledger';
 import { venueOf } from '../../domain/venue';
@@ -32,13 +31,6 @@ import { workThrough } from './work-through';
 const BACKLOG_PAUSE_MS = 2_000;
 const PARALLEL_WORKFLOWS = 16;
 const MAX_BATCHES = 40;
-
-/** The publisher of the outbox of cancels. */
-export const cancelPublisherOf = perLifecycle((parts: SendingParts) => {
-  const publisher = createCancelPublisher(poolOf(parts, 'cancels'), parts);
-  parts.lifecycle.started('cancels on their way', publisher.drain);
-  return publisher;
-});
 
 /** The next turn of the publisher tries again, and reports a failure. */
 function publishMeanwhile(parts: SendingParts): void {
@@ -101,7 +93,10 @@ export const cancelFollowUps = defineTask({
   },
 });
 
-function createCancelPublisher(pool: Pool, { config, producer }: SendingParts): BatchPublisher {
+/** The publisher of the outbox of cancels. */
+export const cancelPublisherOf = perLifecycle((parts: SendingParts): BatchPublisher => {
+  const { lifecycle, config, producer } = parts;
+  const pool = poolOf(parts, 'cancels');
   const findInstruments = createNameFinder(pool);
   const rules = {
     sendableMs: config.ORDER_ACCEPT_WINDOW_MS + config.ORDER_SEND_WINDOW_MS,
@@ -112,7 +107,7 @@ function createCancelPublisher(pool: Pool, { config, producer }: SendingParts): 
     const command = messageOf({ command: 'CANCEL', attempt, sendBy, ...order });
     return { command, instruments: await findInstruments(order.symbol), route: order.route };
   };
-  return createBatchPublisher(producer, {
+  const publisher = createBatchPublisher(producer, {
     rowsPerBatch: CANCELS_PER_BATCH,
     maxBatches: MAX_BATCHES,
     take: () => takeUnpublishedCancels(pool, rules),
@@ -126,4 +121,6 @@ function createCancelPublisher(pool: Pool, { config, producer }: SendingParts): 
       if (unsent.length > 0) await hastenCancels(pool, unsent);
     },
   });
-}
+  lifecycle.started('cancels on their way', publisher.drain);
+  return publisher;
+});

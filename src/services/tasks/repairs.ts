@@ -45,9 +45,10 @@ export const workflowFailures = defineTask({
   create: (parts) => failureLogOf(parts).store,
 });
 
+const REPAIRING = { process: 'order-worker', pool: 'repairs' } as const;
+
 export const repairs = defineTask({
-  process: 'order-worker',
-  pool: 'repairs',
+  ...REPAIRING,
   work: 'repair stopped workflows',
   pauseMs: 1_000,
   maxPauseMs: 2_000,
@@ -57,8 +58,7 @@ export const repairs = defineTask({
 });
 
 export const longStops = defineTask({
-  process: 'order-worker',
-  pool: 'repairs',
+  ...REPAIRING,
   work: 'examine workflows that keep failing',
   pauseMs: 5_000,
   maxPauseMs: 30_000,
@@ -75,8 +75,7 @@ export const longStops = defineTask({
 });
 
 export const overdueOrders = defineTask({
-  process: 'order-worker',
-  pool: 'repairs',
+  ...REPAIRING,
   work: 'look after overdue orders',
   pauseMs: 2_500,
   maxPauseMs: 10_000,

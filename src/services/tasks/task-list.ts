@@ -1,9 +1,8 @@
 import { answerTimes } from './answer-times';
 import { bookingHeartbeats } from './booking-heartbeats';
-import { lateFills, moneyEvents, planChanges, settings } from './bookkeeping';
+import { dedupWindow, lateFills, moneyEvents, planChanges, settings } from './bookkeeping';
 import { cancelledOrders } from './cancelled-orders';
 import { cancelFollowUps, cancels, expiries, massCancels } from './cancels';
-import { dedupWindow } from './dedup-window';
 import { operatorActions, orderEvents } from './event-publisher';
 import { groupCommands } from './group-commands';
 import { groupWorkflows } from './group-workflows';
