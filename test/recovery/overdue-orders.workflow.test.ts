@@ -1,5 +1,5 @@
 import { findOrder } from '../../src/db/orders/orders';
-import { forgetSettledCancels, recordCancels } from '../../src/db/orders/cancels';
+import { forgetSettledCancels, recordCancels, takeCancelsForWorkflows } from '../../src/db/orders/cancels';
 import { recordGivenUp } from '../../src/db/orders/venue-commands';
 import { findReplacement, storeReplacement } from '../../src/db/orders/replacements';
 import { REASONS } from '../../src/domain/attention';
@@ -44,7 +44,9 @@ scenario('a cancel that only a lost task has repeated is sent', async (orders) =
   const givenUp = await recordGivenUp(orders.pool, { ...key, command: 'CANCEL', attempt: 1, sent: true });
   expect([givenUp.nextCancel, await forgetSettledCancels(orders.pool, 3_600_000)]).toEqual([2, false]);
   await orders.awaitRest(order);
-  await orders.lookAtOverdue();
+  await orders.pool.query('update pending_cancels set tell_at = now()');
+  expect(await takeCancelsForWorkflows(orders.pool, 9, 0)).toEqual([{ ...key, attempt: 2 }]);
+  await orders.parts.workflows.requestCancel(key, 2, undefined);
   await waitFor('the cancel', async () => (await orders.commandsOf(order)).includes('CANCEL 2'));
   expect(await orders.states()).toEqual([]);
 });

@@ -48,7 +48,7 @@ export async function recordGivenUp(pool: Pool, given: GivenUpCommand): Promise<
     if (isTerminal(status) || (await isAnsweredQuestion(connection, given))) return { status };
     const waitMs = await findBacklogPause(connection, order, given);
     if (waitMs !== undefined) return { status, waitMs };
-    const sent = given.sent || (await isPlannedByGroup(connection, given));
+    const sent = await mayBeSent(connection, given);
     const progress =
       command === 'REPLACE'
         ? await giveUpReplacement(connection, order, { ...given, sent })
@@ -57,11 +57,11 @@ export async function recordGivenUp(pool: Pool, given: GivenUpCommand): Promise<
     if (progress === undefined) return resultOf(order, given);
     const type = command === 'NEW_ORDER' ? 'UNACKNOWLEDGED' : `${command}_${sent ? 'UNANSWERED' : 'UNSENT'}`;
     const result = resultOf(progress, given);
-    const repeated = { type: 'CANCEL_REQUESTED', detail: { attempt: result.nextCancel, repeats: attempt } };
-    await updateOrder(connection, order, progress, [
-      { type, detail: { attempt } },
-      ...(result.nextCancel === undefined ? [] : [repeated]),
-    ]);
+    const { nextCancel } = result;
+    const events = [{ type, detail: { attempt } }];
+    const repeated = { type: 'CANCEL_REQUESTED', detail: { attempt: nextCancel, repeats: attempt } };
+    if (nextCancel !== undefined) await queueCancel(connection, { orderId: order.id, attempt: nextCancel });
+    await updateOrder(connection, order, progress, nextCancel === undefined ? events : [...events, repeated]);
     return result;
   });
 }
@@ -77,8 +77,9 @@ async function findBacklogPause(
   return isBehind ? backlogPauseMs(Date.now() - overdue.sinceMs) : undefined;
 }
 
-/** Returns true if the order's group may have published a command that the workflow couldn't. */
-async function isPlannedByGroup(queryable: Queryable, given: GivenUpCommand): Promise<boolean> {
+/** The order's group may have published a command that the workflow couldn't. */
+async function mayBeSent(queryable: Queryable, given: GivenUpCommand): Promise<boolean> {
+  if (given.sent) return true;
   const row = await firstRow(queryable, {
     text: `
       select from orders o join group_commands c on c.order_id = o.id

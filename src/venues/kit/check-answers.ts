@@ -31,15 +31,15 @@ export function answerOf(
     clientOrderId: order.clientOrderId,
     attempt,
     orderStatus,
-    cumulativeQuantity: stated ?? totalInJournal(order),
+    cumulativeQuantity: stated ?? totalInJournal(report, order),
     ...(takesStatusRequests ? {} : { fromRecords: true }),
   }).data;
 }
 
-/** A journal without fills knows no total: they may reach Tekil through fill-relay. */
-function totalInJournal(order: OrderRecord): string | undefined {
+/** For a live order, 0 could pass for a lost bust, although the fills only reach Tekil through fill-relay. */
+function totalInJournal({ orderStatus }: VenueReport, order: OrderRecord): string | undefined {
   const hasFills = order.executions.some(({ type }) => type === 'FILL');
-  return hasFills ? decimalText(orderStateOf(order).filled) : undefined;
+  return hasFills || orderStatus !== 'LIVE' ? decimalText(orderStateOf(order).filled) : undefined;
 }
 
 /** The end of an order, if the journal is certain of it. The venue may have forgotten such an order, so it isn't asked. */
