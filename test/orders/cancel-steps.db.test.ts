@@ -202,7 +202,7 @@ test.each<[string, (order: Order) => Promise<void>, string]>([
   await settle(settled);
   await tryOut(async (connection) => {
     await connection.query(
-      `update pending_cancels set publish_at = null, answer_by = now() - interval '1 s', tell_at = now()`,
+      `update pending_cancels set publish_at = null, answer_by = now() - interval '1 s', tell_at = now() where attempt = 1`,
     );
     await connection.query('update orders set updated_at = now() + $2::interval where id = $1', [
       settled.id,
