@@ -1,4 +1,5 @@
 import type { GateVerdict } from '../src/domain/quote-gate';
+import { substep } from '../src/platform/tracing';
 import type { ActivityDependencies } from './dependencies';
 import { runNamed } from './failures';
 
@@ -7,7 +8,7 @@ export async function askGate(deps: ActivityDependencies, symbol: string): Promi
   const stopTimer = deps.metrics.gateRequestSeconds.startTimer();
   const verdict = await runNamed(`asking the quote gate about ${symbol}`, async () => {
     try {
-      return await deps.askGate(symbol);
+      return await substep('ask quote gate', () => deps.askGate(symbol));
     } catch (error) {
       deps.metrics.gateRequests.inc({ verdict: 'none', code: 'UNAVAILABLE' });
       throw error;

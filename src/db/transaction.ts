@@ -1,7 +1,7 @@
 import { assert } from '../domain/assert';
 import { planByKey } from '../platform/postgres-pool';
 import { databaseFault, followsFailure } from './errors';
-import type { Pool, PoolClient } from './pool';
+import type { Pool, PoolClient, Queryable } from './pool';
 
 /** Called around the commit. Fault tests use them to kill the process at that point. */
 export interface TransactionHooks {
@@ -29,6 +29,16 @@ export function deferToCommit<T>(connection: PoolClient, step: LastStep<T>, item
   const waiting = deferred.get(connection);
   assert(waiting !== undefined, 'the transaction was begun by inTransaction');
   waiting.push({ step, item });
+}
+
+/** What each open transaction does after its commit. */
+const announcements = new WeakMap<Queryable, (() => void)[]>();
+
+/** Calls `announce` once the last statement is committed, and never if it is rolled back. Outside a transaction, that is now. */
+export function whenCommitted(queryable: Queryable, announce: () => void): void {
+  const waiting = announcements.get(queryable);
+  if (waiting === undefined) announce();
+  else waiting.push(announce);
 }
 
 export function hasDeferred<T>(connection: PoolClient, step: LastStep<T>): boolean {
@@ -70,11 +80,11 @@ export async function together<T extends readonly unknown[] | []>(
 
 /** Sets a savepoint. The result undoes what was done or deferred since. */
 export async function setSavepoint(connection: PoolClient, name: string): Promise<() => Promise<void>> {
-  const waiting = deferred.get(connection) ?? [];
-  const { length } = waiting;
+  const lists = [deferred.get(connection), announcements.get(connection)];
+  const marks = lists.map((list = []) => ({ list, length: list.length }));
   await connection.query(`savepoint ${name}`);
   return async () => {
-    waiting.length = length;
+    for (const { list, length } of marks) list.length = length;
     await connection.query(`rollback to savepoint ${name}; release savepoint ${name}`);
   };
 }
@@ -127,6 +137,7 @@ export async function inTransactionAfter<R, T>(
   const connection = await pool.connect();
   let broken: Error | undefined;
   deferred.set(connection, []);
+  announcements.set(connection, []);
   try {
     const [, found] = await together([connection.query(beginWith(options)), read(connection)]);
     const result = await work(connection, found);
@@ -141,6 +152,7 @@ export async function inTransactionAfter<R, T>(
     throw error;
   } finally {
     deferred.delete(connection);
+    announcements.delete(connection);
     connection.release(broken);
   }
 }
@@ -150,6 +162,7 @@ export async function commit(connection: PoolClient): Promise<void> {
   const { command } = await connection.query('commit');
   if (command === 'ROLLBACK')
     throw new Error('the transaction was rolled back, because one of its statements had failed');
+  for (const announce of announcements.get(connection)?.splice(0) ?? []) announce();
 }
 
 function beginWith({ readsByKey = false, lockTimeoutMs }: TransactionOptions): string {

@@ -23,6 +23,7 @@ import {
   type OrderDelivery,
   type UnreadableMessage,
 } from '../kafka/consumed-executions';
+import { batchStep, recordWait, step } from '../platform/tracing';
 
 /** The operations that the consumer needs from other servers. src/services/fill-bridge.ts implements them. */
 export interface ExecutionPorts {
@@ -135,13 +136,36 @@ async function processExecutions(
   ports: ExecutionPorts,
   control: SliceControl,
 ): Promise<void> {
-  const alreadyHandled = await ports.findAlreadyHandled(executions);
-  await control.heartbeat();
-  const { duplicates, fresh } = splitDuplicates(executions, alreadyHandled);
-  dropDuplicates(slice, duplicates, ports, control.metrics);
-  noteAnswers(slice, fresh, ports);
-  const deliveries = groupByOrder(fresh);
-  await deliverAll(slice, await bookWithoutWorkflows(slice, deliveries, ports, control), ports, control);
+  const readMs = Date.now();
+  const orders = executions.map(({ execution }) => orderWorkflowId(execution));
+  const remaining = await batchStep(orders, 'process reports', async () => {
+    const alreadyHandled = await ports.findAlreadyHandled(executions);
+    await control.heartbeat();
+    const { duplicates, fresh } = splitDuplicates(executions, alreadyHandled);
+    dropDuplicates(slice, duplicates, ports, control.metrics);
+    recordWaits(slice, fresh, readMs);
+    noteAnswers(slice, fresh, ports);
+    return bookWithoutWorkflows(slice, groupByOrder(fresh), ports, control);
+  });
+  await deliverAll(slice, remaining, ports, control);
+}
+
+/** A duplicate has no wait: no order waits for it, and a topic that is read again would give waits of days. */
+function recordWaits({ topic, messages }: Slice, fresh: readonly ConsumedExecution[], readMs: number): void {
+  if (fresh.length === 0) return;
+  const stamps = new Map(messages.map(({ offset, timestamp }) => [offset, Number(timestamp)]));
+  for (const { offset, execution } of fresh) {
+    recordWait(
+      orderWorkflowId(execution),
+      'wait in executions',
+      { stampMs: stamps.get(offset) ?? 0, readMs },
+      {
+        'messaging.destination.name': topic,
+        'tekil.report': execution.type,
+        'tekil.execution': execution.executionId,
+      },
+    );
+  }
 }
 
 function noteAnswers(
@@ -310,7 +334,8 @@ async function deliverOrder(
   for (const signal of signals) {
     if (!control.mayContinue()) return false;
     if (performance.now() > slowAt) return true;
-    const target = await ports.deliver({ key, executions: signal.map(({ execution }) => execution) });
+    const batch = { key, executions: signal.map(({ execution }) => execution) };
+    const target = await step(orderWorkflowId(key), 'deliver reports', () => ports.deliver(batch));
     metrics.fillBridgeSignals.inc({ target });
     for (const { offset } of signal) slice.done.add(offset);
     metrics.fillBridgeMessages.inc({ verdict: 'delivered' }, signal.length);

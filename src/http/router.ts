@@ -1,4 +1,5 @@
 import express, { type Express, type RequestHandler } from 'express';
+import { withCaller } from '../platform/tracing';
 import { holderOf, isBackend, requirePermission } from './authentication';
 import { requireRight } from './backend-keys';
 import type { ApiDeps } from './dependencies';
@@ -32,7 +33,8 @@ export function addRoutes<Deps extends ApiDeps>(
         requirePermission(response, permission);
         if (path.startsWith(OPERATOR_PREFIX)) await noteNamesInUrl(deps.pool, request, response);
       }
-      await refusingUnknownNames(run(deps, { request, response, answerError }));
+      const exchange = { request, response, answerError };
+      await refusingUnknownNames(withCaller(request.get('traceparent'), () => run(deps, exchange)));
     });
   }
   // These come last, because two paths can match one request: `batch` is also a possible id of an order.

@@ -13,6 +13,7 @@ import { orderWorkflowId } from '../domain/order';
 import { headerFieldsOf } from '../domain/request-fields';
 import { venueOf, type Route, type Routed } from '../domain/venue';
 import type { Metrics } from '../platform/metrics';
+import { step } from '../platform/tracing';
 import { rememberFailures, sendError } from './producers';
 import { TopicWriter } from './topic-writer';
 
@@ -91,10 +92,13 @@ export function createVenueCommandProducer(
       if (isClosed) throw sendError('the connection to Kafka was closed', topic, false);
       const writer = writers.get(topic) ?? new TopicWriter(kafka, topic, options.timeoutMs);
       writers.set(topic, writer);
-      await writer
-        .send(kafkaMessageOf(command, { instruments, route, terms, origin }))
-        .catch(failures.rethrow);
-      if (command.command !== 'CHECK') metrics.venueCommands.inc({ command: command.command });
+      const send = (): Promise<void> =>
+        writer.send(kafkaMessageOf(command, { instruments, route, terms, origin })).catch(failures.rethrow);
+      // Checks go on while nothing happens to an order, so they are no steps of it.
+      if (command.command === 'CHECK') return send();
+      const attributes = { 'messaging.destination.name': topic, 'tekil.attempt': command.attempt };
+      await step(orderWorkflowId(command), `publish ${command.command}`, send, attributes);
+      metrics.venueCommands.inc({ command: command.command });
     },
     isTopicDown: (venue) => writers.get(options.topicOf(venue))?.isDown === true,
     check: failures.check,

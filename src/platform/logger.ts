@@ -1,5 +1,6 @@
 import pino, { type Logger } from 'pino';
 import { LogOutput } from './log-output';
+import { traceLogFields } from './tracing';
 
 export type { Logger };
 
@@ -30,6 +31,7 @@ export function createLogger(service: string, level: string): Logger {
     {
       level,
       base: { service },
+      mixin: traceLogFields,
       timestamp: pino.stdTimeFunctions.isoTime,
       redact: {
         paths: ['req.headers.authorization', 'authorization', 'apiKey', 'databaseUrl'],

@@ -1,6 +1,6 @@
 import { Socket } from 'node:net';
 import { Pool, type PoolConfig } from 'pg';
-import { PoolConnection, type PipelinedClient } from './pipelined-client';
+import { PoolConnection, traceStatement, type PipelinedClient } from './pipelined-client';
 
 /** A login that the server has begun to answer may take this many times as long as a caller waits. */
 const LOGIN_TIMEOUT_FACTOR = 5;
@@ -48,6 +48,11 @@ export class LoginPool extends Pool {
     const connection = (this as unknown as PoolInternals)._clients.at(-1);
     if (connection === undefined) throw new Error("pg's pool has not listed its new connection");
     this.#limitLogin(connection, caller);
+  }
+
+  /** The span of a statement includes its wait for a connection. Only `never` fits all overloads of pg. */
+  override query(...args: unknown[]): never {
+    return traceStatement(args[0], () => super.query(...(args as [string]))) as never;
   }
 
   /** Doesn't wait for logins that have no caller. Only `never` fits both overloads of pg. */

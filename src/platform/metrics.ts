@@ -7,6 +7,7 @@ import { PROBE_METRICS } from './probe-metrics';
 import { ProcessRegistry } from './process-registry';
 import { counter, create, histogram, sampled, tallied, type Declared } from './metric-kinds';
 import { RELAY_METRICS } from './relay-metrics';
+import { TRACE_METRICS } from './trace-metrics';
 
 /** Every metric of Tekil. docs/metrics.md explains them; a test checks that it lists exactly these. */
 const METRICS = {
@@ -21,6 +22,7 @@ const METRICS = {
   duplicateOrders: counter('tekil_duplicate_orders_total', 'Orders with a known idempotency key', 'outcome'),
   orderAnswerSeconds: histogram('tekil_order_answer_seconds', 'Time to answer a new order', 'outcome'),
   ordersExpiredUnsent: counter('tekil_orders_expired_unsent_total', 'Orders that expired unsent', 'at'),
+  ...TRACE_METRICS,
   ...HTTP_METRICS,
   signOnChecks: counter('tekil_sign_on_checks_total', 'Checks of sessions at the provider', 'outcome'),
   gateRequests: counter('tekil_gate_requests_total', 'Requests to the quote gate', 'verdict', 'code'),

@@ -1,5 +1,6 @@
 import { Client, type ClientConfig } from 'pg';
 import { noteConnectionAttempt, noteStatementFailure } from './connection-failures';
+import { substep } from './tracing';
 
 /**
  * A connection whose `query_timeout` counts from the previous answer. pg counts from the sending, so the statements of a pipeline
@@ -50,7 +51,8 @@ export class PipelinedClient extends Client {
     answer.then((result) => {
       settle(undefined, result);
     }, settle);
-    return answer as never;
+    // The pool traces its own statements: it may call this while it serves another caller.
+    return (callback === undefined ? traceStatement(args[0], () => answer) : answer) as never;
   }
 
   #restartTimer(): void {
@@ -62,6 +64,14 @@ export class PipelinedClient extends Client {
       this.#timeoutMs,
     );
   }
+}
+
+const STATEMENT = { 'db.system.name': 'postgresql' };
+
+/** Shows a statement in the steps that wait for it: by its name or its first word, and never with its values. */
+export function traceStatement<T>(statement: unknown, run: () => Promise<T>): Promise<T> {
+  const { name, text = statement } = statement as { readonly name?: string; readonly text?: string };
+  return substep(name ?? /[a-z]+/i.exec(String(text))?.[0] ?? 'statement', run, STATEMENT);
 }
 
 /**

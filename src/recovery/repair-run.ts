@@ -6,9 +6,15 @@ import { findOrder } from '../db/orders/orders';
 import { finishRepair, type Repair } from '../db/orders/repairs';
 import { recordCancelRequest } from '../db/orders/venue-commands';
 import type { Pool } from '../db/pool';
-import { parseLateExecutionsWorkflowId, parseOrderWorkflowId, type OrderKey } from '../domain/order';
+import {
+  orderWorkflowId,
+  parseLateExecutionsWorkflowId,
+  parseOrderWorkflowId,
+  type OrderKey,
+} from '../domain/order';
 import type { OverdueLimits } from '../domain/overdue';
 import { pollUntil } from '../platform/repeat';
+import { step } from '../platform/tracing';
 import type { ExecutionDelivery, OrderWorkflows } from '../temporal/interfaces';
 import type { OrderQueue } from '../temporal/list-runs';
 import {
@@ -58,7 +64,11 @@ export async function examineHistory(
  * Carries out a repair that has begun. Every step is safe to repeat, also by two processes at once.
  * @returns false if another process has finished it first
  */
-export async function carryOutRepair(parts: RepairParts, repair: Repair): Promise<boolean> {
+export function carryOutRepair(parts: RepairParts, repair: Repair): Promise<boolean> {
+  return step(orderWorkflowId(repair), 'repair workflow', () => replaceRun(parts, repair));
+}
+
+async function replaceRun(parts: RepairParts, repair: Repair): Promise<boolean> {
   const { temporal, pool, executions } = parts;
   if (parseOrderWorkflowId(repair.workflowId) === undefined) await terminateRun(parts, repair);
   else await replaceOrderRun(parts, repair);

@@ -13,6 +13,7 @@ import { awaitServers } from './shared/await-servers';
 import { sampleOfJournal } from './shared/journal-sample';
 import { executionTopicOf, kafkaServers } from './shared/kafka-settings';
 import { openAdminServer } from './shared/process-resources';
+import { traceOrders } from './shared/tracing';
 
 const SAMPLE_INTERVAL_MS = 5_000;
 
@@ -26,6 +27,7 @@ export async function runAlpacaAdapter(): Promise<void> {
   const logger = createLogger('alpaca-adapter', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
+    await traceOrders(lifecycle, { config, logger, metrics }, 'alpaca-adapter');
     const account = await awaitServers(() => api.account(), logger, isAlpacaAway);
     const { KAFKA_TOPIC_PREFIX: topicPrefix } = config;
     const options = {

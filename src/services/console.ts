@@ -22,6 +22,7 @@ import { temporalCheck, temporalWorkCheck } from './shared/temporal-client';
 import { startTemporalReadiness } from './shared/temporal-readiness';
 import { temporalServer } from './shared/temporal-server';
 import { storesOf } from './shared/stores';
+import { traceOrders } from './shared/tracing';
 
 const REQUEST_DEADLINE_MS = 15_000;
 
@@ -32,6 +33,7 @@ export async function runConsole(): Promise<void> {
   const logger = createLogger('console', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
+    await traceOrders(lifecycle, { config, logger, metrics }, 'console');
     const pages = join(packageRoot(), 'dist', 'console');
     // The manual is needed most in an outage, so it doesn't wait for the servers.
     let app = createStartingConsole(pages);

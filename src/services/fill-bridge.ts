@@ -32,6 +32,7 @@ import { connectExecutionDelivery } from './shared/order-workflows';
 import { databaseCheck, openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
 import { temporalCheck, temporalWorkCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
+import { traceOrders } from './shared/tracing';
 import { answersOf } from './tasks/answer-times';
 import { startLagSampling } from './tasks/lag-sampling';
 import { startTasks } from './tasks/start-task';
@@ -52,6 +53,7 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
   const logger = createLogger('fill-bridge', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
+    await traceOrders(lifecycle, { config, logger, metrics }, 'fill-bridge');
     const mark = await awaitInstallation(lifecycle, { config, logger, metrics }, 'fill-bridge');
     const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil fill-bridge', {
       readsByKey: true,

@@ -12,6 +12,7 @@ import { fixEngineOf, fixLoginOf, openFixAddress, readFixFile } from './shared/f
 import { sampleOfJournal } from './shared/journal-sample';
 import { executionTopicOf, kafkaServers } from './shared/kafka-settings';
 import { openAdminServer } from './shared/process-resources';
+import { traceOrders } from './shared/tracing';
 
 const SAMPLE_INTERVAL_MS = 5_000;
 
@@ -45,6 +46,7 @@ export async function runFixAdapter(): Promise<void> {
   const logger = createLogger('fix-adapter', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
+    await traceOrders(lifecycle, { config, logger, metrics }, 'fix-adapter');
     const settings = readFixFile(config, 'FIX_SETTINGS_FILE', readFixSettings);
     const { FIX_SOURCE: source } = config;
     const databaseUrl = config.VENUE_DATABASE_URL ?? config.DATABASE_URL;

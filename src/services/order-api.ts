@@ -19,6 +19,7 @@ import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
 import { storesOf } from './shared/stores';
 import { startSubmissions } from './shared/submissions';
+import { traceOrders } from './shared/tracing';
 import { startVenueCommands } from './shared/venue-commands';
 import { cancelPublisherOf } from './tasks/cancels';
 import { commandPublisherOf } from './tasks/group-commands';
@@ -40,6 +41,7 @@ export async function runOrderApi(
   const metrics = createMetrics({ processMetrics: true });
   installRuntime(logger, { host: config.ADMIN_HOST, port: config.TEMPORAL_METRICS_PORT });
   await runProcess(logger, async (lifecycle, fail) => {
+    await traceOrders(lifecycle, { config, logger, metrics }, 'order-api');
     const hasWorker = config.ORDER_API_WORKER || config.TEMPORAL_SUBMISSION_ACCOUNTS.length > 0;
     const mark = hasWorker
       ? await awaitInstallation(lifecycle, { config, logger, metrics }, 'order-api')

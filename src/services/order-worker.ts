@@ -18,6 +18,7 @@ import { temporalWorkCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
 import { storesOf } from './shared/stores';
+import { traceOrders } from './shared/tracing';
 import { startVenueCommands } from './shared/venue-commands';
 
 /**
@@ -34,6 +35,7 @@ export async function runOrderWorker(
   const metrics = createMetrics({ processMetrics: true });
   installRuntime(logger, { host: config.ADMIN_HOST, port: config.TEMPORAL_METRICS_PORT });
   await runProcess(logger, async (lifecycle, fail) => {
+    await traceOrders(lifecycle, { config, logger, metrics }, 'order-worker');
     const mark = await awaitInstallation(lifecycle, { config, logger, metrics }, 'order-worker');
     const pool = await openDatabase(lifecycle, { config, logger, metrics, fail }, 'tekil order-worker', {
       kept: 1,

@@ -17,6 +17,7 @@ import { awaitServers } from './shared/await-servers';
 import { awaitTopics, createKafkaClient, executionTopicOf, kafkaServers } from './shared/kafka-settings';
 import { openAdminServer } from './shared/process-resources';
 import { openSimulatedFeed } from './shared/simulated-feed';
+import { traceOrders } from './shared/tracing';
 
 /** Messages of each topic that the venue remembers without its journal. */
 const MAX_RECORDS = 100_000;
@@ -27,6 +28,7 @@ export async function runSimulatedVenue(): Promise<void> {
   const logger = createLogger('simulated-venue', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
+    await traceOrders(lifecycle, { config, logger, metrics }, 'simulated-venue');
     const feed = await openSimulatedFeed(lifecycle, config);
 
     const topics = topicNames(config.KAFKA_TOPIC_PREFIX);

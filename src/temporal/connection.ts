@@ -13,6 +13,7 @@ import { SERVER_WAIT_MS } from '../platform/lifecycle';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import { pollUntil } from '../platform/repeat';
+import { substep } from '../platform/tracing';
 import { TemporalUnavailableError } from './interfaces';
 
 const RETRY_INTERVAL_MS = 500;
@@ -192,7 +193,8 @@ export async function callTemporal<T>(
   call: () => Promise<T>,
 ): Promise<T> {
   try {
-    return await client.withDeadline(Date.now() + timeoutMs, call);
+    const inTime = (): Promise<T> => client.withDeadline(Date.now() + timeoutMs, call);
+    return await substep('call Temporal', inTime, { 'temporal.request': request });
   } catch (error) {
     const status = unavailableStatus(error);
     if (status === undefined) throw error;

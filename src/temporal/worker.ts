@@ -22,6 +22,7 @@ import { packageRoot } from '../platform/package-root';
 import { MAX_EAGER_STARTS } from './interfaces';
 import { limitLocalActivities } from './local-activity-slots';
 import { TaskSlots } from './task-slots';
+import { traceActivities } from './trace-activities';
 import { ENCRYPT_FAILURES } from './workflow-failures';
 import { createWorker, type WorkflowSandbox } from './workflow-thread';
 
@@ -90,7 +91,7 @@ export async function createOrderWorker(options: OrderWorkerOptions): Promise<Wo
   const slots = Math.max(1, Math.floor(options.poolSize / 2));
   const { taskSlots, maxCachedWorkflows, mark } = options;
   const all = {
-    ...workerOptions(options, [limitLocalActivities(slots)]),
+    ...workerOptions(options, [traceActivities, limitLocalActivities(slots)]),
     ...(mark === undefined ? {} : { identity: `${process.pid}@${hostname()} ${mark}` }),
     tuner: {
       workflowTaskSlotSupplier: taskSlots,

@@ -5,6 +5,7 @@ import { nextSetLength } from '../../domain/booking-sets';
 import { isExecution } from '../../domain/execution';
 import { createLimiter, type Limiter } from '../../platform/limiter';
 import { statementTimeoutOf } from '../../platform/postgres-pool';
+import { openSpans, withinSpans, type Span } from '../../platform/tracing';
 import { isLockTimeout } from '../errors';
 import type { Pool } from '../pool';
 import type { TransactionHooks } from '../transaction';
@@ -19,6 +20,7 @@ interface Booking {
   readonly signal: AbortSignal | undefined;
   readonly resolve: (outcome: ApplyExecutionsOutcome) => void;
   readonly reject: (error: unknown) => void;
+  readonly spans: readonly Span[];
   /** True if its set has failed. */
   readonly isAlone: boolean;
 }
@@ -64,7 +66,7 @@ export class BookingQueue {
       assert(command.executions.every(isExecution), 'a booking contains a list of executions');
       const symbol = command.executions[0]?.symbol ?? '';
       const position = this.#accounts.get(command.accountId)?.positions.get(symbol);
-      const booking = { command, signal, resolve, reject, isAlone: false };
+      const booking = { command, signal, resolve, reject, spans: openSpans(), isAlone: false };
       if (position === undefined) void this.#bookAll(command.accountId, symbol, { waiting: [booking] });
       else if (position.blockedBy === undefined) position.waiting.push(booking);
       else reject(position.blockedBy);
@@ -95,7 +97,7 @@ export class BookingQueue {
         statementTimeoutOf(this.#pool),
       );
       const options = { ...this.#hooks, lockTimeoutMs };
-      const outcomes = await this.#timed(() => bookSet(this.#pool, commandsOf(set), options));
+      const outcomes = await this.#timed(set, () => bookSet(this.#pool, commandsOf(set), options));
       for (const [index, outcome] of outcomes.entries()) set[index]?.resolve(outcome);
     } catch (error) {
       if (isLockTimeout(error)) {
@@ -112,20 +114,23 @@ export class BookingQueue {
    * Lets one booking wait for a blocked position. The others fail meanwhile, and wait for their retry in Temporal: here, each
    * would hold the slot of a workflow task or an activity, which other accounts need.
    */
-  async #waitAlone(
-    { command, resolve, reject }: Booking,
-    position: BusyPosition,
-    error: Error,
-  ): Promise<void> {
+  async #waitAlone(booking: Booking, position: BusyPosition, error: Error): Promise<void> {
+    const { command, resolve, reject } = booking;
     position.blockedBy = error;
     for (const other of position.waiting.splice(0)) other.reject(error);
-    await this.#timed(() => bookExecutions(this.#pool, command, this.#hooks)).then(resolve, reject);
+    await this.#timed([booking], () => bookExecutions(this.#pool, command, this.#hooks)).then(
+      resolve,
+      reject,
+    );
     position.blockedBy = undefined;
   }
 
-  async #timed<T>(book: () => Promise<T>): Promise<T> {
+  async #timed<T>(set: readonly Booking[], book: () => Promise<T>): Promise<T> {
     const begunAtMs = performance.now();
-    const result = await book();
+    const result = await withinSpans(
+      set.flatMap(({ spans }) => spans),
+      book,
+    );
     const endedAtMs = performance.now();
     this.#recentSets = [...this.#recentSets, { endedAtMs, tookMs: endedAtMs - begunAtMs }].slice(
       -RECENT_SETS,

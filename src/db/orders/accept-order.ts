@@ -6,8 +6,10 @@ import { type OrderKey, orderWorkflowId } from '../../domain/order';
 import type { Quote } from '../../domain/price';
 import type { GateVerdict } from '../../domain/quote-gate';
 import type { BrokenRule, OtherQuotes } from '../../domain/trading-rules';
+import { recordRoot } from '../../platform/tracing';
 import { exclusive, LOCKS } from '../locks';
 import type { PoolClient, Queryable } from '../pool';
+import { whenCommitted } from '../transaction';
 import { findSubmission, type Submission } from './submissions';
 import { explainClosedGate, explainRefusal, type Refusal } from './explain-refusal';
 import { insertOrder, type EarlierDecision, type InsertedOrder } from './insert-order';
@@ -59,6 +61,9 @@ export async function storeOrder(
   });
   if (row.answer !== null) {
     const { parkedExecutions } = row;
+    whenCommitted(queryable, () => {
+      traceStored(command, refusal);
+    });
     return {
       answer: { requestHash, requestId, statusCode, body: row.answer },
       result:
@@ -84,6 +89,20 @@ export async function storeOrder(
   if (earlier !== undefined) return earlier;
   assert(refusal === undefined, 'a refusal of a new key is always stored');
   return storeOrder(queryable, command, await completeDecision(queryable, command, decision, row));
+}
+
+/** Whoever stores an order gives its trace the root. */
+function traceStored({ request, receivedAt }: AcceptOrderCommand, refusal: Refusal | undefined): void {
+  recordRoot(orderWorkflowId(request), receivedAt === undefined ? Date.now() : Date.parse(receivedAt), {
+    'tekil.placed_by': placerOf(request),
+    'tekil.refusal': refusal?.code,
+  });
+}
+
+function placerOf({ group, close, closeOut }: AcceptOrderCommand['request']): string {
+  if (closeOut === true) return 'close-out';
+  if (close !== undefined) return 'close';
+  return group === undefined ? 'request' : 'group';
 }
 
 function decidedFacts({

@@ -1,8 +1,9 @@
 import type { DuplicateBody } from '../../contracts/operator-views';
 import type { ExecutionIdentity } from '../../domain/execution';
-import type { OrderKey } from '../../domain/order';
+import { orderWorkflowId, type OrderKey } from '../../domain/order';
 import type { Logger } from '../../platform/logger';
 import { repeat, type Repetition } from '../../platform/repeat';
+import { recordMark } from '../../platform/tracing';
 import { allRows, rfc3339, type Pool, type Queryable } from '../pool';
 
 /** An execution or a client's request that arrived again and changed nothing. */
@@ -29,6 +30,7 @@ export class DuplicateLog {
   }
 
   add(duplicate: Duplicate): void {
+    traceDuplicate(duplicate);
     const key = JSON.stringify(columnsOf(duplicate));
     const known = this.#waiting.get(key);
     if (known !== undefined) known.count += 1;
@@ -50,6 +52,14 @@ export class DuplicateLog {
       this.#logger.warn({ err: error }, 'duplicates could not be recorded');
     }
   }
+}
+
+function traceDuplicate(duplicate: Duplicate): void {
+  const isReport = 'executionId' in duplicate;
+  recordMark(orderWorkflowId(duplicate), `duplicate ${isReport ? duplicate.type : 'request'}`, {
+    'tekil.duplicate': true,
+    'tekil.execution': isReport ? duplicate.executionId : undefined,
+  });
 }
 
 function columnsOf(duplicate: Duplicate): string[] {

@@ -6,8 +6,9 @@ import {
   type RecordedCancel,
 } from '../../db/orders/cancels';
 import type { OrderRow } from '../../db/orders/orders';
-import { isAcknowledged } from '../../domain/order';
+import { isAcknowledged, orderWorkflowId } from '../../domain/order';
 import { withDeadline } from '../../platform/deadline';
+import { requestStep } from '../../platform/tracing';
 import { TemporalUnavailableError } from '../../temporal/interfaces';
 import type { OperatorDeps } from '../dependencies';
 
@@ -23,7 +24,11 @@ export function forCancels(deps: OperatorDeps): OperatorDeps {
  * to publish it, the order's workflow gets it before this returns, so that it also survives a restore of the database. A cancel that
  * another process has taken, or that follows a command of the order's group, is left to the background tasks.
  */
-export async function cancelOrder(deps: OperatorDeps, order: OrderRow, sentBy: Sender): Promise<void> {
+export function cancelOrder(deps: OperatorDeps, order: OrderRow, sentBy: Sender): Promise<void> {
+  return requestStep(orderWorkflowId(order), 'cancel order', () => recordAndPass(deps, order, sentBy));
+}
+
+async function recordAndPass(deps: OperatorDeps, order: OrderRow, sentBy: Sender): Promise<void> {
   const [recorded] = await recordCancels(deps.pool, [order.id], { sentBy });
   // Only the workflow knows if it has sent the order or its replacement, which a cancel must not overtake. A group sends its own.
   const isReplacing = order.replacement?.status === 'PENDING' && order.role === null;

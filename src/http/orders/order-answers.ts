@@ -1,8 +1,9 @@
 import type { Response } from 'express';
 import type { PendingOrderBody } from '../../contracts/order-api';
 import type { Arrival, Sender } from '../../contracts/order-messages';
-import type { OrderKey, OrderRequest } from '../../domain/order';
+import { orderWorkflowId, type OrderKey, type OrderRequest } from '../../domain/order';
 import { whenEnded } from '../../platform/request-end';
+import { describeStep, requestStep } from '../../platform/tracing';
 import { senderOf } from '../authentication';
 import type { OrderDeps } from '../dependencies';
 import { contextOf, ProblemError, RETRY_AFTER_SECONDS, type JsonResponse } from '../responses';
@@ -32,12 +33,21 @@ export function requestOf(response: Response): SubmittingRequest {
  * Submits an order and returns the answer to it.
  * @throws {ProblemError} if there is no stored answer and none will follow
  */
-export async function answerOrder(
+export function answerOrder(
+  deps: OrderDeps,
+  order: OrderRequest,
+  request: SubmittingRequest,
+): Promise<JsonResponse> {
+  return requestStep(orderWorkflowId(order), 'submit order', () => submitAndCount(deps, order, request));
+}
+
+async function submitAndCount(
   deps: OrderDeps,
   order: OrderRequest,
   { receivedAtMs, disconnected, ...arrival }: SubmittingRequest,
 ): Promise<JsonResponse> {
   const recordDuration = (outcome: string): void => {
+    describeStep({ 'tekil.outcome': outcome });
     deps.metrics.orderAnswerSeconds.observe({ outcome }, (performance.now() - receivedAtMs) / 1_000);
   };
   const outcome = await submitOrder(deps, order, disconnected, arrival).catch((error: unknown) => {

@@ -2,7 +2,8 @@ import { replaceAnswer, type Replacement } from '../../contracts/order-api';
 import type { Sender } from '../../contracts/order-messages';
 import { findOrder, type OrderRow } from '../../db/orders/orders';
 import { findReplacement, storeReplacement, type ReplacementRow } from '../../db/orders/replacements';
-import { isTerminal, type OrderKey, type ReplaceRequest } from '../../domain/order';
+import { isTerminal, orderWorkflowId, type OrderKey, type ReplaceRequest } from '../../domain/order';
+import { requestStep } from '../../platform/tracing';
 import type { OrderDeps } from '../dependencies';
 import { ProblemError } from '../responses';
 import { areBooksComplete } from './checked-books';
@@ -12,7 +13,18 @@ import { ordersMissing } from './order-answers';
  * Asks the venue to replace an order. A retry gets the first answer.
  * @throws {ProblemError} if the replacement was refused, or not stored
  */
-export async function replaceOrder(
+export function replaceOrder(
+  deps: OrderDeps,
+  order: OrderRow,
+  replacement: ReplaceRequest,
+  sentBy: Sender,
+): Promise<Replacement> {
+  return requestStep(orderWorkflowId(order), 'replace order', () =>
+    answerReplacement(deps, order, replacement, sentBy),
+  );
+}
+
+async function answerReplacement(
   deps: OrderDeps,
   order: OrderRow,
   replacement: ReplaceRequest,

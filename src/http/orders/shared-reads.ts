@@ -5,12 +5,14 @@ import { assert } from '../../domain/assert';
 import type { LateOrders } from '../../domain/backpressure';
 import type { OrderKey } from '../../domain/order';
 import { coalesced } from '../../platform/limiter';
+import { openSpans, withinSpans, type Span } from '../../platform/tracing';
 import type { KeyLookups } from './key-lookups';
 
 const MAX_KEYS_PER_LOOKUP = 50;
 
 interface Lookup {
   readonly key: OrderKey;
+  readonly spans: readonly Span[];
   readonly resolve: (submission: Submission) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -33,7 +35,7 @@ export class SharedReads {
   /** Looks up an idempotency key in its account's turn, unless an earlier turn takes it along. */
   findSubmission(key: OrderKey, inTurn: KeyLookups): Promise<Submission> {
     return new Promise((resolve, reject) => {
-      const lookup: Lookup = { key, resolve, reject };
+      const lookup: Lookup = { key, spans: openSpans(), resolve, reject };
       this.#waiting.add(lookup);
       inTurn(key.accountId, () => this.#lookUp(lookup)).catch((error: unknown) => {
         if (this.#waiting.delete(lookup)) lookup.reject(error);
@@ -50,10 +52,9 @@ export class SharedReads {
       lookups.push(other);
     }
     try {
-      const found = await findSubmissions(
-        this.#pool,
-        lookups.map(({ key }) => key),
-      );
+      const keys = lookups.map(({ key }) => key);
+      const spans = lookups.flatMap((each) => each.spans);
+      const found = await withinSpans(spans, () => findSubmissions(this.#pool, keys));
       for (const [index, { resolve }] of lookups.entries()) {
         const submission = found[index];
         assert(submission !== undefined, 'the query returns one row for each key');

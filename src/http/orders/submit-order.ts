@@ -16,6 +16,7 @@ import type { OrderKey, OrderRequest } from '../../domain/order';
 import { differingFields, type RequestField } from '../../domain/request-fields';
 import { settleWithin } from '../../platform/deadline';
 import { doubling } from '../../platform/doubling';
+import { substep } from '../../platform/tracing';
 import type { ClosedRun, OrderWorkflows } from '../../temporal/interfaces';
 import { invalidRequest } from '../parse-request';
 import { takeTurn, type AdmissionDeps, type Overload } from './admission';
@@ -87,7 +88,7 @@ export async function submitOrder(
 
   const isRetry = deps.orderQueue.has(request);
   const applicant = { reducesRisk: request.reduceOnly === true, wasInQueue, mayBeLate: submission.isLate };
-  const overload = await takeTurn(deps, request, applicant);
+  const overload = await substep('wait for a turn', () => takeTurn(deps, request, applicant));
   if (overload !== undefined) return { kind: 'overloaded', ...overload };
   // The time that the order has waited for its turn must not shorten its deadlines.
   const databaseTimeMs = Date.parse(submission.databaseTime) + performance.now() - foundMs;

@@ -1,4 +1,6 @@
+import { orderWorkflowId } from '../../domain/order';
 import type { Logger } from '../../platform/logger';
+import { batchStep, recordWait } from '../../platform/tracing';
 import type { VenueAdapterOptions } from './adapter-options';
 import type { ReceivedCommand } from './command-consumer';
 import { isLate, type CommandSender } from './command-sender';
@@ -61,8 +63,14 @@ export class CommandIntake {
   /** Resolves when the commands are stored. After an error, Kafka delivers them again and nothing is lost. */
   async store(received: readonly ReceivedCommand[], range: OffsetRange): Promise<void> {
     const { lock, sender, writer, check, options } = this.#parts;
-    const commands = await this.#classify(received.filter(({ isCheck }) => isCheck !== true));
-    const newIds = await storeCommands(lock, commands, range);
+    const arrived = received.filter(({ isCheck }) => isCheck !== true);
+    const readMs = Date.now();
+    const orders = arrived.map(({ command }) => orderWorkflowId(command));
+    const { commands, newIds } = await batchStep(orders, 'store commands', async () => {
+      const classified = await this.#classify(arrived);
+      return { commands: classified, newIds: await storeCommands(lock, classified, range) };
+    });
+    recordWaits(commands, newIds, readMs);
     const all = commands.map(({ command }) => command);
     for (const command of all) options.onReceived?.(command, newIds.delete(command.id));
     // Usually all are new orders, for which the journal has neither reports nor earlier commands.
@@ -101,6 +109,17 @@ export class CommandIntake {
       const isForeign = ownership === 'foreign';
       if (!isForeign) owners.set(command.orderId, 'own');
       return { command, isForeign, state: firstState(command, ownership, progress) };
+    });
+  }
+}
+
+/** A command that is known or left alone has no wait: a topic that is read again would give waits of days. */
+function recordWaits(commands: readonly NewCommand[], newIds: ReadonlySet<string>, readMs: number): void {
+  for (const { command, state } of commands) {
+    if (state !== 'waiting' || !newIds.has(command.id)) continue;
+    const wait = { stampMs: Date.parse(command.sentAt), readMs };
+    recordWait(orderWorkflowId(command), 'wait in venue-commands', wait, {
+      'tekil.command': command.command,
     });
   }
 }

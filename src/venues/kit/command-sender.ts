@@ -1,10 +1,12 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { NOT_SENT_IN_TIME } from '../../domain/execution';
+import { orderWorkflowId } from '../../domain/order';
 import { withDeadline } from '../../platform/deadline';
 import { doubling } from '../../platform/doubling';
 import { createLimiter, type Limiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
+import { step } from '../../platform/tracing';
 import {
   unsupportedTerms,
   type Declarations,
@@ -249,7 +251,9 @@ export class CommandSender {
     if (command.command === 'STATUS_REQUEST') this.checks.asking(command, calledAtMs);
     this.#noteCall(command, Infinity);
     try {
-      await withDeadline(send(command, reportOfCall), limitMs, `sending ${command.command}`);
+      await asStep(command, () =>
+        withDeadline(send(command, reportOfCall), limitMs, `sending ${command.command}`),
+      );
       return 'sent';
     } catch (error) {
       const context = { err: error, ...namesOf(command) };
@@ -292,6 +296,14 @@ export class CommandSender {
 
 export function isLate({ sendBy }: Pick<IdentifiedCommand, 'sendBy'>): boolean {
   return Date.now() > Date.parse(sendBy);
+}
+
+/** Checks go on while nothing happens to an order, so they are no steps of it. */
+function asStep(command: IdentifiedCommand, call: () => Promise<void>): Promise<void> {
+  if (command.isCheck === true) return call();
+  return step(orderWorkflowId(command), `send ${command.command} to venue`, call, {
+    'tekil.attempt': command.attempt,
+  });
 }
 
 /** A report without a time of its own belongs to the call that reports it. */

@@ -7,6 +7,7 @@ import { MessageTooLargeError, type AcknowledgedProducer } from '../../kafka/pro
 import { doubling } from '../../platform/doubling';
 import type { Logger } from '../../platform/logger';
 import { repeat, type HurriedRepetition } from '../../platform/repeat';
+import { batchStep } from '../../platform/tracing';
 import { deleteOutgoing, readOutgoing, type Outgoing, type Queue } from './journal';
 
 const MAX_BATCH_MESSAGES = 500;
@@ -39,7 +40,7 @@ export function startPublisher(
       value: JSON.stringify(event),
       ...(isDated === null ? {} : { headers: { [DATED_HEADER]: String(isDated) } }),
     }));
-    await producer.send(topic, messages);
+    await batchStep(outgoing.flatMap(reportedOrder), 'publish reports', () => producer.send(topic, messages));
     const numbers = outgoing.map(({ number }) => number);
     await deleteOutgoing(pool, queue, numbers);
     const isFull = outgoing.length === batchSize;
@@ -65,6 +66,12 @@ export function startPublisher(
       }
     }
   }, IDLE_POLL_INTERVAL_MS);
+}
+
+/** The order of an execution. The answer to a check is no step of its order. */
+function reportedOrder({ event }: Outgoing): string[] {
+  const isExecution = !('movementId' in event) && event.type !== 'SET_ASIDE' && event.type !== 'CHECKED';
+  return isExecution ? [orderWorkflowId(event)] : [];
 }
 
 function keyOf(event: Outgoing['event']): string {

@@ -5,6 +5,7 @@ import { settleWithin } from '../../platform/deadline';
 import { createLogger, type Logger } from '../../platform/logger';
 import { startProbe } from '../../platform/probe/watch';
 import { repeat, type Repetition } from '../../platform/repeat';
+import { startTracing } from '../../platform/start-tracing';
 import { connectToKafka, type AdapterConnection } from './adapter-kafka';
 import { declarationsOf, type Report, type VenueAdapterOptions } from './adapter-options';
 import { createCommandConsumer } from './command-consumer';
@@ -108,6 +109,7 @@ async function startParts(options: VenueAdapterOptions, stops: Stop[]): Promise<
     onFatal = endProcess(logger, () => consumer.stop()),
   } = options;
   await refuseCopiedJournal(databaseUrl, groupId, options.kafka);
+  stops.push(await startTracing({ service: groupId, logger }));
   const schema = schemaOf(groupId);
   const connection = connectToKafka(options.kafka, groupId, logger);
   const { kafka, producer, commandTopic: topic } = connection;

@@ -1,0 +1,202 @@
+/** The only file that imports OpenTelemetry. It registers nothing globally, so a program that embeds the adapter kit keeps its own SDK. */
+import * as api from '@opentelemetry/api';
+import { ExportResultCode, getStringFromEnv, parseTraceParent } from '@opentelemetry/core';
+import {
+  defaultResource,
+  detectResources,
+  envDetector,
+  hostDetector,
+  resourceFromAttributes,
+} from '@opentelemetry/resources';
+import {
+  AlwaysOnSampler,
+  BasicTracerProvider,
+  BatchSpanProcessor,
+  RandomIdGenerator,
+  SamplingDecision,
+  TraceIdRatioBasedSampler,
+  type Sampler,
+  type SpanExporter,
+} from '@opentelemetry/sdk-trace-base';
+import type { Logger } from './logger';
+import { rootIdsOf, type SpanIds } from './trace-ids';
+import type { Attributes, Span, Tracer } from './tracing';
+import { VERSION } from './version';
+
+export interface TracerOptions {
+  /** The default of OTEL_SERVICE_NAME. */
+  readonly service: string;
+  readonly namespace: string;
+  readonly logger: Logger;
+  readonly count: (stage: 'ended' | 'exported', spans: number) => void;
+}
+
+export interface RunningTracer extends Tracer {
+  /** The share of orders that are traced. */
+  readonly ratio: number;
+  /** Exports the spans that wait. */
+  readonly stop: () => Promise<void>;
+}
+
+/** By OTEL_EXPORTER_OTLP_PROTOCOL. Each reads its address, headers, certificates and time limit from the environment. */
+const EXPORTERS: Readonly<Record<string, () => Promise<{ OTLPTraceExporter: new () => SpanExporter }>>> = {
+  'http/protobuf': () => import('@opentelemetry/exporter-trace-otlp-proto'),
+  'http/json': () => import('@opentelemetry/exporter-trace-otlp-http'),
+  grpc: () => import('@opentelemetry/exporter-trace-otlp-grpc'),
+};
+
+/** @throws if one of OpenTelemetry's settings has a value that isn't supported */
+export async function openTracer(options: TracerOptions): Promise<RunningTracer> {
+  const ratio = sampledRatio();
+  const ids = new ChosenIds();
+  const provider = new BasicTracerProvider({
+    resource: defaultResource()
+      .merge(resourceFromAttributes({ 'service.name': options.service, 'service.version': VERSION }))
+      .merge(detectResources({ detectors: [hostDetector, envDetector] })),
+    sampler: new AlwaysOnSampler(),
+    idGenerator: ids,
+    spanProcessors: [new BatchSpanProcessor(watched(await createExporter(), options))],
+  });
+  const tracer = orderTracer(provider.getTracer('tekil'), new TraceIdRatioBasedSampler(ratio), ids, options);
+  return { ...tracer, ratio, stop: () => provider.shutdown() };
+}
+
+async function createExporter(): Promise<SpanExporter> {
+  const protocol =
+    getStringFromEnv('OTEL_EXPORTER_OTLP_TRACES_PROTOCOL') ??
+    getStringFromEnv('OTEL_EXPORTER_OTLP_PROTOCOL') ??
+    'http/protobuf';
+  const load = new Map(Object.entries(EXPORTERS)).get(protocol.trim().toLowerCase());
+  if (load === undefined)
+    throw new Error(`OTEL_EXPORTER_OTLP_PROTOCOL must be ${Object.keys(EXPORTERS).join(' or ')}`);
+  return new (await load()).OTLPTraceExporter();
+}
+
+/** An order's trace has no parent, so `parentbased_` changes nothing. All processes decide by the trace id, and so agree. */
+function sampledRatio(): number {
+  const sampler = (getStringFromEnv('OTEL_TRACES_SAMPLER') ?? 'always_on').trim().toLowerCase();
+  switch (sampler.replace(/^parentbased_/, '')) {
+    case 'always_on':
+      return 1;
+    case 'always_off':
+      return 0;
+    case 'traceidratio': {
+      const ratio = Number(getStringFromEnv('OTEL_TRACES_SAMPLER_ARG') ?? 1);
+      if (ratio >= 0 && ratio <= 1) return ratio;
+      throw new Error('OTEL_TRACES_SAMPLER_ARG must be a number from 0 to 1, such as 0.1');
+    }
+    default:
+      throw new Error('OTEL_TRACES_SAMPLER must be always_on, always_off or traceidratio');
+  }
+}
+
+/** Counts the exported spans, and logs when the collector stops and starts taking them. */
+function watched(exporter: SpanExporter, { logger, count }: TracerOptions): SpanExporter {
+  let isFailing = false;
+  return {
+    export: (spans, done) => {
+      exporter.export(spans, (result) => {
+        const hasFailed = result.code !== ExportResultCode.SUCCESS;
+        if (!hasFailed) count('exported', spans.length);
+        if (hasFailed && !isFailing)
+          logger.warn({ cause: String(result.error) }, 'spans could not be exported, and are dropped');
+        if (!hasFailed && isFailing) logger.info('spans are exported again');
+        isFailing = hasFailed;
+        done(result);
+      });
+    },
+    shutdown: () => exporter.shutdown(),
+  };
+}
+
+/** The SDK takes a span's ids only from its generator. */
+class ChosenIds {
+  readonly #random = new RandomIdGenerator();
+  /** The ids of the span that is being started. */
+  chosen: SpanIds | undefined;
+
+  generateTraceId(): string {
+    return this.chosen?.traceId ?? this.#random.generateTraceId();
+  }
+
+  generateSpanId(): string {
+    return this.chosen?.spanId ?? this.#random.generateSpanId();
+  }
+}
+
+const below = (parent: api.SpanContext): api.Context => api.trace.setSpanContext(api.ROOT_CONTEXT, parent);
+
+function orderTracer(tracer: api.Tracer, sampler: Sampler, ids: ChosenIds, options: TracerOptions): Tracer {
+  const sampledRoot = (order: string): api.SpanContext | undefined => {
+    const root = rootIdsOf(options.namespace, order);
+    const { decision } = sampler.shouldSample(
+      api.ROOT_CONTEXT,
+      root.traceId,
+      '',
+      api.SpanKind.INTERNAL,
+      {},
+      [],
+    );
+    return decision === SamplingDecision.NOT_RECORD
+      ? undefined
+      : { ...root, traceFlags: api.TraceFlags.SAMPLED };
+  };
+  const spanOf = (order: string, span: api.Span, twins: readonly api.Span[] = []): Span => ({
+    order,
+    isOpen: () => span.isRecording(),
+    child: (name, attributes = {}) =>
+      spanOf(order, tracer.startSpan(name, { attributes }, below(span.spanContext()))),
+    describe: (attributes) => {
+      for (const each of [span, ...twins]) each.setAttributes(attributes);
+    },
+    end: (errorType, endMs) => {
+      for (const each of [span, ...twins]) endSpan(each, errorType, endMs);
+      options.count('ended', 1 + twins.length);
+    },
+    logFields: () => ({ trace_id: span.spanContext().traceId, span_id: span.spanContext().spanId }),
+  });
+  return {
+    begin: (order, name, attributes, startMs) => {
+      const root = sampledRoot(order);
+      return (
+        root && spanOf(order, tracer.startSpan(name, optionsOf(order, attributes, startMs), below(root)))
+      );
+    },
+    serve: (order, name, traceparent = '') => {
+      const root = sampledRoot(order);
+      if (root === undefined) return undefined;
+      const served = { ...optionsOf(order), kind: api.SpanKind.SERVER };
+      const caller = parseTraceParent(traceparent);
+      const span = tracer.startSpan(
+        name,
+        { ...served, links: caller ? [{ context: caller }] : [] },
+        below(root),
+      );
+      if (caller === null || caller.traceFlags % 2 === 0) return spanOf(order, span);
+      const links = [{ context: span.spanContext() }];
+      return spanOf(order, span, [tracer.startSpan(name, { ...served, links }, below(caller))]);
+    },
+    recordRoot: (order, attributes, startMs) => {
+      ids.chosen = sampledRoot(order);
+      if (ids.chosen === undefined) return;
+      const span = tracer.startSpan('order', optionsOf(order, attributes, startMs), api.ROOT_CONTEXT);
+      ids.chosen = undefined;
+      spanOf(order, span).end(undefined, Date.now());
+    },
+  };
+}
+
+function optionsOf(order: string, attributes?: Attributes, startMs?: number): api.SpanOptions {
+  return {
+    attributes: { 'tekil.order': order, ...attributes },
+    ...(startMs !== undefined && { startTime: new Date(startMs) }),
+  };
+}
+
+function endSpan(span: api.Span, errorType: string | undefined, endMs: number | undefined): void {
+  if (errorType !== undefined) {
+    span.setAttribute('error.type', errorType);
+    span.setStatus({ code: api.SpanStatusCode.ERROR, message: errorType });
+  }
+  span.end(endMs === undefined ? undefined : new Date(endMs));
+}
