@@ -25,7 +25,12 @@ export const WORK = {
   doubtfulBooks: `(select books from publication) <> 'complete'`,
 } as const;
 
-/** Returns those of the conditions that are true. Call it on a pool that reads by key. */
+/**
+ * Returns those of the conditions that are true. Call it on a pool that reads by key.
+ *
+ * Background tasks poll, with this one statement for all of them. Notifications would miss deadlines, and the work that an earlier
+ * release has stored.
+ */
 export async function findDueWork(queryable: Queryable, conditions: readonly string[]): Promise<string[]> {
   const text = `
     with publication as materialized (select last_number, actions_end, ${booksState('event_publication')} as books from event_publication where only_row)

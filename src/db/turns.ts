@@ -12,6 +12,8 @@ export interface Turn {
 /**
  * Claims the present interval of a task, by the database's clock. The claim is an advisory lock that the connection holds until its
  * next claim. So nothing is written, and a frozen process holds no later interval.
+ *
+ * A check of the whole installation therefore needs no leader. The cost is that a slow check runs twice.
  */
 export async function claimTurn(queryable: Queryable, task: string, intervalMs: number): Promise<Turn> {
   const turn = await firstRow<Turn>(queryable, {

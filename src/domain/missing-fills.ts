@@ -6,6 +6,8 @@ import { isLater, reportedEnd, type FillHistory, type OrderFacts, type VenueRepo
 /**
  * The quantity that the venue has stated as traded, and whose fills haven't arrived. It reduces what may still be placed, and never
  * enlarges an order. Groups, closes, close-outs and limits all read it from `orders.missing_quantity`.
+ *
+ * The venue's total travels in an end, not in a `STATUS`, because earlier releases refuse a `STATUS` that has one.
  */
 export function missingQuantity(order: OrderFacts): Decimal {
   return largest(ZERO, missingFromTotal(order), missingFromFilled(order));

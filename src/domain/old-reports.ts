@@ -5,6 +5,9 @@ import { isTerminal, type OrderStatus } from './order';
 /**
  * An old report is dated before its order was accepted, so it probably belongs to an earlier order with the same id. It is booked like
  * any other, because a program may enter past trades as orders. But the order was sent, and the venue may work it whatever its status.
+ *
+ * Its status request, and a cancel of the ended order, leave through the outboxes, because the workflow has ended. So no timer
+ * repeats them.
  */
 
 /** How far a venue's clock may be behind that of the database. */

@@ -2,7 +2,12 @@ import { CHECK_REASONS } from './attention';
 import { decimal } from './decimal';
 import type { ReportedStatus } from './execution';
 
-/** Decides what follows from the answer to a check of an open order: nothing, one status request, or `attention`. */
+/**
+ * Decides what follows from the answer to a check of an open order: nothing, one status request, or `attention`.
+ *
+ * The answer is compared and never booked, because among thousands of answers some are outdated or wrong. So a lost report needs a
+ * second request.
+ */
 
 export interface StatedOrder {
   /** Undefined if it proves nothing. */

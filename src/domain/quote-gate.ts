@@ -26,7 +26,10 @@ export interface GateVerdict {
   readonly lastSequence: string | null;
   /** Time since the last tick or gap-free heartbeat of the whole feed. */
   readonly silenceMs: number | null;
-  /** Now − source time − measured clock offset. */
+  /**
+   * Now − source time − measured clock offset. Heartbeats don't count: they prove that the line works, not that the price is current.
+   * So the gate closes for a symbol that is quoted less often than `QUOTE_MAX_SOURCE_AGE_MS`.
+   */
   readonly sourceAgeMs: number | null;
   readonly clockOffsetMs: number | null;
   readonly suspect: boolean;

@@ -21,6 +21,8 @@ const MAX_WAIT_MS = 1_000;
 /**
  * Keeps in PostgreSQL how far a topic was read, and compares that with the consumer. Skipped messages are read again, and deleted
  * ones are recorded as a gap. No failure stops the reading: the stored offset then stays behind, which only causes duplicates.
+ *
+ * Kafka's own offsets aren't enough, because anybody can move those of a group. The cost is a statement beside each commit.
  */
 export class OffsetKeeper {
   readonly #parts: KeeperParts;

@@ -33,6 +33,9 @@ function leaderOf({ brokers, partitions }: Metadata, partition: number): BrokerA
 /**
  * Writes messages to a topic, each at most once and with its own outcome. No partition waits for another one, or fails with it.
  * It connects with its first message, so a process can start while Kafka is down.
+ *
+ * Each partition has its own connection and requests. A broker's answer then concerns exactly the messages of that request, and any
+ * other has certainly not left. This needs internals of kafkajs: `internals/brokers.ts`.
  */
 export class TopicWriter {
   readonly #kafka: Kafka;

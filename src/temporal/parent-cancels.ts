@@ -21,6 +21,9 @@ interface RunState {
 /**
  * Finds the cancels that Temporal drops: it delivers none for a run that has closed, so a parent that cancels its child and ends
  * at once leaves only the request in its history.
+ *
+ * A parent close policy can't replace this, because it would also cancel at a reset. The cost is a call to Temporal in each activity
+ * of a child submission.
  */
 export class ParentCancels {
   readonly #client: Client;

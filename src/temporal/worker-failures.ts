@@ -33,7 +33,10 @@ const FAILURES: ReadonlySet<unknown> = new Set([
   EvictionReason.FATAL,
 ]);
 
-/** Calls `onFailure` whenever the worker fails at a workflow task. The SDK then removes the run from its cache, and says why. */
+/**
+ * Calls `onFailure` whenever the worker fails at a workflow task. The SDK then removes the run from its cache, and says why. That
+ * event isn't public.
+ */
 export function watchTaskFailures(worker: Worker, onFailure: (failure: TaskFailure) => void): void {
   const evictions: unknown = worker['evictionsEmitter'];
   if (!(evictions instanceof EventEmitter)) {

@@ -38,7 +38,7 @@ interface BusyAccount {
 
 /**
  * Runs one transaction at a time for each position. Bookings that arrive meanwhile wait without a connection, and form the
- * next set in the sequence of their arrival.
+ * next set in the sequence of their arrival. A set that fails is repeated one by one.
  */
 export class BookingQueue {
   readonly #pool: Pool;

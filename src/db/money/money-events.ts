@@ -14,6 +14,8 @@ const NUMBERS_PER_MS = 100;
 /**
  * A restored database has forgotten its latest numbers, and may book the lost entries in other parts. The clock keeps it from using
  * a number again. Within a balance, `recorded_at` never decreases, so its entries are numbered in their sequence.
+ *
+ * A reader whose last event is gone is told where to resume. The cost is that each entry is written twice.
  */
 const NUMBER_BATCH = `
   with batch as materialized (

@@ -64,7 +64,13 @@ export interface DayPositions extends Pick<DayReport, 'positions' | 'realisedPro
   readonly restated: ReadonlyMap<string, Amounts>;
 }
 
-/** The positions at the beginning and the end, with their P&L and their money. They begin where the report before has ended. */
+/**
+ * The positions at the beginning and the end, with their P&L and their money. They begin where the report before has ended.
+ *
+ * A day's cash is calculated from its positions: a bust or a restatement can change the money of several days, and the ledger doesn't
+ * know when days end. So a report values the trades up to its end, and shows what its entries lack. For that, it reads the fills that
+ * are later than its day.
+ */
 export async function findDayPositions(queryable: Queryable, span: Span): Promise<DayPositions> {
   const { fromMs, toMs, previous } = span;
   const statements = await listBrokerPositions(queryable, span);

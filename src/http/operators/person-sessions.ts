@@ -30,7 +30,11 @@ export interface SignOnDeps extends Pick<ApiDeps, 'pool' | 'logger' | 'metrics'>
   readonly checkWaitMs?: number;
 }
 
-/** The sessions of people, which last while the provider confirms them. Only the browser has the id of its session. */
+/**
+ * The sessions of people, which last while the provider confirms them. Only the browser has the id of its session.
+ *
+ * A session outlives a failure of the provider, because the kill switch must not depend on it. It only loses the right to move money.
+ */
 export class PersonSessions {
   readonly #deps: SignOnDeps;
   readonly #provider: IdentityProvider;

@@ -28,7 +28,11 @@ export interface ProbeOptions {
   readonly ownBlockerAgeMs?: number;
 }
 
-/** Does what an order needs: it opens a new connection, compares the clocks, and commits. Only one run at a time. */
+/**
+ * Does what an order needs: it opens a new connection, compares the clocks, and commits. Only one run at a time.
+ *
+ * It writes no row, so it needs no grant. It therefore sees a full disk or a lock only after other work has met it.
+ */
 export class Probe {
   readonly #options: ProbeOptions;
   readonly #clients = new Set<Client>();

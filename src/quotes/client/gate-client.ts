@@ -35,7 +35,8 @@ export interface Failover {
 /**
  * Asks the quote gate over HTTP. The instance that answered last is asked first. The next one is asked when an instance
  * fails or has used up its share of the time. The first valid verdict is final, also if it is "closed"; verdicts are
- * never combined.
+ * never combined. Asking until a gate says "open" would defeat its purpose, so a gate with a bad line of its own refuses orders
+ * that the other one would accept.
  * @throws if `url` contains an invalid URL
  */
 export function createGateClient(options: GateClientOptions): GateClient {
