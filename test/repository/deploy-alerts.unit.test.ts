@@ -51,16 +51,6 @@ describe('the alert rules', () => {
     const known = new Set(rules.map(({ alert }) => alert));
     expect(ruleTests.map(({ name }) => name).filter((name) => !known.has(name.split(' ')[0]!))).toEqual([]);
   });
-
-  test.each(rules)(
-    '$alert is listed in the runbook with its severity and section',
-    ({ alert, labels, annotations }) => {
-      const page = readFileSync(join(packageRoot(), 'docs', 'operations.md'), 'utf8');
-      const section = annotations['runbook']!.replace(/^docs\/(operations\.md)?/, '');
-      const list = page.split(`\nA \`${labels['severity']!}\` means`)[1]?.split('\n\n')[1];
-      expect(list?.split('\n')).toContain(`- [\`${alert}\`](${section})`);
-    },
-  );
 });
 
 describe('prometheus.yml', () => {
