@@ -83,7 +83,8 @@ async function askVenue(
 }
 
 /**
- * Stores the planned orders. The next round tries again if the gate is silent, or another order has just taken an id or the room.
+ * Stores the planned orders. The next round tries again if the gate is silent, or another order has just taken an id or the
+ * quantity that can be closed.
  * @returns why one of them is refused, if it is
  */
 async function storeNewOrders(

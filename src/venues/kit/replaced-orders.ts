@@ -7,7 +7,7 @@ import type { VenueReport } from './venue-report';
 
 /**
  * Some venues replace an order by cancelling it and entering another. Their answers show the cancelled half until the new one is
- * entered, and for ever if the adapter asks by the first id.
+ * entered. If the adapter asks by the first id, they always show it.
  */
 
 /** Returns a doubt if a STATUS, or an event that it lists, may be about that half. */
