@@ -7,8 +7,9 @@ const swc = [
   { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } },
 ];
 
-/** These packages are ES modules. They are compiled like our own files. */
-const ES_MODULES = '(node-pg-migrate|saxen|openid-client|oauth4webapi|jose|marked|github-slugger)';
+/** These packages are ES modules, or call `import()`. They are compiled like our own files. */
+const ES_MODULES =
+  '(node-pg-migrate|saxen|openid-client|oauth4webapi|jose|marked|github-slugger|@opentelemetry/otlp-exporter-base)';
 
 /** One project for each kind of test; the kind is part of the file name: `*.db.test.ts`. */
 const project = (kind) => ({
@@ -18,6 +19,8 @@ const project = (kind) => ({
   roots: ['<rootDir>/test'],
   testMatch: [`<rootDir>/test/**/*.${kind}.test.ts`],
   ...(kind === 'property' ? { setupFiles: ['<rootDir>/test/support/same-inputs.ts'] } : {}),
+  // An import on demand names the compiled file.
+  moduleNameMapper: { '^\\./open-telemetry\\.js$': './open-telemetry' },
   transformIgnorePatterns: [`/node_modules/(?!${ES_MODULES}/)`],
   transform: { '^.+\\.ts$': swc, [`/node_modules/${ES_MODULES}/.+\\.js$`]: swc },
 });

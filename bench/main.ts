@@ -36,6 +36,7 @@ import { measureReplay, prepareReplay } from './support/replay';
 import { compareRetail } from './support/retail-orders';
 import { startRig, startServers, type Rig, type Servers } from './support/rig';
 import { printStatements } from './support/statement-counts';
+import { startCollector } from './support/tracing';
 import { measureValuation } from './support/valuation';
 
 /** Measures Tekil beside another build, other engines and minimal programs. Tables go to standard output, single rounds to standard error. */
@@ -73,6 +74,7 @@ const SETTINGS = {
 /** In the order in which they run. Those that leave open orders or margin accounts behind come last. */
 const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
   filled,
+  tracing,
   backend: (bench) => measureBackendKey(bench.tekil, bench),
   latency: (bench) =>
     compare(bench, 'at half the highest rate', async (rig) =>
@@ -203,6 +205,23 @@ function filled(bench: Bench): Promise<void> {
     const measured = await runRounds('filled orders', cases, bench.rounds);
     for (const [index, rig] of builds.entries())
       rates.set(rig, percentile(measured[index]?.map((round) => round[RATE] ?? 0) ?? [], 0.5));
+  });
+}
+
+/** Compares filled orders with tracing off, with every order traced, and in the other build. */
+function tracing(bench: Bench): Promise<void> {
+  return withCleanup(async (defer) => {
+    const collector = await startCollector(defer);
+    const traced = await startRig(defer, bench.servers, {
+      id: 'traced',
+      env: { ...bench.env, ...collector.env },
+    });
+    await warm(bench, await filledOrders(traced));
+    const cases: Case[] = [];
+    for (const rig of [...bench.builds, traced]) cases.push(steady(bench, rig.id, await filledOrders(rig)));
+    await runRounds('filled orders', cases, bench.rounds);
+    const { rowCount } = await traced.pool.query('select from orders');
+    console.log(`${Math.round(collector.countBytes() / (rowCount ?? NaN))} bytes of spans for each order`);
   });
 }
 

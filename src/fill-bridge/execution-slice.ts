@@ -23,7 +23,8 @@ import {
   type OrderDelivery,
   type UnreadableMessage,
 } from '../kafka/consumed-executions';
-import { batchStep, recordWait, step } from '../platform/tracing';
+import { recordTopicWait } from '../kafka/topic-waits';
+import { batchStep, step } from '../platform/tracing';
 
 /** The operations that the consumer needs from other servers. src/services/fill-bridge.ts implements them. */
 export interface ExecutionPorts {
@@ -155,9 +156,9 @@ function recordWaits({ topic, messages }: Slice, fresh: readonly ConsumedExecuti
   if (fresh.length === 0) return;
   const stamps = new Map(messages.map(({ offset, timestamp }) => [offset, Number(timestamp)]));
   for (const { offset, execution } of fresh) {
-    recordWait(
+    recordTopicWait(
       orderWorkflowId(execution),
-      'wait in executions',
+      'executions',
       { stampMs: stamps.get(offset) ?? 0, readMs },
       {
         'messaging.destination.name': topic,

@@ -11,6 +11,7 @@ import type { Logger } from '../platform/logger';
 import { keepConsumer, type KeptClient } from './connections';
 import { reachCoordinator } from './internals/group-coordinator';
 import { withHiddenBatches } from './internals/hidden-batches';
+import { watchFetches } from './topic-waits';
 
 export interface GroupMemberOptions {
   readonly topic: string;
@@ -119,6 +120,7 @@ export class GroupMember {
     let hasSubscribed = false;
     const read = async (consumer: Consumer): Promise<unknown> => {
       const crash = this.#listen(consumer, isCurrent);
+      watchFetches(consumer, config.maxWaitTimeInMs);
       // `fromBeginning` also applies if an offset is out of range: reading twice is harmless, skipping messages isn't.
       await consumer.subscribe({ topics: [topic], fromBeginning: true });
       hasSubscribed = true;

@@ -1,11 +1,11 @@
 /** The only file that imports OpenTelemetry. It registers nothing globally, so a program that embeds the adapter kit keeps its own SDK. */
+import { hostname } from 'node:os';
 import * as api from '@opentelemetry/api';
 import { ExportResultCode, getStringFromEnv, parseTraceParent } from '@opentelemetry/core';
 import {
   defaultResource,
   detectResources,
   envDetector,
-  hostDetector,
   resourceFromAttributes,
 } from '@opentelemetry/resources';
 import {
@@ -49,10 +49,11 @@ const EXPORTERS: Readonly<Record<string, () => Promise<{ OTLPTraceExporter: new 
 export async function openTracer(options: TracerOptions): Promise<RunningTracer> {
   const ratio = sampledRatio();
   const ids = new ChosenIds();
+  const service = { 'service.name': options.service, 'service.version': VERSION };
   const provider = new BasicTracerProvider({
     resource: defaultResource()
-      .merge(resourceFromAttributes({ 'service.name': options.service, 'service.version': VERSION }))
-      .merge(detectResources({ detectors: [hostDetector, envDetector] })),
+      .merge(resourceFromAttributes({ ...service, 'host.name': hostname(), 'process.pid': process.pid }))
+      .merge(detectResources({ detectors: [envDetector] })),
     sampler: new AlwaysOnSampler(),
     idGenerator: ids,
     spanProcessors: [new BatchSpanProcessor(watched(await createExporter(), options))],

@@ -117,25 +117,15 @@ export function describeStep(attributes: Attributes): void {
   for (const span of openSpans()) span.describe(attributes);
 }
 
-/**
- * Records how long a message has waited until it was read.
- * @param stampMs from its producer's clock, so it can be wrong. Kafka has -1 for none
- */
+/** Records a step that is over, and in which this process had no part. */
 export function recordWait(
   order: string,
   name: string,
-  { stampMs, readMs }: Wait,
+  { startMs, endMs }: { readonly startMs: number; readonly endMs: number },
   attributes?: Attributes,
 ): void {
-  if (!(stampMs > 0)) return;
-  const startMs = Math.min(stampMs, readMs);
-  sinks.observe(name, (readMs - startMs) / 1_000);
-  sinks.tracer?.begin(order, name, attributes, startMs)?.end(undefined, readMs);
-}
-
-interface Wait {
-  readonly stampMs: number;
-  readonly readMs: number;
+  sinks.observe(name, (endMs - startMs) / 1_000);
+  sinks.tracer?.begin(order, name, attributes, startMs)?.end(undefined, endMs);
 }
 
 /** Shows something that took no time, as a span, because trace viewers fold events away. */

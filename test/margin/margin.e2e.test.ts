@@ -4,12 +4,14 @@ import type { VenueCommand } from '../../src/contracts/venue-command';
 import { setSchedule } from '../../src/db/money/commission-schedules';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
+import { orderWorkflowId } from '../../src/domain/order';
 import { packageRoot } from '../../src/platform/package-root';
 import { runTekilOf } from '../cluster/versions';
 import { anInstrument, FULL } from '../money/funded-account';
 import { backUp } from '../recovery/restores';
 import { TESTER } from '../support/author';
 import type { ServiceProcess } from '../support/service-process';
+import { startSpanReceiver, type SpanReceiver } from '../support/span-receiver';
 import { aBody, startSystem, SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import { aDeposit } from '../support/transfers';
 import { waitFor } from '../support/wait-for';
@@ -22,18 +24,28 @@ const FIRST = 'close-out:EURUSD:1';
 let system: TestSystem;
 let worker: ServiceProcess;
 let bank: ApiClient;
+let receiver: SpanReceiver;
 
 beforeAll(async () => {
+  receiver = await startSpanReceiver();
   system = await startSystem({
     services: ['order-api', 'fill-bridge', 'quote-health'],
     symbols: { [SYMBOL]: 1.1, ACME: 50 },
-    env: { ORDER_API_WORKER: 'off', WORKFLOW_TASK_TIMEOUT_MS: '2000', KAFKA_PUBLISH_TIMEOUT_MS: '5000' },
+    env: {
+      ...receiver.env,
+      ORDER_API_WORKER: 'off',
+      WORKFLOW_TASK_TIMEOUT_MS: '2000',
+      KAFKA_PUBLISH_TIMEOUT_MS: '5000',
+    },
   });
   worker = await system.start('order-worker');
   await importInstruments(system.database.pool, [INSTRUMENTS[0]!, anInstrument('ACME', FULL)], TESTER);
   bank = await system.client('bank', 'read', { mayMoveMoney: true });
 });
-afterAll(() => system.stop());
+afterAll(async () => {
+  await system.stop();
+  await receiver.close();
+});
 
 function quote(price: number, ageMs = 0): void {
   system.feed.setMode('heartbeats');
@@ -178,6 +190,12 @@ test('after a restore, a closing order is not placed again, and an order keeps t
   await cash.until('/v1/balances', charged);
   quote(1.07);
   const closing = await long.got(FIRST);
+  const root = await waitFor("the root of the order's trace", () =>
+    receiver.spans.find(
+      ({ name, attributes }) => name === 'order' && attributes['tekil.order'] === orderWorkflowId(closing),
+    ),
+  );
+  expect(root.attributes['tekil.placed_by']).toBe('close-out');
 
   await backup.restore();
   await backup.drop();

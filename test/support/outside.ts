@@ -10,6 +10,10 @@ export const RECORDINGS = join(packageRoot(), '../shared/data');
 const ALPACA_MOCK_FOLDER = join(programFolder(), 'alpaca-mock-0.35.1');
 export const ALPACA_MOCK = join(ALPACA_MOCK_FOLDER, 'bin', 'alpaca-mock');
 
+const JAEGER_FOLDER = join(programFolder(), 'jaeger-1.75.0');
+const JAEGER_PACKAGE = 'github.com/jaegertracing/jaeger/cmd/jaeger';
+export const JAEGER = join(JAEGER_FOLDER, 'jaeger');
+
 /** Debian gives it a longer name. */
 export const ALERTMANAGER = which('alertmanager') === undefined ? 'prometheus-alertmanager' : 'alertmanager';
 
@@ -51,6 +55,10 @@ export const OUTSIDE_FOR_DRILLS = {
   'alpaca-mock': {
     isPresent: () => existsSync(ALPACA_MOCK),
     remedy: `with Rust: cargo install alpaca-mock@0.35.1 --locked --debug --ignore-rust-version --root ${ALPACA_MOCK_FOLDER}`,
+  },
+  jaeger: {
+    isPresent: () => existsSync(JAEGER),
+    remedy: `with Go, in the new folder ${JAEGER_FOLDER}: go mod init tools && go get -tool ${JAEGER_PACKAGE}@v1.75.0 && go build ${JAEGER_PACKAGE}`,
   },
   alertmanager: onPath(ALERTMANAGER, 'prometheus-alertmanager'),
   faketime: onPath('faketime'),

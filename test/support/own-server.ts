@@ -2,9 +2,11 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { filesOf } from '../../src/dev/data-directory';
 import { startKafka } from '../../src/dev/kafka';
 import type { RunningServer } from '../../src/dev/managed-process';
 import { startPostgres } from '../../src/dev/postgres';
+import { findRecordedProcess } from '../../src/dev/process-record';
 import { startTemporal, type TemporalOptions } from '../../src/dev/temporal';
 
 export type Store = 'postgresql' | 'temporal' | 'kafka';
@@ -15,6 +17,9 @@ export interface OwnServer {
   change(work: (files: string) => Promise<void> | void): Promise<void>;
   /** Kills the server, and starts it again under the same address after `outage`. */
   crash(outage: () => Promise<void>): Promise<void>;
+  /** Suspends Temporal or Kafka with SIGSTOP. PostgreSQL's sessions would go on. */
+  freeze(): void;
+  thaw(): void;
   stop(): Promise<void>;
 }
 
@@ -65,7 +70,12 @@ export async function startOwnServer(
   const dataDir = mkdtempSync(join(tmpdir(), 'tekil-own-'));
   let server = await start(dataDir, undefined, settings);
   process.env[variable] = server.address;
+  const signal = (name: NodeJS.Signals): void => {
+    process.kill(findRecordedProcess(filesOf(dataDir, folder).pid)!.pid, name);
+  };
   return {
+    freeze: () => signal('SIGSTOP'),
+    thaw: () => signal('SIGCONT'),
     change: async (work) => {
       const { port } = server;
       await server.stop();

@@ -1,6 +1,7 @@
 import { orderWorkflowId } from '../../domain/order';
+import { recordTopicWait } from '../../kafka/topic-waits';
 import type { Logger } from '../../platform/logger';
-import { batchStep, recordWait } from '../../platform/tracing';
+import { batchStep } from '../../platform/tracing';
 import type { VenueAdapterOptions } from './adapter-options';
 import type { ReceivedCommand } from './command-consumer';
 import { isLate, type CommandSender } from './command-sender';
@@ -118,7 +119,7 @@ function recordWaits(commands: readonly NewCommand[], newIds: ReadonlySet<string
   for (const { command, state } of commands) {
     if (state !== 'waiting' || !newIds.has(command.id)) continue;
     const wait = { stampMs: Date.parse(command.sentAt), readMs };
-    recordWait(orderWorkflowId(command), 'wait in venue-commands', wait, {
+    recordTopicWait(orderWorkflowId(command), 'venue-commands', wait, {
       'tekil.command': command.command,
     });
   }
