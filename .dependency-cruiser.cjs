@@ -89,6 +89,13 @@ module.exports = {
     packages('contracts-use-only-zod', CONTRACTS, ['node_modules/zod(-openapi)?/']),
 
     ...layer('platform-knows-no-orders', PLATFORM, []),
+    {
+      // That file is only loaded while tracing is on.
+      name: 'one-file-imports-opentelemetry',
+      severity: 'error',
+      from: { path: '^(src|workflows|activities)/', pathNot: '^src/platform/open-telemetry\\.ts$' },
+      to: { path: 'node_modules/@opentelemetry/' },
+    },
 
     ...layer('workflows-import-domain-and-types', '^workflows/', [DOMAIN], [CONTRACTS, '^activities/']),
     packages('workflows-stay-in-the-sandbox', '^workflows/', ['node_modules/@temporalio/(workflow|common)/']),

@@ -96,19 +96,24 @@ describeWith('jaeger')('the trace of an order in Jaeger', () => {
     return body.clientOrderId;
   }
 
-  function traceOf(clientOrderId: string, isComplete = (_: ReceivedSpan[]) => true): Promise<ReceivedSpan[]> {
+  function traceOf(
+    clientOrderId: string,
+    isComplete?: (trace: ReceivedSpan[]) => boolean,
+  ): Promise<ReceivedSpan[]> {
     const { traceId } = rootIdsOf('default', orderWorkflowId({ accountId: client.accountId, clientOrderId }));
     return waitFor('the trace', async () => {
       const trace = await jaeger.readTrace(traceId);
       return (
-        LAST_SPANS.every((last) => trace.some(({ name }) => name === last)) && isComplete(trace) && trace
+        LAST_SPANS.every((last) => trace.some(({ name }) => name === last)) &&
+        isComplete?.(trace) !== false &&
+        trace
       );
     });
   }
 
   async function whileFrozen(part: Pick<ServiceProcess, 'freeze' | 'thaw'>): Promise<string> {
     part.freeze();
-    const [id] = await Promise.all([fillOrder(), sleep(STALL_MS).then(() => part.thaw())]);
+    const [id] = await Promise.all([fillOrder(), sleep(STALL_MS).then(part.thaw)]);
     return id;
   }
 

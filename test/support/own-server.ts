@@ -70,12 +70,12 @@ export async function startOwnServer(
   const dataDir = mkdtempSync(join(tmpdir(), 'tekil-own-'));
   let server = await start(dataDir, undefined, settings);
   process.env[variable] = server.address;
-  const signal = (name: NodeJS.Signals): void => {
+  const sends = (name: NodeJS.Signals) => (): void => {
     process.kill(findRecordedProcess(filesOf(dataDir, folder).pid)!.pid, name);
   };
   return {
-    freeze: () => signal('SIGSTOP'),
-    thaw: () => signal('SIGCONT'),
+    freeze: sends('SIGSTOP'),
+    thaw: sends('SIGCONT'),
     change: async (work) => {
       const { port } = server;
       await server.stop();

@@ -30,7 +30,7 @@ async function setup(settings: Record<string, string> = {}) {
   const lines: { msg: string; trace_id?: string; err?: { message: string } }[] = [];
   const logger = pino(
     { mixin: tracing.traceLogFields },
-    { write: (line) => void lines.push(JSON.parse(line)) },
+    { write: (line) => void lines.push(JSON.parse(line) as (typeof lines)[number]) },
   );
   const metrics = createMetrics();
   Object.assign(process.env, env);
@@ -98,8 +98,9 @@ test('work that outlives a step, or runs outside one, has no span unless it is s
   let open = (): void => undefined;
   const gate = new Promise<void>((resolve) => (open = resolve));
   let later = nothing();
-  await step(A, 'ended', async () => {
+  await step(A, 'ended', () => {
     later = gate.then(() => substep('too late', nothing));
+    return nothing();
   });
   open();
   await later;
@@ -160,8 +161,12 @@ test('a wait has the times that it is given', async () => {
 
 test('a log line has the trace id only inside the step of one order', async () => {
   const { lines, logger } = await setup();
-  await step(A, 'one', async () => logger.info('inside'));
-  await batchStep([A, B], 'two', async () => logger.info('batch'));
+  const log = (): Promise<void> => {
+    logger.info('inside');
+    return nothing();
+  };
+  await step(A, 'one', log);
+  await batchStep([A, B], 'two', log);
   logger.info('outside');
 
   expect(lines.slice(1).map((line) => line.trace_id)).toEqual([

@@ -82,7 +82,7 @@ test('an order that is sent five times, and whose fill is reported twice, is one
 
   expect(requests.map(({ attributes }) => attributes['tekil.outcome'])).toEqual([
     'accepted',
-    ...Array(4).fill('replayed'),
+    ...Array<string>(4).fill('replayed'),
   ]);
   expect(marks.map(({ parentSpanId }) => parentSpanId)).toEqual(
     requests.slice(1).map(({ spanId }) => spanId),
