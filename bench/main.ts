@@ -22,6 +22,7 @@ import { heading, load, percentile, runBenchmark, table } from './support/measur
 import { measureNetwork, NETWORK, type NetworkOptions } from './support/network';
 import { measureNight, measureNights, NIGHT_FEED } from './support/nights';
 import { CHECK_DEFAULTS, measureChecks } from './support/order-checks';
+import { measureOrderCost } from './support/order-cost';
 import { measureReactions, restBrackets } from './support/order-groups';
 import { filledOrders, keepBalances, measureFills, newOrders } from './support/order-lives';
 import { measureLatency, measureMemory, measureQuiet } from './support/order-loads';
@@ -41,7 +42,7 @@ import { measureValuation } from './support/valuation';
 
 /** Measures Tekil beside another build, other engines and minimal programs. Tables go to standard output, single rounds to standard error. */
 interface Options extends BadDayOptions, NetworkOptions, ProcessOptions {
-  readonly against?: string;
+  readonly against?: readonly string[];
   readonly balances?: true;
   readonly set?: readonly string[];
   readonly rate?: number;
@@ -124,6 +125,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
     await runRounds('processed events that are read again', cases, rounds);
   },
   retail: (bench) => compareRetail(bench.builds, bench),
+  cost: (bench) => measureOrderCost(bench.tekil, bench),
   night: ({ tekil }) => measureNight(tekil),
 };
 
@@ -284,7 +286,7 @@ const command = parseCommandLine([
 ]);
 
 const parts = (command.processedArgs as [string[]])[0].flatMap((part) => SETS[part] ?? [part]);
-const { against, profile, set = [] } = command.opts<Options>();
+const { profile, set = [] } = command.opts<Options>();
 if (process.platform !== 'linux') command.error('this benchmark reads /proc, so it needs Linux');
 for (const part of [...SEPARATE, 'price-streams'])
   if (parts.includes(part) && parts.length > 1) command.error(`run "${part}" without other parts`);
@@ -339,7 +341,8 @@ async function measureParts(defer: Defer, options: Options, env: Env): Promise<v
   const servers = await startServers(defer, parts.includes('statements'));
   const tekil = await startRig(defer, servers, { env, profiles: profile });
   const builds: [Rig, ...Rig[]] = [tekil];
-  if (against !== undefined) builds.push(await startRig(defer, servers, { id: 'other', root: against, env }));
+  for (const [id, root] of Object.entries(roots).slice(1))
+    builds.push(await startRig(defer, servers, { id, root, env }));
   for (const rig of builds) await warm(options, await filledOrders(rig));
   const bench = { ...options, defer, env, servers, tekil, builds, rates: new Map<Rig, number>() };
   for (const [name, measure] of Object.entries(PARTS)) if (parts.includes(name)) await measure(bench);

@@ -5,6 +5,7 @@ import { TRIGGERS } from './recovery-triggers';
 const HELP = `
 "aged" counts buffers with no history, a month and a year. Its defaults are --orders 300000 --seconds 30.
 "retail" compares plain orders with those of margin accounts that pay a commission.
+"cost" divides the processor time of a filled order among the processes, and that of PostgreSQL among its users.
 "tracing" compares filled orders with tracing off and with every order traced.
 "checks" fills orders beside resting ones, with and without checks. Its defaults are --orders 2000 --rounds 4 --warm-up 300.
 "prices" measures the sampler before and after an hour with an open snapshot. It needs 2 GB each of disk and memory.

@@ -9,7 +9,7 @@ import { functionsOf } from './own-functions';
 import { openRetailClients, WARM_UP_CLIENTS, type RetailClients } from './retail-clients';
 import type { Rig } from './rig';
 
-type Options = Readonly<Record<'rounds' | 'seconds' | 'warmUp' | 'groups', number>>;
+export type BrokerOptions = Readonly<Record<'rounds' | 'seconds' | 'warmUp' | 'groups', number>>;
 
 interface Broker {
   readonly rig: Rig;
@@ -18,7 +18,7 @@ interface Broker {
 }
 
 /** Compares the orders of retail clients with plain ones: at their highest rates, and then both at half the lower one. */
-export async function compareRetail(builds: readonly [Rig, ...Rig[]], options: Options): Promise<void> {
+export async function compareRetail(builds: readonly [Rig, ...Rig[]], options: BrokerOptions): Promise<void> {
   const [tekil] = builds;
   const durationMs = options.seconds * 1_000;
   const brokers: Broker[] = [];
@@ -48,7 +48,7 @@ export async function compareRetail(builds: readonly [Rig, ...Rig[]], options: O
   );
 }
 
-async function openBroker(rig: Rig, options: Options): Promise<Broker> {
+export async function openBroker(rig: Rig, options: BrokerOptions): Promise<Broker> {
   // Once there are instruments, plain orders need one, too.
   await functionsOf(rig).importInstruments(
     rig.pool,
