@@ -24,7 +24,7 @@ export interface QueueDefinition {
   readonly duringRecovery: 'waits' | 'goes on';
   /** The rows that go on although the queue waits. */
   readonly exceptFor?: (row: string) => string;
-  /** Replaces the look for any row in `where`. It must be true whenever a row is due. */
+  /** Replaces the look for any row in `where`. A due row that it misses waits until its task's longest rest is over. */
   readonly hasWork?: string;
 }
 
@@ -39,9 +39,12 @@ export interface Queue extends QueueDefinition {
 const interval = (milliseconds: string | number): string => `(${milliseconds}) * interval '1 ms'`;
 
 /** True while a time is ahead, as SQL. One that is further ahead than Tekil ever puts it is from before the clock was put back. */
-export function isWaiting(time: string, furthestMs: string | number, plus = interval(0)): string {
-  return `(${time} > now() and ${time} <= clock_timestamp() + ${interval(furthestMs)} + ${plus})`;
+export function isWaiting(time: string, furthestMs: string | number): string {
+  return isAhead(time, interval(furthestMs));
 }
+
+const isAhead = (time: string, furthest: string): string =>
+  `(${time} > now() and ${time} <= clock_timestamp() + ${furthest})`;
 
 export function defineQueue(definition: QueueDefinition): Queue {
   const { table, time, lease, where = () => 'true', isScheduled, exceptFor = () => 'false' } = definition;
@@ -52,11 +55,12 @@ export function defineQueue(definition: QueueDefinition): Queue {
       : growingPause(`${row}.${doubling.counter}`, firstMs, doubling.mostMs);
   const isDue = (row: string, settingMs = '0'): string => {
     const dueAt = definition.isStartOfLease ? `${row}.${time} + ${lengthOf(row)}` : `${row}.${time}`;
+    const furthest = `${interval(`${marginMs} + ${settingMs}`)} + ${lengthOf(row)}`;
     const conditions = [
       where(row),
       // It lets PostgreSQL read the index of the time.
       !definition.isDueWithoutTime && `${row}.${time} >= '-infinity'`,
-      `${isWaiting(dueAt, `${marginMs} + ${settingMs}`, lengthOf(row))} is not true`,
+      `${isAhead(dueAt, furthest)} is not true`,
       isScheduled && `not (${isScheduled(row)} and ${dueAt} > now())`,
       definition.duringRecovery === 'waits' && `(${ARE_BOOKS_COMPLETE} or ${exceptFor(row)})`,
     ];
