@@ -100,7 +100,7 @@ function requestStep({ order, answer, duplicates, actions, nameOf }: Story): rea
   ];
 }
 
-/** The order on its way to the venue. Other commands have events of their own. */
+/** The order on its way to the venue, at the time when Tekil gave it to Kafka. Other commands have events of their own. */
 function sentSteps({ commands = [] }: Story): readonly Step[] {
   return commands
     .filter(({ content }) => content['command'] === 'NEW_ORDER')
@@ -108,7 +108,7 @@ function sentSteps({ commands = [] }: Story): readonly Step[] {
       key: `sent ${textAt(content, 'attempt')}`,
       at: sentAt,
       kind: 'step',
-      title: 'Sent to the venue',
+      title: 'Published for the adapter',
       detail: `may be sent until ${textAt(content, 'sendBy').slice(11, 19)}`,
     }));
 }

@@ -4,7 +4,7 @@ import { allEvents } from './api';
 
 /** What an event of an order may change; the first part of the keys of the queries. */
 const CHANGING = new Set([
-  ...['orders', 'order', 'order count', 'events', 'positions', 'position', 'fills'],
+  ...['orders', 'order', 'order count', 'events', 'steps', 'positions', 'position', 'fills'],
   'mass cancels',
 ]);
 /** However many events arrive, the pages are read again this often at most. */

@@ -13,11 +13,11 @@ export function durationText(milliseconds: number): string {
   return `${Math.floor(seconds / size)} ${unit}`;
 }
 
-/** The time between two steps: `+9 ms`, `+1.2 s`, `+4 min`. */
+/** The duration of a step: `9 ms`, `1.2 s`, `4 min`. */
 export function stepText(milliseconds: number): string {
   const ms = Math.max(0, Math.round(milliseconds));
-  if (ms < SECOND_MS) return `+${ms} ms`;
-  return ms < 60 * SECOND_MS ? `+${(ms / SECOND_MS).toFixed(1)} s` : `+${durationText(ms)}`;
+  if (ms < SECOND_MS) return `${ms} ms`;
+  return ms < 60 * SECOND_MS ? `${(ms / SECOND_MS).toFixed(1)} s` : durationText(ms);
 }
 
 /** A time in UTC: only the clock if it is of today, otherwise with its date. */

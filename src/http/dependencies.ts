@@ -7,6 +7,7 @@ import type { DuplicateLog } from '../db/orders/duplicates';
 import type { Pool } from '../db/pool';
 import type { OrderKey } from '../domain/order';
 import type { GroupKey, GroupRequest } from '../domain/order-groups/group';
+import type { JournalTimes } from '../domain/order-steps';
 import type { NamedResult } from '../platform/check-result';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
@@ -69,6 +70,7 @@ export interface OperatorDeps extends OrderDeps {
   /** Makes the venue report everything about an order again. */
   readonly findRuns: (key: OrderKey) => Promise<RunBody[]>;
   readonly readVenueMessages: (key: OrderKey) => Promise<VenueMessages>;
+  readonly readJournalTimes: (key: OrderKey) => Promise<JournalTimes>;
   readonly checkSystem: () => Promise<NamedResult[]>;
   readonly readFixSessions: () => Promise<FixSessionBody[]>;
   /** Reads the quotes whose symbol contains the filter. Rejects if the gate doesn't answer. */

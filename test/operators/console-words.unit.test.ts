@@ -45,7 +45,7 @@ describe('the console shows', () => {
     ['a fee in a coin', moneyText('-0.0075', 'BNB'), '−0.0075 BNB'],
     ['a loss in yen', moneyText('-10350.4', 'JPY'), '−10,350 JPY'],
     ['a loss that rounds to nothing', moneyText('-0.001', 'USD'), '0.00 USD'],
-    ['a step between two events', stepText(1_240), '+1.2 s'],
+    ['the duration of a step', stepText(1_240), '1.2 s'],
     ['the field of an error', fieldName('maxOrderQuantity'), 'Max order quantity'],
     [
       'a message of the API',
@@ -288,7 +288,7 @@ test('the life of an order is told in the order in which things happened', () =>
   expect(steps.map(({ strong = '', title, detail = '' }) => [strong, title, detail].join('|'))).toEqual([
     '|Submitted by acme|the client sent it 3 times and got the same answer each time',
     '|Accepted at 1.08449|quote 58 ms old, within all limits',
-    '|Sent to the venue|may be sent until 09:26:58',
+    '|Published for the adapter|may be sent until 09:26:58',
     '|At the venue|',
     'Filled 4|at 1.20000|position of acme 0 → −4',
     '|Cancel sent to the venue|asked by petra',

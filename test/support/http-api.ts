@@ -17,7 +17,7 @@ import { QuoteStreams } from '../../src/http/trading/quote-streams';
 import { readPayload } from '../../src/kafka/parse-execution';
 import { serve } from '../../src/platform/http-server';
 import { createMetrics } from '../../src/platform/metrics';
-import { readVenueMessages } from '../../src/venues/kit/stored-messages';
+import { readJournalTimes, readVenueMessages } from '../../src/venues/kit/stored-messages';
 import { expectDocumented } from './documented-answer';
 import { FakeOrderWorkflows } from './fake-order-workflows';
 import { DEADLINE_RULES } from './orders';
@@ -103,6 +103,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     wakeGroup: () => Promise.resolve(),
     findRuns: () => Promise.resolve([]),
     readVenueMessages: (key) => readVenueMessages(pool, key),
+    readJournalTimes: (key) => readJournalTimes(pool, key),
     checkSystem: () => Promise.resolve([]),
     readFixSessions: () => Promise.resolve([]),
     readQuotes: () => Promise.resolve({ feeds: [], symbols: [], matching: 0, next: null }),

@@ -1551,6 +1551,16 @@ comment on column protection_gaps.quantity is 'What has no stop. 0 if the gap ha
 comment on column protection_gaps.covered is 'The confirmed stops of the bracket';
 comment on column protection_gaps.is_raised is 'True once the first order of the bracket has got the reason for attention';
 
+create table publications (
+  order_id bigint not null,
+  published_at timestamp with time zone not null,
+  attempt integer not null,
+  command text not null,
+  constraint publications_pkey PRIMARY KEY (order_id, attempt, command)
+);
+comment on table publications is 'Only for the steps of an order. Rows are written in batches afterwards, so one may be missing';
+comment on column publications.published_at is 'By the clock of the process that published the command';
+
 create table quarantined_events (
   id bigint not null generated always as identity,
   reason text not null,

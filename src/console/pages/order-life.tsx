@@ -1,12 +1,12 @@
 import { useState, type ReactElement } from 'react';
 import type { Step } from '../life';
-import { dayOf, stepText } from '../times';
+import { dayOf } from '../times';
 
 /** The beginning and the end of a long life, until somebody wants to see all of it. */
 const SHOWN_FIRST = 40;
 const SHOWN_LAST = 160;
 
-/** What has happened to an order, with the time between the steps. */
+/** What has happened to an order, each at the time when Tekil recorded it. */
 export function LifeList({ steps }: { readonly steps: readonly Step[] }): ReactElement {
   const [showsAll, setShowsAll] = useState(false);
   const hidden = showsAll ? 0 : Math.max(0, steps.length - SHOWN_FIRST - SHOWN_LAST);
@@ -54,9 +54,6 @@ function StepItem({
         {title}
         {detail === undefined ? null : <small>{detail}</small>}
         {origin === undefined ? null : <small>{origin}</small>}
-      </span>
-      <span className="quiet">
-        {previous === undefined ? '' : stepText(Date.parse(at) - Date.parse(previous.at))}
       </span>
     </li>
   );

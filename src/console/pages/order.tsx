@@ -34,6 +34,7 @@ import { OrderDetails } from './order-details';
 import { LifeList } from './order-life';
 import { OrderPrices } from './order-prices';
 import { OrderRecords } from './order-records';
+import { OrderSteps } from './order-steps';
 
 type Life = Schemas['OrderLife'];
 type OrderEvent = Life['events'][number];
@@ -127,6 +128,7 @@ function OrderView({ life }: { readonly life: Life }): ReactElement {
             <FillTable fills={fills} of="order" empty="There is no fill." />
           </Card>
         )}
+        {isRaw ? null : <OrderSteps order={key} />}
         <Card title={isRaw ? 'Raw records' : 'Timeline'} more={toggle}>
           {isRaw ? (
             <OrderRecords life={{ ...life, events }} runs={runs} messages={messages} fills={fills} />

@@ -15,6 +15,7 @@ import {
   venueMessagesBody,
 } from '../../contracts/operator-views';
 import { orderBody, orderResource } from '../../contracts/order-api';
+import { orderStepListBody } from '../../contracts/order-steps';
 import { listActions, subjectOfOrder } from '../../db/audit-log';
 import { listCloseActions } from '../../db/closes/close-actions';
 import { listSetAside } from '../../db/executions/set-aside-events';
@@ -35,6 +36,7 @@ import {
   listOrders,
   type OrderFilter,
 } from '../../db/orders/orders';
+import { listOrderSteps } from '../../db/orders/order-steps';
 import { withOrderFees } from '../../db/positions/fill-list';
 import { isUnresolved } from '../../domain/attention';
 import { isCancellable } from '../../domain/old-reports';
@@ -145,6 +147,22 @@ export const OPERATOR_ORDER_OPERATIONS = {
     async handle(deps, { params, query: { after, limit } }) {
       const order = await requireOrder(deps, params);
       return { events: await listOrderEvents(deps.pool, order, { afterSequence: after, limit }) };
+    },
+  }),
+  listOrderSteps: operation({
+    route: 'GET /v1/operator/orders/{accountId}/{clientOrderId}/steps',
+    permission: 'observe',
+    summary: 'Who took the time of an order: Tekil, the adapter or the venue',
+    params: orderPath,
+    answer: { schema: orderStepListBody },
+    errors: ['ORDER_NOT_FOUND'],
+    async handle(deps, { params }) {
+      const order = await requireOrder(deps, params);
+      const journal = await deps.readJournalTimes(order).catch((error: unknown) => {
+        deps.logger.warn({ err: error }, 'the steps of an order lack the times of its adapter');
+        return { commands: [], reports: [] };
+      });
+      return { steps: await listOrderSteps(deps.pool, order, journal) };
     },
   }),
   listOrderRuns: operation({

@@ -11,7 +11,7 @@ import type { Logger } from '../../platform/logger';
 import { createGateClient } from '../../quotes/client/gate-client';
 import { isInQueue, wakeGroupWorkflow } from '../../temporal/group-workflows';
 import { findOrderRuns } from '../../temporal/order-runs';
-import { readVenueMessages } from '../../venues/kit/stored-messages';
+import { readJournalTimes, readVenueMessages } from '../../venues/kit/stored-messages';
 import { readFixSessions } from './fix-sessions';
 import { readQuotes } from './gate-board';
 import { connectExecutionDelivery, orderWorkflowSettings } from './order-workflows';
@@ -60,6 +60,7 @@ export function connectOperatorParts(
     }),
     wakeGroup: (request) => wakeGroupWorkflow(temporal, queue, request),
     readVenueMessages: (key) => readVenueMessages(journals, key),
+    readJournalTimes: (key) => readJournalTimes(journals, key),
     findRuns: (key) => findOrderRuns(temporal, queue.rpcTimeoutMs, key),
     checkSystem: () => checkSystem(config, { temporal, pool, logger }),
     readFixSessions: () => readFixSessions(config.FIX_ADAPTER_URLS),

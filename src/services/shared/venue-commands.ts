@@ -8,6 +8,7 @@ import type { ProcessParts, SendingParts } from '../tasks/task';
 import { startWorkWatch } from '../tasks/work-watch';
 import { createKafkaClient } from './kafka-settings';
 import { poolOf } from './process-resources';
+import { withPublicationTimes } from './publication-times';
 
 /** What sends commands to the venues in a process with an order worker. */
 export type VenueCommands = SendingParts & { readonly producer: VenueCommandProducer };
@@ -23,9 +24,9 @@ export function startVenueCommands(
     timeoutMs: config.KAFKA_PUBLISH_TIMEOUT_MS,
   };
   const kafka = createKafkaClient(config, logger, 'tekil-orders');
-  const producer = createVenueCommandProducer(kafka, options, metrics);
-  lifecycle.started('venue command producer', () => producer.close());
   const pool = poolOf(parts, 'groups');
+  const producer = withPublicationTimes(createVenueCommandProducer(kafka, options, metrics), pool, logger);
+  lifecycle.started('venue command producer', () => producer.close());
   const awaited = awaitedWork(program);
   const watch = startWorkWatch(lifecycle, logger, () => findDueWork(pool, awaited));
   const claim = claimOrAssume((task, intervalMs) => claimTurn(pool, task, intervalMs), logger);

@@ -204,7 +204,8 @@ export class CommandSender {
     const { id } = command;
     const { trades } = RULES[command.command];
     const during = trades ? 'doubtful' : 'waiting';
-    if (!(await this.#states.change({ id, from: ['waiting'], to: during }))) return undefined;
+    const isCall = command.command !== 'STATUS_REQUEST';
+    if (!(await this.#states.change({ id, from: ['waiting'], to: during, isCall }))) return undefined;
     const outcome = await this.#call(command);
     const after = outcome instanceof NotSentError ? 'waiting' : trades ? during : outcome;
     if (after !== during) await this.#states.change({ id, from: [during], to: after });

@@ -149,6 +149,8 @@ export interface StateChange {
   readonly id: string;
   readonly from: readonly CommandState[];
   readonly to: CommandState;
+  /** True if the adapter is called next. That time is stored, for the order's timeline. */
+  readonly isCall?: boolean;
 }
 
 /**
@@ -167,8 +169,9 @@ export async function changeStates(
     name: 'change-states',
     text: `
       with expected as (
-        select c.id, venue.has_it, case when venue.has_it then 'doubtful' else i."to" end as "to"
-        from json_to_recordset($1::json) as i(id text, "from" text[], "to" text) join commands c on c.id = i.id,
+        select c.id, venue.has_it, case when venue.has_it then 'doubtful' else i."to" end as "to",
+               i."isCall" and venue.has_it is not true as is_call
+        from json_to_recordset($1::json) as i(id text, "from" text[], "to" text, "isCall" boolean) join commands c on c.id = i.id,
         lateral (
           select bool_or(r.event is not null or r.statement ->> 'status' <> 'UNKNOWN')
                  or bool_and(r.statement ->> 'status' is null) as has_it
@@ -176,8 +179,9 @@ export async function changeStates(
         ) as venue
         where c.id = any($3::text[]) and (c.state = any(i."from") or c.change_id = $2::uuid)
       ), changed as (
-        update commands c set state = e."to", change_id = $2::uuid from expected e
-        where c.id = any($3::text[]) and c.id = e.id and c.state <> e."to"
+        update commands c set state = e."to", change_id = $2::uuid, called_at = case when e.is_call then now() else c.called_at end
+        from expected e
+        where c.id = any($3::text[]) and c.id = e.id and (c.state <> e."to" or e.is_call)
       )
       select id from expected where has_it is not true`,
     values: [JSON.stringify(changes), changeId, changes.map(({ id }) => id)],

@@ -1,5 +1,6 @@
 import { escapeIdentifier, type Pool } from 'pg';
 import type { OrderKey } from '../../domain/order';
+import type { JournalTimes } from '../../domain/order-steps';
 
 /** A message of a venue, as it came. */
 export interface StoredMessage {
@@ -20,20 +21,50 @@ export interface SentCommand {
 /** An order has more of them only if somebody is testing. */
 const MAX_MESSAGES = 1_000;
 
+const rfc3339 = (time: string): string =>
+  `to_char(${time} at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`;
+
 const REPORTS = (journal: string): string => `
-  select to_char(r.received_at at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') as "receivedAt", r.raw, r.fault
+  select ${rfc3339('r.received_at')} as "receivedAt", r.raw, r.fault
   from ${journal}.orders o join ${journal}.reports r on r.order_id = o.id
   where o.account_id = $1::text and o.client_order_id = $2::text and r.raw is not null
   order by r.number
   limit $3::int`;
 
 const COMMANDS = (journal: string): string => `
-  select coalesce(c.content ->> 'sentAt', to_char(c.received_at at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"'))
-           as "sentAt", c.content
+  select coalesce(c.content ->> 'sentAt', ${rfc3339('c.received_at')}) as "sentAt", c.content
   from ${journal}.orders o join ${journal}.commands c on c.order_id = o.id
   where o.account_id = $1::text and o.client_order_id = $2::text
   order by c.number
   limit $3::int`;
+
+/** The journal of an earlier kit lacks some columns, so they are read from the row as JSON. Another adapter's orders are left out. */
+const COMMAND_TIMES = (journal: string): string => `
+  select c.command, c.attempt::float8 as attempt, ${rfc3339('c.received_at')} as "storedAt",
+         ${rfc3339(`(to_jsonb(c) ->> 'called_at')::timestamptz`)} as "calledAt",
+         -- A cancel stays waiting during its call.
+         case to_jsonb(c) ->> 'state' when 'dropped' then true when 'waiting' then c.command <> 'CANCEL' else false end as "isUnsent"
+  from ${journal}.orders o join ${journal}.commands c on c.order_id = o.id
+  where o.account_id = $1::text and o.client_order_id = $2::text and c.command <> 'STATUS_REQUEST'
+    and to_jsonb(o) ->> 'is_foreign' is distinct from 'true'
+  order by c.number
+  limit $3::int`;
+
+const REPORT_TIMES = (journal: string): string => `
+  select r.event ->> 'type' as type, r.event ->> 'executionId' as "executionId", ${rfc3339('r.received_at')} as "storedAt"
+  from ${journal}.orders o join ${journal}.reports r on r.order_id = o.id
+  where o.account_id = $1::text and o.client_order_id = $2::text and r.event is not null
+  order by r.number
+  limit $3::int`;
+
+/** Reads when adapters have stored and sent the commands of an order, and when they have stored its reports. */
+export async function readJournalTimes(pool: Pool, order: OrderKey): Promise<JournalTimes> {
+  const journals = await findJournals(pool);
+  return {
+    commands: await readFrom(journals, pool, order, COMMAND_TIMES),
+    reports: await readFrom(journals, pool, order, REPORT_TIMES),
+  };
+}
 
 /** Reads what venues have sent about an order. */
 export async function readStoredMessages(pool: Pool, order: OrderKey): Promise<StoredMessage[]> {

@@ -1,0 +1,20 @@
+import { z } from 'zod';
+import { PARTIES } from '../domain/order-steps';
+import { utcField } from './fields';
+
+const orderStepBody = z
+  .strictObject({
+    name: z.string().meta({ examples: ['Booking the fill'] }),
+    parties: z.array(z.enum(PARTIES)).meta({
+      description:
+        'Who took the time. Several if the stored times cannot tell them apart. `tekil` includes Temporal, Kafka and PostgreSQL.',
+    }),
+    startedAt: utcField,
+    durationMs: z.int(),
+  })
+  .meta({ id: 'OrderStep' });
+
+export const orderStepListBody = z.strictObject({ steps: z.array(orderStepBody) }).meta({
+  id: 'OrderStepList',
+  description: 'The time of an order, up to its 500th event. Each step begins where the one before it ends.',
+});
