@@ -61,10 +61,11 @@ export class TopicWriter {
 
   /**
    * Resolves when every in-sync replica has the message.
+   * @param onAcknowledged is called then, even if the time limit has passed
    * @throws {KafkaUnavailableError} when the time limit is reached, or earlier.
    * @throws {MessageTooLargeError}
    */
-  send(message: Message): Promise<void> {
+  send(message: Message, onAcknowledged?: () => void): Promise<void> {
     const sending = new Promise<void>((resolve, reject) => {
       const settle = (error?: Error): void => {
         delivery.isSettled = true;
@@ -80,7 +81,10 @@ export class TopicWriter {
         message,
         mayBePublished: false,
         isSettled: false,
-        resolve: settle,
+        resolve: () => {
+          onAcknowledged?.();
+          settle();
+        },
         reject: (cause) => {
           settle(sendError(cause, this.#topic, delivery.mayBePublished));
         },

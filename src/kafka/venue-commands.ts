@@ -75,6 +75,8 @@ export interface VenueCommandProducerOptions {
   readonly topicOf: (venue: string) => string;
   /** Time limit for one command, including the first connection. */
   readonly timeoutMs: number;
+  /** Called when Kafka acknowledges a command, also after the time limit. */
+  readonly onAcknowledged?: (command: VenueCommand | CheckCommand) => void;
 }
 
 export function createVenueCommandProducer(
@@ -92,7 +94,9 @@ export function createVenueCommandProducer(
       const writer = writers.get(topic) ?? new TopicWriter(kafka, topic, options.timeoutMs);
       writers.set(topic, writer);
       await writer
-        .send(kafkaMessageOf(command, { instruments, route, terms, origin }))
+        .send(kafkaMessageOf(command, { instruments, route, terms, origin }), () =>
+          options.onAcknowledged?.(command),
+        )
         .catch(failures.rethrow);
       if (command.command !== 'CHECK') metrics.venueCommands.inc({ command: command.command });
     },

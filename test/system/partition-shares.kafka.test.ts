@@ -83,6 +83,7 @@ const outcomeOf = (sending: Promise<void>) =>
   );
 
 async function setup(timeoutMs = NEVER_MS) {
+  const onAcknowledged = jest.fn();
   const topic = `${topics.prefix}${randomUUID()}`;
   const configEntries = [{ name: 'max.message.bytes', value: String(MAX_BYTES) }];
   await topics.admin.createTopics({
@@ -94,11 +95,16 @@ async function setup(timeoutMs = NEVER_MS) {
     { brokers: topics.brokers, clientId: 'test', requestTimeoutMs: NEVER_MS },
     silentLogger(),
   );
-  const producer = createVenueCommandProducer(kafka, { topicOf: () => topic, timeoutMs }, createMetrics());
+  const producer = createVenueCommandProducer(
+    kafka,
+    { topicOf: () => topic, timeoutMs, onAcknowledged },
+    createMetrics(),
+  );
   lifecycle.started('producer', () => producer.close());
   return {
     topic,
     producer,
+    onAcknowledged,
     publish: (partition: number, name: string, symbol = 'EURUSD') =>
       outcomeOf(producer.publish({ ...commandFor(partition, name), symbol })),
     /** The names on each partition. */
@@ -133,6 +139,22 @@ test('a command whose time ends behind a silent request is not written, then or 
   for (const socket of held) socket.destroy(new Error('read ECONNRESET'));
   await waitFor('the partition', async () => (await publish(0, 'next')) === 'written');
   expect(new Set((await read())[0])).toEqual(new Set(['next']));
+});
+
+test('an acknowledgement that comes after the time limit is still noted', async () => {
+  const { publish, onAcknowledged } = await setup(500);
+  const held: (() => void)[] = [];
+  mockSocket = (socket) => {
+    const write = socket.write.bind(socket) as (...args: unknown[]) => boolean;
+    socket.write = (data: Buffer, ...rest: unknown[]) =>
+      data.includes('held.') ? held.push(() => write(data, ...rest)) > 0 : write(data, ...rest);
+    return socket;
+  };
+  await waitFor('the request', async () => (await publish(0, 'held')) === 'in doubt');
+  expect(onAcknowledged).not.toHaveBeenCalled();
+  held[0]!();
+  await waitFor('the acknowledgement', () => onAcknowledged.mock.calls.length > 0);
+  expect(onAcknowledged.mock.calls).toEqual([[commandFor(0, 'held')]]);
 });
 
 test('a command whose leader refuses the connection is not written, and a topic is down when all its partitions are', async () => {

@@ -8,7 +8,7 @@ import type { ProcessParts, SendingParts } from '../tasks/task';
 import { startWorkWatch } from '../tasks/work-watch';
 import { createKafkaClient } from './kafka-settings';
 import { poolOf } from './process-resources';
-import { withPublicationTimes } from './publication-times';
+import { startPublicationTimes } from './publication-times';
 
 /** What sends commands to the venues in a process with an order worker. */
 export type VenueCommands = SendingParts & { readonly producer: VenueCommandProducer };
@@ -19,13 +19,16 @@ export function startVenueCommands(
   program: 'order-api' | 'order-worker',
 ): VenueCommands {
   const { lifecycle, config, logger, metrics } = parts;
+  const pool = poolOf(parts, 'groups');
+  const times = startPublicationTimes(pool, logger);
+  lifecycle.started('times of publications', times.stop);
   const options = {
     topicOf: (venue: string) => venueTopics(config.KAFKA_TOPIC_PREFIX, venue).venueCommands,
     timeoutMs: config.KAFKA_PUBLISH_TIMEOUT_MS,
+    onAcknowledged: times.note,
   };
   const kafka = createKafkaClient(config, logger, 'tekil-orders');
-  const pool = poolOf(parts, 'groups');
-  const producer = withPublicationTimes(createVenueCommandProducer(kafka, options, metrics), pool, logger);
+  const producer = createVenueCommandProducer(kafka, options, metrics);
   lifecycle.started('venue command producer', () => producer.close());
   const awaited = awaitedWork(program);
   const watch = startWorkWatch(lifecycle, logger, () => findDueWork(pool, awaited));
