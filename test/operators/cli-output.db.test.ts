@@ -233,6 +233,24 @@ describe('the command line', () => {
     );
   });
 
+  test('says who took the time of an order, and marks the longest step', async () => {
+    await anAcceptedOrder(desk.api.pool, { accountId: 'late', clientOrderId: 'slow' });
+    await desk.api.pool.query(`
+      update idempotency_keys set received_at = '2026-03-14T09:26:00Z' where account_id = 'late';
+      update order_events set recorded_at = '2026-03-14T09:26:00.02Z' where account_id = 'late';
+      insert into publications select id, '2026-03-14T09:26:14.02Z', 1, 'NEW_ORDER' from orders where account_id = 'late'`);
+    expect((await tekil('order show slow')).out.split('\n').slice(3, 5)).toEqual([
+      'step     2026-03-14T09:26:00.000Z   0.020 s  Tekil  Accepting the order',
+      'step     2026-03-14T09:26:00.020Z  14.000 s  Tekil  Publishing the order  (longest)',
+    ]);
+    expect(await json('order show slow')).toHaveProperty('steps.1', {
+      name: 'Publishing the order',
+      parties: ['tekil'],
+      startedAt: '2026-03-14T09:26:00.020Z',
+      durationMs: 14_000,
+    });
+  });
+
   test('names what is unresolved when it closes a day, beside the report', async () => {
     await desk.api.pool.query(`update orders set attention = 'overfilled' where account_id = 'other'`);
     const close = (accounts: string) => tekil(`statement close-day ${accounts} --day 2020-01-03 --reason x`);

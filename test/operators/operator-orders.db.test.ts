@@ -1,4 +1,6 @@
+import { recordPublications } from '../../src/db/orders/order-steps';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
+import type { OrderStep } from '../../src/domain/order-steps';
 import { silentLogger } from '../../src/platform/logger';
 import { storeReports } from '../../src/venues/kit/journal';
 import { storeCommands } from '../../src/venues/kit/journal-commands';
@@ -110,5 +112,33 @@ describe('an operator', () => {
       reports: [{ receivedAt: expect.any(String) as string, raw, fault: null }],
     });
     expect((await ops.get(`${PATH}/acme/none/messages`)).json).toMatchObject({ code: 'ORDER_NOT_FOUND' });
+  });
+
+  test('sees who took the time of an order, also with an earlier or an unreachable journal', async () => {
+    const key = { accountId: 'acme', clientOrderId: 'slow' };
+    await client.submit(anOrder({ clientOrderId: key.clientOrderId }));
+    const options = { databaseUrl: database.url, schema: 'slow_venue', onFatal: () => undefined };
+    const journal = await openJournal(options, silentLogger());
+    const command = { ...aCommand(key), id: 'C-2', orderId: 'C-2', sentAt: '2026-03-14T09:26:53.566Z' };
+    await storeCommands(journal.lock, [{ command, state: 'doubtful', isForeign: false }]);
+    await journal.pool.query(`update commands set received_at = '2999-01-02', called_at = '2999-01-03'`);
+    await journal.close();
+    await grantServiceRole(database.pool);
+    const published = ['2999-01-01', '2999-01-05'].map((day) => ({
+      ...command,
+      publishedAt: `${day}T00:00:00Z`,
+    }));
+    for (const each of published) await recordPublications(api.pool, [each]);
+    const read = async (): Promise<string[]> => {
+      const { steps } = (await ops.get(`${PATH}/acme/slow/steps`)).json as { steps: OrderStep[] };
+      return steps.map(({ name }) => name).filter((name) => name !== 'Accepting the order');
+    };
+    expect(await read()).toEqual(['Publishing the order', 'Reading the order', 'Sending the order']);
+    await database.pool.query('alter table slow_venue.commands drop column called_at, drop column state');
+    expect(await read()).toEqual(['Publishing the order', 'Reading the order']);
+    await database.pool.query('drop table slow_venue.commands');
+    expect(await read()).toEqual(['Publishing the order']);
+    await database.pool.query('drop schema slow_venue cascade');
+    expect((await ops.get(`${PATH}/acme/none/steps`)).json).toMatchObject({ code: 'ORDER_NOT_FOUND' });
   });
 });

@@ -1,6 +1,17 @@
 import { randomUUID } from 'node:crypto';
+import { silentLogger } from '../../src/platform/logger';
+import { declarationsOf } from '../../src/venues/kit/adapter-options';
+import { CommandSender } from '../../src/venues/kit/command-sender';
 import { readUnfinishedOrders } from '../../src/venues/kit/journal';
-import { changeStates, readWaiting, type CommandState } from '../../src/venues/kit/journal-commands';
+import {
+  changeStates,
+  readWaiting,
+  storeCommands,
+  type CommandState,
+} from '../../src/venues/kit/journal-commands';
+import { readJournalTimes } from '../../src/venues/kit/stored-messages';
+import { anIdentifiedCommand } from '../support/venue-commands';
+import { waitFor } from '../support/wait-for';
 import { bust, fill, id, isOpen, journal, NEW, setup, status } from './report-journal';
 
 const isUnfinished = async () => (await readUnfinishedOrders(journal.pool)).length === 1;
@@ -29,6 +40,30 @@ test('an order that the venue does not know can be queued again', async () => {
   await (await setup()).report(status('UNKNOWN'), { id, doubt: 'a gap' });
   expect(await change('doubtful', 'waiting')).toBe(true);
 });
+
+test.each(['NEW_ORDER', 'CANCEL'] as const)(
+  'the journal has the time of a %s before its call',
+  async (name) => {
+    const command = anIdentifiedCommand({ command: name, sendBy: '2999-01-01T00:00:00Z' });
+    await storeCommands(journal.lock, [{ command, state: 'waiting', isForeign: false }]);
+    const read = async () => (await readJournalTimes(journal.pool, command)).commands;
+    expect(await read()).toMatchObject([{ command: name, calledAt: null, isUnsent: name === 'NEW_ORDER' }]);
+    let during: object | undefined;
+    const send = async () => void (during = await read());
+    const parts = {
+      journal,
+      declared: declarationsOf({ source: 'TEST' }),
+      send,
+      report: () => Promise.resolve(),
+    };
+    const sender = new CommandSender(parts, silentLogger());
+    sender.send(command);
+    await waitFor('the call', () => during);
+    await sender.stop();
+    expect(during).toMatchObject([{ calledAt: expect.stringMatching(/Z$/) as string, isUnsent: false }]);
+    expect(await read()).toEqual(during);
+  },
+);
 
 test('an order is unfinished from its sending to its end, also without an answer', async () => {
   const { report } = await setup({ state: 'waiting' });

@@ -23,19 +23,20 @@ export function OrderSteps({ order }: { readonly order: OrderKey }): ReactElemen
 
 /** Steps that recur, as with several fills, share a row. */
 function StepChart({ steps }: { readonly steps: readonly Step[] }): ReactElement {
-  const [first, longest] = [steps[0], longestStep(steps)];
-  if (first === undefined || longest === undefined) return <p className="empty">No step has ended yet.</p>;
+  const [first] = steps;
+  if (first === undefined) return <p className="empty">No step has ended yet.</p>;
   const axis = { startMs: Date.parse(first.startedAt), lengthMs: sumOf(steps) };
   const rows = new Map<string, Step[]>();
   for (const step of steps) {
     const key = [step.name, ...step.parties].join();
     rows.set(key, [...(rows.get(key) ?? []), step]);
   }
+  const longest = longestStep([...rows].map(([key, same]) => ({ key, durationMs: sumOf(same) })));
   return (
     <>
       <ol className="steps" aria-label="Steps">
         {[...rows].map(([key, same]) => (
-          <StepRow key={key} steps={same} isLongest={same.includes(longest)} {...axis} />
+          <StepRow key={key} steps={same} isLongest={key === longest?.key} {...axis} />
         ))}
       </ol>
       <div className="steps-axis quiet" aria-hidden="true">
