@@ -5,7 +5,6 @@ import { changeTradingRule, findRule } from '../../src/db/trading/trading-rules'
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../src/domain/trading-day';
 import { Market, SAMPLING } from '../margin/market';
 import { testWithBrowser } from '../support/browser';
-import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { freeTestPort } from '../support/ports';
 import { startSystem, type TestSystem } from '../support/system';
 import { publishAtOnce } from '../support/transfers';
@@ -151,6 +150,29 @@ testWithBrowser('a form that is sent again undoes no correction', async () => {
   expect(await listSwapRates(market.pool, { from: '2999-01-01', symbols: ['EURUSD'] })).toMatchObject(rates);
 });
 
+testWithBrowser("an order's page draws who took its time, on one axis", async () => {
+  const { page, open, see } = await desk();
+  const account = await market.account('50000');
+  await account.accepted({ clientOrderId: 'slow', symbol: 'ES', quantity: '1' });
+  await account.report('slow', 'NEW');
+  await market.pool.query(`
+    update idempotency_keys set received_at = '2026-03-14T09:26:00Z' where client_order_id = 'slow';
+    update order_events set recorded_at = '2026-03-14T09:26:01Z'::timestamptz + (sequence - 1) * interval '7 s',
+                            detail = detail || '{"executedAt": "2026-03-14T09:26:08Z"}' where client_order_id = 'slow';
+    insert into publications select id, '2026-03-14T09:26:05Z', 1, 'NEW_ORDER' from orders where client_order_id = 'slow'`);
+  await open(`/orders/${account.accountId}/slow`);
+  await see('the stored times cannot tell them apart');
+  const rows = page.getByRole('list', { name: 'Steps' }).getByRole('listitem');
+  expect((await rows.allInnerTexts()).map((text) => text.replaceAll(/\s+/g, ' '))).toEqual([
+    'Tekil Accepting the order 1.0 s',
+    'Tekil Publishing the order (longest) 4.0 s',
+    'Adapter or venue Delivering and answering the order 3.0 s',
+  ]);
+  const axis = (await rows.nth(1).locator('.bars').boundingBox())!;
+  const bar = (await rows.nth(1).locator('.bars > span').boundingBox())!;
+  expect([bar.x - axis.x, bar.width].map((pixels) => Math.round((8 * pixels) / axis.width))).toEqual([1, 4]);
+});
+
 testWithBrowser('a second press of Halt halts, although the first one has no answer', async () => {
   const { open, see, begin, submit, finish } = await desk();
   const state = async () => (await findRule(market.pool, {}))?.state;
@@ -163,27 +185,4 @@ testWithBrowser('a second press of Halt halts, although the first one has no ans
   await changeTradingRule(market.pool, { state: 'ACTIVE', reason: 'resumed' }, 'bob');
   await finish();
   expect(await state()).toBe('HALTED');
-});
-
-testWithBrowser("an order's page draws who took its time, on one axis", async () => {
-  const { page, open, see } = await desk();
-  const { pool } = system.database;
-  const order = await anAcceptedOrder(pool, { accountId: 'slow', clientOrderId: 'slow' });
-  await applyTo(pool, order, anExecutionOf(order, 'NEW'));
-  await pool.query(`
-    update idempotency_keys set received_at = '2026-03-14T09:26:00Z' where account_id = 'slow';
-    update order_events set recorded_at = '2026-03-14T09:26:01Z'::timestamptz + (sequence - 1) * interval '7 s',
-                            detail = detail || '{"executedAt": "2026-03-14T09:26:08Z"}' where account_id = 'slow';
-    insert into publications select id, '2026-03-14T09:26:05Z', 1, 'NEW_ORDER' from orders where account_id = 'slow'`);
-  await open('/orders/slow/slow');
-  await see('the stored times cannot tell them apart');
-  const rows = page.getByRole('list', { name: 'Steps' }).getByRole('listitem');
-  expect((await rows.allInnerTexts()).map((text) => text.replaceAll(/\s+/g, ' '))).toEqual([
-    'Tekil Accepting the order 1.0 s',
-    'Tekil Publishing the order (longest) 4.0 s',
-    'Adapter or venue Delivering and answering the order 3.0 s',
-  ]);
-  const axis = (await rows.nth(1).locator('.bars').boundingBox())!;
-  const bar = (await rows.nth(1).locator('.bars > span').boundingBox())!;
-  expect([bar.x - axis.x, bar.width].map((pixels) => Math.round((8 * pixels) / axis.width))).toEqual([1, 4]);
 });

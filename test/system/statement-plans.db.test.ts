@@ -31,6 +31,7 @@ import { listCheckedOrders } from '../../src/db/order-checks/checked-orders';
 import { takeCheckTurn } from '../../src/db/order-checks/turn';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
 import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
+import { recordPublications } from '../../src/db/orders/order-steps';
 import { claimCommands, markPublished } from '../../src/db/orders/planned-commands';
 import {
   areGroupsBehind,
@@ -292,6 +293,7 @@ describe('no statement of a hot path scans a table:', () => {
     await advanceDueGroup(parts, key);
     const commands = await claimCommands(pool, 1);
     await markPublished(pool, commands, 1);
+    await recordPublications(pool, []);
     await findResumableOrder(pool, commands[0]!.order);
     await forgetSettledCommands(pool, DEADLINE_RULES);
     await takeHandOvers(pool, 1, DEADLINE_RULES);
