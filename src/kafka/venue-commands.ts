@@ -76,6 +76,8 @@ export interface VenueCommandProducerOptions {
   readonly topicOf: (venue: string) => string;
   /** Time limit for one command, including the first connection. */
   readonly timeoutMs: number;
+  /** Called when Kafka acknowledges a command, also after the time limit. */
+  readonly onAcknowledged?: (command: VenueCommand | CheckCommand) => void;
 }
 
 export function createVenueCommandProducer(
@@ -92,8 +94,9 @@ export function createVenueCommandProducer(
       if (isClosed) throw sendError('the connection to Kafka was closed', topic, false);
       const writer = writers.get(topic) ?? new TopicWriter(kafka, topic, options.timeoutMs);
       writers.set(topic, writer);
+      const message = kafkaMessageOf(command, { instruments, route, terms, origin });
       const send = (): Promise<void> =>
-        writer.send(kafkaMessageOf(command, { instruments, route, terms, origin })).catch(failures.rethrow);
+        writer.send(message, () => options.onAcknowledged?.(command)).catch(failures.rethrow);
       // Checks go on while nothing happens to an order, so they are no steps of it.
       if (command.command === 'CHECK') return send();
       const attributes = { 'messaging.destination.name': topic, 'tekil.attempt': command.attempt };
