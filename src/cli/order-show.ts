@@ -2,17 +2,16 @@ import { Option, type Command } from 'commander';
 import { orderResource, type OrderBody } from '../contracts/order-api';
 import { listSetAside } from '../db/executions/set-aside-events';
 import { listDuplicates } from '../db/orders/duplicates';
-import { listOrderSteps } from '../db/orders/order-steps';
 import { findOrderOrigin, listOrderEvents, type OrderRow } from '../db/orders/orders';
 import type { Pool } from '../db/pool';
 import { decimal, decimalText, ZERO } from '../domain/decimal';
 import { isTerminal } from '../domain/order';
-import { longestStep, partiesText, type OrderStep } from '../domain/order-steps';
 import { quoteText } from '../domain/price';
 import { quoteOf } from '../domain/quote-gate';
 import { createQuoteReader } from '../quotes/client/quote-reader';
-import { readJournalTimes, readStoredMessages } from '../venues/kit/stored-messages';
+import { readStoredMessages } from '../venues/kit/stored-messages';
 import { requireNamedOrder } from './named-order';
+import { describeSteps, readSteps } from './order-steps';
 import { jsonOption, printOne, type ReadOptions } from './output';
 import { accountOption, databaseUrlOption, gateUrlOption, withPool } from './shared';
 
@@ -25,6 +24,7 @@ interface ShowOptions extends ReadOptions {
   readonly venueDatabaseUrl?: string;
   readonly gateUrl: string;
   readonly account?: string;
+  readonly steps?: true;
   readonly summary?: true;
 }
 
@@ -32,7 +32,7 @@ interface ShowOptions extends ReadOptions {
 export function addOrderShow(group: Command): void {
   group
     .command('show')
-    .description("print an order's audit trail, with who took its time and the venue's raw messages")
+    .description("print an order's audit trail, with the venue's raw messages")
     .argument('<client-order-id>')
     .addOption(accountOption('needed if several accounts have used this id'))
     .addOption(
@@ -40,6 +40,7 @@ export function addOrderShow(group: Command): void {
         'json',
       ),
     )
+    .addOption(new Option('--steps', 'only who took its time, and the id of its trace').conflicts('summary'))
     .addOption(jsonOption())
     .addOption(databaseUrlOption())
     .addOption(
@@ -62,7 +63,8 @@ async function show(pool: Pool, clientOrderId: string, options: ShowOptions): Pr
     return;
   }
   await withPool('order', venueDatabaseUrl, async (journals) => {
-    printOne(options, await readLife(pool, journals, order), (life) => describeLife(order, life));
+    if (options.steps === true) printOne(options, await readSteps(pool, journals, order), describeSteps);
+    else printOne(options, await readLife(pool, journals, order), (life) => describeLife(order, life));
   });
 }
 
@@ -76,7 +78,6 @@ async function readLife(pool: Pool, journals: Pool, order: OrderRow) {
     duplicates: await listDuplicates(pool, key, MAX_DUPLICATES),
     setAside: await listSetAside(pool, { ...key, decided: true, limit: MAX_SET_ASIDE }),
     messages: await readStoredMessages(journals, key),
-    steps: await listOrderSteps(pool, order, await readJournalTimes(journals, key)),
   };
 }
 
@@ -130,7 +131,7 @@ function summarise(order: OrderBody, market: string): string {
 }
 
 function describeLife(order: OrderRow, life: Awaited<ReturnType<typeof readLife>>): string {
-  const { quote, answer, events, duplicates, setAside, messages, steps } = life;
+  const { quote, answer, events, duplicates, setAside, messages } = life;
   const timeline = [
     ...events.map(({ recordedAt, type, detail }) => `${recordedAt}  ${type}  ${textOf(detail)}`),
     ...duplicates.map(({ lastAt, ...duplicate }) => `${lastAt}  DUPLICATE  ${textOf(duplicate)}`),
@@ -145,26 +146,8 @@ function describeLife(order: OrderRow, life: Awaited<ReturnType<typeof readLife>
     `order    ${textOf(order)}`,
     `quote    ${textOf(quote ?? 'the gate was not asked')}`,
     `answer   ${answer?.body ?? 'deleted after the dedup window'}`,
-    ...describeSteps(steps),
     ...timeline.toSorted((a, b) => timeOf(a).localeCompare(timeOf(b))),
   ].join('\n');
-}
-
-function describeSteps(steps: readonly OrderStep[]): string[] {
-  const longest = longestStep(steps);
-  const seconds = ({ durationMs }: OrderStep): string => `${(durationMs / 1_000).toFixed(3)} s`;
-  const widthOf = (text: (step: OrderStep) => string): number =>
-    Math.max(...steps.map((step) => text(step).length));
-  const [secondsWidth, partiesWidth] = [widthOf(seconds), widthOf(({ parties }) => partiesText(parties))];
-  return steps.map((step) => {
-    const cells = [
-      step.startedAt,
-      seconds(step).padStart(secondsWidth),
-      partiesText(step.parties).padEnd(partiesWidth),
-      step.name,
-    ];
-    return `step     ${cells.join('  ')}${step === longest ? '  (longest)' : ''}`;
-  });
 }
 
 function timeOf(line: string): string {

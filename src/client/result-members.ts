@@ -54,7 +54,7 @@ export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'GET /v1/operator/orders/{accountId}/{clientOrderId}/events 200': ['events'],
   'GET /v1/operator/orders/{accountId}/{clientOrderId}/messages 200': ['commands', 'reports'],
   'GET /v1/operator/orders/{accountId}/{clientOrderId}/runs 200': ['runs'],
-  'GET /v1/operator/orders/{accountId}/{clientOrderId}/steps 200': ['steps'],
+  'GET /v1/operator/orders/{accountId}/{clientOrderId}/steps 200': ['steps', 'traceId'],
   'GET /v1/operator/overview 200': ['tasks', 'checks'],
   'GET /v1/operator/plans 200': ['plans', 'defaultPlan'],
   'GET /v1/operator/positions 200': ['positions'],

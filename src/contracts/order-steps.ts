@@ -14,7 +14,15 @@ const orderStepBody = z
   })
   .meta({ id: 'OrderStep' });
 
-export const orderStepListBody = z.strictObject({ steps: z.array(orderStepBody) }).meta({
-  id: 'OrderStepList',
-  description: 'The time of an order, up to its 500th event. Each step begins where the one before it ends.',
-});
+export const orderStepListBody = z
+  .strictObject({
+    steps: z.array(orderStepBody),
+    traceId: z
+      .string()
+      .meta({ description: 'The id of its OpenTelemetry trace, which exists if the order was traced' }),
+  })
+  .meta({
+    id: 'OrderStepList',
+    description:
+      'The time of an order, up to its 500th event. Each step begins where the one before it ends.',
+  });

@@ -71,6 +71,7 @@ export interface OperatorDeps extends OrderDeps {
   readonly findRuns: (key: OrderKey) => Promise<RunBody[]>;
   readonly readVenueMessages: (key: OrderKey) => Promise<VenueMessages>;
   readonly readJournalTimes: (key: OrderKey) => Promise<JournalTimes>;
+  readonly traceIdOf: (key: OrderKey) => string;
   readonly checkSystem: () => Promise<NamedResult[]>;
   readonly readFixSessions: () => Promise<FixSessionBody[]>;
   /** Reads the quotes whose symbol contains the filter. Rejects if the gate doesn't answer. */

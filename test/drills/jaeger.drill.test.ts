@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { orderWorkflowId } from '../../src/domain/order';
+import { longestStep, type OrderStep } from '../../src/domain/order-steps';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { rootIdsOf } from '../../src/platform/trace-ids';
@@ -12,7 +13,7 @@ import { aBody, startSystem, type ApiClient, type TestSystem } from '../support/
 import { waitFor } from '../support/wait-for';
 import { startJaeger, type Jaeger } from './jaeger';
 
-/** Each part stands still in turn, and the trace in a real Jaeger must name it. */
+/** Each part stands still in turn, and both the trace in a real Jaeger and the order's steps must name it. */
 
 const STALL_MS = 4_000;
 const LAST_SPANS = [
@@ -51,6 +52,7 @@ describeWith('jaeger')('the trace of an order in Jaeger', () => {
   let jaeger: Jaeger;
   let system: TestSystem;
   let client: ApiClient;
+  let observer: ApiClient;
   let api: ServiceProcess;
   let bridge: ServiceProcess;
   let adapter: ServiceProcess;
@@ -77,6 +79,7 @@ describeWith('jaeger')('the trace of an order in Jaeger', () => {
     });
     lifecycle.started('adapter', () => adapter.stop());
     client = await system.client();
+    observer = await system.client('desk', 'observer');
     for (let warm = 0; warm < 3; warm += 1) await traceOf(await fillOrder());
   }, 300_000);
   afterEach(() => behave({}));
@@ -123,16 +126,28 @@ describeWith('jaeger')('the trace of an order in Jaeger', () => {
   }
 
   test.each([
-    ['Temporal', () => whileFrozen(servers.temporal), /^call Temporal$/],
-    ['Kafka', () => whileFrozen(servers.kafka), /^(publish NEW_ORDER|wait for Kafka)$/],
-    ['the adapter', () => whileFrozen(adapter), /^wait in venue-commands$/],
-    ['the venue', atSlowVenue, /^gap before publish reports$/],
-    ['fill-bridge', () => whileFrozen(bridge), /^wait in executions$/],
-  ])('%s takes four seconds', async (_, delayOrder, span) => {
+    ['Temporal', () => whileFrozen(servers.temporal), /^call Temporal$/, 'tekil: Accepting the order'],
+    [
+      'Kafka',
+      () => whileFrozen(servers.kafka),
+      /^(publish NEW_ORDER|wait for Kafka)$/,
+      'tekil: Publishing the order',
+    ],
+    ['the adapter', () => whileFrozen(adapter), /^wait in venue-commands$/, 'adapter: Reading the order'],
+    ['the venue', atSlowVenue, /^gap before publish reports$/, 'venue: Answering the order'],
+    ['fill-bridge', () => whileFrozen(bridge), /^wait in executions$/, 'tekil: Booking the acknowledgement'],
+  ])('%s takes four seconds', async (_, delayOrder, span, step) => {
     const id = await delayOrder();
 
     const trace = await traceOf(id);
     expect(longestOf(trace)).toMatch(span);
+    const path = `/v1/operator/orders/${client.accountId}/${id}/steps`;
+    const { steps, traceId } = await waitFor("the time of Kafka's answer", async () => {
+      const answer = (await observer.request('GET', path)).json as { steps: OrderStep[]; traceId: string };
+      return answer.steps.every(({ parties }) => parties.length === 1) && answer;
+    });
+    const longest = longestStep(steps);
+    expect([`${longest?.parties.join()}: ${longest?.name}`, traceId]).toEqual([step, trace[0]?.traceId]);
   });
 
   test('an order that is sent five times and filled twice is one trace with one root', async () => {

@@ -239,11 +239,12 @@ describe('the command line', () => {
       update idempotency_keys set received_at = '2026-03-14T09:26:00Z' where account_id = 'late';
       update order_events set recorded_at = '2026-03-14T09:26:00.02Z' where account_id = 'late';
       insert into publications select id, '2026-03-14T09:26:14.02Z', 1, 'NEW_ORDER' from orders where account_id = 'late'`);
-    expect((await tekil('order show slow')).out.split('\n').slice(3, 5)).toEqual([
-      'step     2026-03-14T09:26:00.000Z   0.020 s  Tekil  Accepting the order',
-      'step     2026-03-14T09:26:00.020Z  14.000 s  Tekil  Publishing the order  (longest)',
+    expect((await tekil('order show slow --steps')).out.trimEnd().split('\n')).toEqual([
+      '2026-03-14T09:26:00.000Z   0.020 s  Tekil  Accepting the order',
+      '2026-03-14T09:26:00.020Z  14.000 s  Tekil  Publishing the order  (longest)',
+      'trace 949e3560bfe3b2b4846ad8e698ed6a78',
     ]);
-    expect(await json('order show slow')).toHaveProperty('steps.1', {
+    expect(await json('order show slow --steps')).toHaveProperty('steps.1', {
       name: 'Publishing the order',
       parties: ['tekil'],
       startedAt: '2026-03-14T09:26:00.020Z',

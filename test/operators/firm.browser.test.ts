@@ -162,6 +162,7 @@ testWithBrowser("an order's page draws who took its time, on one axis", async ()
     insert into publications select id, '2026-03-14T09:26:05Z', 1, 'NEW_ORDER' from orders where client_order_id = 'slow'`);
   await open(`/orders/${account.accountId}/slow`);
   await see('the stored times cannot tell them apart');
+  await see(`Trace id ${'ab'.repeat(16)}`);
   const rows = page.getByRole('list', { name: 'Steps' }).getByRole('listitem');
   expect((await rows.allInnerTexts()).map((text) => text.replaceAll(/\s+/g, ' '))).toEqual([
     'Tekil Accepting the order 1.0 s',

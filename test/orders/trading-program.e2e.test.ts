@@ -117,7 +117,7 @@ describe('a trading program', () => {
     const tekil = (line: string) =>
       run('node', [join(packageRoot(), 'dist/src/cli/main.js'), ...line.split(' ')], system.env);
     expect(await tekil('order show slow --summary')).toMatch(/^market +bid 1\.\d+, ask 1\.\d+$/m);
-    expect(await tekil('order show slow')).toMatch(/^step .* s {2}Tekil +Publishing the order/m);
+    expect(await tekil('order show slow --steps')).toMatch(/ s {2}Tekil +Publishing the order/m);
     const explained = await tekil(
       `trading explain --account ${client.accountId} --symbol EURUSD --side buy --json`,
     );

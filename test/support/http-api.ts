@@ -104,6 +104,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     findRuns: () => Promise.resolve([]),
     readVenueMessages: (key) => readVenueMessages(pool, key),
     readJournalTimes: (key) => readJournalTimes(pool, key),
+    traceIdOf: () => 'ab'.repeat(16),
     checkSystem: () => Promise.resolve([]),
     readFixSessions: () => Promise.resolve([]),
     readQuotes: () => Promise.resolve({ feeds: [], symbols: [], matching: 0, next: null }),

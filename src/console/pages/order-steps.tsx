@@ -16,7 +16,16 @@ export function OrderSteps({ order }: { readonly order: OrderKey }): ReactElemen
   );
   return (
     <Card title="Where the time went">
-      <Data of={answer}>{({ steps }) => <StepChart steps={steps} />}</Data>
+      <Data of={answer}>
+        {({ steps, traceId }) => (
+          <>
+            <StepChart steps={steps} />
+            <p className="quiet">
+              Trace id <code>{traceId}</code>
+            </p>
+          </>
+        )}
+      </Data>
     </Card>
   );
 }

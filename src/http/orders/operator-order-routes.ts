@@ -162,7 +162,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
         deps.logger.warn({ err: error }, 'the steps of an order lack the times of its adapter');
         return { commands: [], reports: [] };
       });
-      return { steps: await listOrderSteps(deps.pool, order, journal) };
+      return { steps: await listOrderSteps(deps.pool, order, journal), traceId: deps.traceIdOf(order) };
     },
   }),
   listOrderRuns: operation({

@@ -2,12 +2,14 @@ import type { Client } from '@temporalio/client';
 import type { Config } from '../../config/config';
 import { areGroupsBehind } from '../../db/order-groups/hand-overs';
 import type { Pool } from '../../db/pool';
+import { orderWorkflowId } from '../../domain/order';
 import { groupWorkflowId } from '../../domain/order-groups/group';
 import type { OperatorDeps, OrderDeps } from '../../http/dependencies';
 import { CloseQueue } from '../../http/positions/close-queue';
 import { readPayload } from '../../kafka/parse-execution';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
+import { rootIdsOf } from '../../platform/trace-ids';
 import { createGateClient } from '../../quotes/client/gate-client';
 import { isInQueue, wakeGroupWorkflow } from '../../temporal/group-workflows';
 import { findOrderRuns } from '../../temporal/order-runs';
@@ -61,6 +63,7 @@ export function connectOperatorParts(
     wakeGroup: (request) => wakeGroupWorkflow(temporal, queue, request),
     readVenueMessages: (key) => readVenueMessages(journals, key),
     readJournalTimes: (key) => readJournalTimes(journals, key),
+    traceIdOf: (key) => rootIdsOf(config.TEMPORAL_NAMESPACE, orderWorkflowId(key)).traceId,
     findRuns: (key) => findOrderRuns(temporal, queue.rpcTimeoutMs, key),
     checkSystem: () => checkSystem(config, { temporal, pool, logger }),
     readFixSessions: () => readFixSessions(config.FIX_ADAPTER_URLS),
