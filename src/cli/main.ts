@@ -1,8 +1,11 @@
 #!/usr/bin/env node
+import { resolveDatabaseUrls } from '../config/secrets';
 import { findRunningSystem, useLocalSystem } from '../dev/running-system';
 import { programFor } from './program';
 
 async function main(): Promise<void> {
+  // Options such as --database-url read the variables themselves. A process doesn't, and its children shouldn't inherit a secret.
+  if (process.argv[2] !== 'run') resolveDatabaseUrls(process.env);
   // A start has servers of its own, and a production process must never join a local system by accident.
   const local = ['start', 'run'].includes(process.argv[2] ?? '') ? undefined : findRunningSystem();
   if (local !== undefined) useLocalSystem(local, process.env, process.argv.slice(2));

@@ -1,6 +1,7 @@
 import { userInfo } from 'node:os';
 import { InvalidArgumentError, Option } from 'commander';
 import type { z } from 'zod';
+import { POSTGRES_URL } from '../config/secrets';
 import { fieldFaults } from '../contracts/fields';
 import { NO_REASON, type Author } from '../db/audit-log';
 import { FieldRefusedError } from '../db/known-names';
@@ -18,7 +19,7 @@ export function databaseUrlOption(): Option {
   return new Option('--database-url <url>', 'database, as postgres://user:password@host:port/name')
     .env('DATABASE_URL')
     .argParser((text) => {
-      if (/^postgres(ql)?:\/\//.test(text)) return text;
+      if (POSTGRES_URL.test(text)) return text;
       throw new InvalidArgumentError('It must start with postgres://');
     })
     .makeOptionMandatory();

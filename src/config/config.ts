@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { MAIN_VENUE } from '../domain/venue';
+import { ConfigError } from './config-error';
 import { databaseSettings } from './database';
 import { fillBridgeSettings, fillRelaySettings } from './executions';
 import { apiSettings } from './http-api';
@@ -9,6 +10,7 @@ import { orderSettings } from './orders';
 import { healthSettings, logSettings } from './processes';
 import { gateClientSettings, quoteHealthSettings } from './quotes';
 import { retentionSettings } from './retention';
+import { readSecrets, resolveDatabaseUrls, SECRETS } from './secrets';
 import { codecSettings, temporalSettings } from './temporal';
 import {
   alpacaSettings,
@@ -17,6 +19,8 @@ import {
   venueAdapterSettings,
   venueSettings,
 } from './venues';
+
+export { ConfigError };
 
 /**
  * All environment variables of Tekil, a file for each subject. Nothing outside this folder reads `process.env`. The unit is the
@@ -115,17 +119,13 @@ function checkVenues(
   }
 }
 
-/** The environment is incomplete or wrong. The message lists all problems. */
-export class ConfigError extends Error {
-  override readonly name = 'ConfigError';
-}
-
 /** Kubernetes sets NAME_PORT=tcp://ADDRESS:PORT for each service of a namespace, which may be called `console` or `api`. */
 function isServiceLink([name, value = '']: readonly [string, string | undefined]): boolean {
   return name.endsWith('_PORT') && /^(tcp|udp|sctp):\/\/([\d.]+|\[[\da-f:]+\]):\d+$/.test(value);
 }
 
-function parseEnvironment<T>(schema: z.ZodType<T>, source: NodeJS.ProcessEnv): T {
+function parseEnvironment<T>(schema: z.ZodType<T>, given: NodeJS.ProcessEnv, secrets = SECRETS): T {
+  const source = { ...given, ...readSecrets(given, secrets) };
   const variables = Object.entries(source).filter((variable) => !isServiceLink(variable));
   const parsed = schema.safeParse(Object.fromEntries(variables));
   if (parsed.success) return parsed.data;
@@ -145,7 +145,8 @@ export function loadConfig(source: NodeJS.ProcessEnv = process.env): Config {
 /** Reads and checks only these settings. @throws {ConfigError} */
 export function loadSettings<Name extends keyof Config>(...names: readonly Name[]): Pick<Config, Name> {
   const schema = z.object(Object.fromEntries(names.map((name) => [name, environment.shape[name]])));
-  return parseEnvironment<unknown>(schema, process.env) as Pick<Config, Name>;
+  const secrets = names.filter((name) => SECRETS.includes(name));
+  return parseEnvironment<unknown>(schema, process.env, secrets) as Pick<Config, Name>;
 }
 
 /** These pass the check in the place of an address that a program doesn't need. */
@@ -165,8 +166,9 @@ export type ConfigFor<Used extends Server> = Omit<Config, Server> &
 /** Like `loadConfig`, but the addresses of the other servers may be missing. @throws {ConfigError} */
 export function loadConfigFor<Used extends Server>(
   used: readonly Used[],
-  source: NodeJS.ProcessEnv = process.env,
+  given: NodeJS.ProcessEnv = process.env,
 ): ConfigFor<Used> {
+  const source = resolveDatabaseUrls({ ...given });
   const isLeftOut = (name: string): boolean =>
     name in UNUSED_ADDRESSES && !used.some((server) => server === name) && (source[name] ?? '') === '';
   const unused = Object.entries(UNUSED_ADDRESSES).filter(([name]) => isLeftOut(name));
@@ -200,14 +202,15 @@ export function loadTemporalConfig(): TemporalConfig {
 
 /** For a program that also works without a database. */
 export function findDatabaseUrl(): string | undefined {
-  return process.env['DATABASE_URL'];
+  return readSecrets(process.env, ['DATABASE_URL'])['DATABASE_URL'];
 }
 
 /** For venue adapters, which need a database for their journal but not Temporal. */
 export type AdapterConfig = ConfigFor<'DATABASE_URL' | 'KAFKA_BROKERS'>;
 
 /** Like `loadConfig`, for a venue adapter. @throws {ConfigError} */
-export function loadAdapterConfig(source: NodeJS.ProcessEnv = process.env): AdapterConfig {
+export function loadAdapterConfig(given: NodeJS.ProcessEnv = process.env): AdapterConfig {
+  const source = resolveDatabaseUrls({ ...given });
   const { VENUE_DATABASE_URL: own, DATABASE_URL: shared = own } = source;
   return loadConfigFor(['DATABASE_URL', 'KAFKA_BROKERS'], { ...source, DATABASE_URL: shared });
 }

@@ -1,9 +1,13 @@
-import { positiveInt, postgresUrl } from './fields';
+import { positiveInt, postgresUrl, secretFile } from './fields';
 
 /** The connection to PostgreSQL, in every process. */
 export const databaseSettings = {
   /** The database that stores orders, executions and positions. */
   DATABASE_URL: postgresUrl,
+  /** The file with DATABASE_URL, in its place; it is read at the start. */
+  DATABASE_URL_FILE: secretFile,
+  /** The file with the password for DATABASE_URL, which then has none; it is read for each new connection, see docs/security.md. */
+  DATABASE_PASSWORD_FILE: secretFile,
   /** Size of a process's main pool, beside which it has small ones; fills are booked on at most half of it. */
   DATABASE_POOL_SIZE: positiveInt.default(16),
   /** Time limit for one SQL statement. */

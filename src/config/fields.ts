@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
+import { POSTGRES_URL } from './secrets';
 
 /** The kinds of environment variables. */
 
 export const port = z.coerce.number().int().min(0).max(65_535);
 export const positiveInt = z.coerce.number().int().positive();
 export const onOff = z.enum(['on', 'off']).transform((value) => value === 'on');
-export const postgresUrl = z.string().regex(/^postgres(ql)?:\/\//, 'must start with postgres://');
+export const postgresUrl = z.string().regex(POSTGRES_URL, 'must start with postgres://');
 export const hostAndPort = z.string().regex(/^[^\s:]+:\d+$/, 'must be host:port');
 export const idPrefix = z
   .string()
@@ -31,3 +32,9 @@ export const textFile = z.string().transform((path, context) => {
     return z.NEVER;
   }
 });
+
+/** The path of a file with a secret, which `readSecrets` reads. Empty means unset. */
+export const secretFile = z
+  .string()
+  .transform((path) => (path === '' ? undefined : path))
+  .optional();

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { hostAndPort, idPrefix, onOff, positiveInt, textFile } from './fields';
+import { hostAndPort, idPrefix, onOff, positiveInt, secretFile, textFile } from './fields';
 
 /** The connection to Kafka, and the topics. */
 export const kafkaSettings = {
@@ -22,6 +22,8 @@ export const kafkaSettings = {
   KAFKA_SASL_USERNAME: z.string().min(1).optional(),
   /** The password of this user. */
   KAFKA_SASL_PASSWORD: z.string().min(1).optional(),
+  /** The file with KAFKA_SASL_PASSWORD, in its place; it is read for each login. */
+  KAFKA_SASL_PASSWORD_FILE: secretFile,
   /** For `oauthbearer`: the path of a module whose function `token` returns a promise of a token; each login calls it, so it should cache the token. */
   KAFKA_SASL_TOKEN_MODULE: z.string().min(1).optional(),
   /** Prefix of all topic names, for several installations on one Kafka cluster. */

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { httpUrls, port, textFile } from './fields';
+import { httpUrls, port, secretFile, textFile } from './fields';
 
 /** Statements of brokers, and those for clients. */
 export const statementSettings = {
@@ -46,6 +46,8 @@ export const consoleSettings = {
   OIDC_CLIENT_ID: z.string().optional(),
   /** The secret of that registration. */
   OIDC_CLIENT_SECRET: z.string().optional(),
+  /** The file with OIDC_CLIENT_SECRET, in its place; it is read at the start. */
+  OIDC_CLIENT_SECRET_FILE: secretFile,
   /** The scopes that the console asks for, separated by spaces. */
   OIDC_SCOPES: z.string().default('openid profile email'),
   /** The name of the claim with a person's groups. */

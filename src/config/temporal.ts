@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { ACCOUNT_ID } from '../domain/order';
-import { hostAndPort, idPrefix, onOff, port, positiveInt, textFile } from './fields';
+import { hostAndPort, idPrefix, onOff, port, positiveInt, secretFile, textFile } from './fields';
 
 const ENDPOINT_AND_ACCOUNT = /^([A-Za-z][\w-]*):([^:]+)$/;
 
@@ -49,6 +49,8 @@ export const temporalSettings = {
   TEMPORAL_TLS_KEY_FILE: textFile.optional(),
   /** The API key, e.g. of Temporal Cloud. */
   TEMPORAL_API_KEY: z.string().min(1).optional(),
+  /** The file with TEMPORAL_API_KEY, in its place; it is read at the start. */
+  TEMPORAL_API_KEY_FILE: secretFile,
   /** The file with the keys that encrypt what Tekil stores in Temporal; unset means no encryption, see docs/security.md. */
   TEMPORAL_ENCRYPTION_KEYS_FILE: z.string().min(1).optional(),
   /** `on` refuses what somebody else put into Temporal unencrypted; first wait until all workflows from before have ended. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { MAIN_VENUE, VENUE_NAME } from '../domain/venue';
-import { port, positiveInt, postgresUrl, textFile } from './fields';
+import { port, positiveInt, postgresUrl, secretFile, textFile } from './fields';
 
 const NAMES_MESSAGE =
   'must be different names separated by commas, each of up to 32 lower-case letters, digits or hyphens, starting with a letter';
@@ -65,6 +65,10 @@ export const venueSettings = {
 export const venueAdapterSettings = {
   /** The database in which the venue adapter keeps its journal, in a schema of its own; the default is DATABASE_URL. */
   VENUE_DATABASE_URL: postgresUrl.optional(),
+  /** The file with VENUE_DATABASE_URL, in its place; it is read at the start. */
+  VENUE_DATABASE_URL_FILE: secretFile,
+  /** The file with the password for VENUE_DATABASE_URL, which then has none; it is read for each new connection. */
+  VENUE_DATABASE_PASSWORD_FILE: secretFile,
   /** Time for which ended orders stay in the journal. Unset: 90 days, or unlimited in a journal that 0.3.0 or earlier has created. */
   VENUE_KEEP_ENDED_ORDERS_MS: positiveInt.optional(),
 };
@@ -77,6 +81,8 @@ export const fixAdapterSettings = {
   FIX_USERNAME: z.string().min(1).optional(),
   /** The password in the logon; it is never stored or logged. */
   FIX_PASSWORD: z.string().min(1).optional(),
+  /** The file with FIX_PASSWORD, in its place; it is read at the start. */
+  FIX_PASSWORD_FILE: secretFile,
   /** The file with the certificate of the authority that signed the venue's; the default are the public ones. */
   FIX_TLS_CA_FILE: textFile.optional(),
   /** The file with the client certificate, if the venue requires one. */
@@ -97,8 +103,12 @@ export const fixAdapterSettings = {
 export const alpacaSettings = {
   /** The id of the API key of a paper account at Alpaca, see docs/alpaca.md. */
   ALPACA_KEY_ID: z.string().optional(),
+  /** The file with ALPACA_KEY_ID, in its place; it is read at the start. */
+  ALPACA_KEY_ID_FILE: secretFile,
   /** Its secret; it is never stored or logged. */
   ALPACA_SECRET_KEY: z.string().optional(),
+  /** The file with ALPACA_SECRET_KEY, in its place; it is read at the start. */
+  ALPACA_SECRET_KEY_FILE: secretFile,
   /** The account of Tekil's that trades at Alpaca; the orders of others are rejected. */
   ALPACA_ACCOUNT: z.string().default('demo'),
   /** The shares and coins that get quotes, separated by commas. */

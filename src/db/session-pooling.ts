@@ -1,4 +1,5 @@
-import { Client } from 'pg';
+import type { Client } from 'pg';
+import { DatabaseClient } from '../platform/database-client';
 import type { Pool } from './pool';
 
 /** Something between Tekil and PostgreSQL changes the server connection between two statements. */
@@ -12,7 +13,7 @@ class TransactionPoolingError extends Error {
  * @throws {TransactionPoolingError}
  */
 export async function requireSessionPooling({ options }: Pool): Promise<void> {
-  const [client, other] = [new Client(options), new Client(options)];
+  const [client, other] = [new DatabaseClient(options), new DatabaseClient(options)];
   // A connection that breaks between two statements is reported by the next one. Without a listener, it would end the process.
   for (const each of [client, other]) each.on('error', () => undefined);
   try {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { withExtras, type ExtraFields, type FixFields } from './fix-message';
+import { readPasswordFileOf } from '../platform/secret-file';
 
 /** Where the venue is, and the names of both sides. The venue gives all of them. */
 export const sessionSettings = {
@@ -131,13 +132,16 @@ export function engineSettings(settings: EngineSettings, address: Address): stri
   ];
 }
 
-/** The database of the journal for the engine. @param databaseUrl from `openEngineDatabase` */
+/**
+ * The database of the journal for the engine, which keeps this password for as long as it runs.
+ * @param databaseUrl from `openEngineDatabase`
+ */
 export function storeSettings(databaseUrl: string, schema: string): string[] {
   const { hostname, port, pathname, username, password, search } = new URL(databaseUrl);
   return [
     `jdbcUrl=jdbc:postgresql://${hostname}:${port || '5432'}${pathname}${search}`,
     `username=${decodeURIComponent(username)}`,
-    `password=${decodeURIComponent(password)}`,
+    `password=${readPasswordFileOf(databaseUrl) ?? decodeURIComponent(password)}`,
     `schema=${schema}`,
     // Only for an engine of 0.3.0 or earlier, which has a pool.
     'maximumPoolSize=4',

@@ -1,6 +1,7 @@
 import { withDeadline } from './deadline';
 import type { Logger } from './logger';
 import { nodeVersionWarning } from './node-version';
+import { logSecretFilesTo } from './secret-file';
 
 /** How long a starting process waits for a server. If it ended, its supervisor's growing pauses would outlast the outage. */
 export const SERVER_WAIT_MS = 86_400_000;
@@ -70,6 +71,7 @@ export async function runProcess(
 ): Promise<void> {
   const warning = nodeVersionWarning(process.versions.node);
   if (warning !== undefined) logger.warn(warning);
+  logSecretFilesTo(logger);
   const lifecycle = new Lifecycle(logger);
   let fail: (error: unknown) => void = () => undefined;
   const exitCode = new Promise<number>((resolve) => {

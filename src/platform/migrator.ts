@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Client, DatabaseError, type ClientConfig } from 'pg';
+import { DatabaseError, type Client, type ClientConfig } from 'pg';
+import { DatabaseClient } from './database-client';
 import { buildIndexes, type Indexes } from './concurrent-indexes';
 import { doubling } from './doubling';
 import type { Logger } from './logger';
@@ -90,7 +91,7 @@ async function awaitTurn(client: Client, { lock }: MigrationPlan): Promise<numbe
 }
 
 function createClient(plan: MigrationPlan, logger: Logger, options: ClientConfig = {}): Client {
-  const client = new Client({
+  const client = new DatabaseClient({
     connectionString: plan.connectionString,
     application_name: plan.applicationName,
     connectionTimeoutMillis: CONNECT_TIMEOUT_MS,

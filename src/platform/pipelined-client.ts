@@ -1,11 +1,12 @@
-import { Client, type ClientConfig } from 'pg';
+import type { Client, ClientConfig } from 'pg';
 import { noteConnectionAttempt, noteStatementFailure } from './connection-failures';
+import { DatabaseClient } from './database-client';
 
 /**
  * A connection whose `query_timeout` counts from the previous answer. pg counts from the sending, so the statements of a pipeline
  * would share one limit, and a server that answers each in time would seem unreachable.
  */
-export class PipelinedClient extends Client {
+export class PipelinedClient extends DatabaseClient {
   readonly #timeoutMs: number | undefined;
   readonly #address: string | undefined;
   readonly #failure: Error | undefined;
@@ -65,8 +66,8 @@ export class PipelinedClient extends Client {
 }
 
 /**
- * The constructor for a pool's connections. pg reads the files of TLS in its own, which the pool also calls where nobody can catch
- * an error.
+ * The constructor for a pool's connections. The files of TLS and of the password are read in it, and the pool also calls it where
+ * nobody can catch an error.
  */
 export const PoolConnection = function (config: ClientConfig): Client {
   try {

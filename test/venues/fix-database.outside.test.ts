@@ -53,13 +53,16 @@ describeWith('openssl')('the FIX engine, with a database that demands TLS', () =
     { login: 'tekil:a%40b', parameters: 'sslmode=no-verify', isTrusted: false },
     { login: 'tekil:a%40b', parameters: 'sslmode=require&uselibpqcompat=true', isTrusted: false },
     { login: 'localhost', parameters: 'sslrootcert=<ca>&sslcert=<cert>&sslkey=<key>', isTrusted: false },
-  ])('logs on with $parameters', async ({ login, parameters, isTrusted }) => {
+    { login: 'tekil', parameters: 'sslrootcert=<ca>', isTrusted: false },
+  ])('logs on as $login with $parameters', async ({ login, parameters, isTrusted }) => {
+    writeFileSync(join(folder, 'password'), 'a@b\n');
     const engine = await fixEngine();
     const session = { host: '127.0.0.1', port: venue.port, tls: false, senderCompId: 'A', targetCompId: 'B' };
     writeFileSync(join(folder, 'fix.json'), JSON.stringify({ ...session, numbers: 'restart' }));
     // It is ready when it has logged on.
     const adapter = await startService('dist/src/services/fix-adapter.js', {
       VENUE_DATABASE_URL: urlOf(login, parameters),
+      ...(login === 'tekil' ? { VENUE_DATABASE_PASSWORD_FILE: join(folder, 'password') } : {}),
       ...(isTrusted ? { NODE_EXTRA_CA_CERTS: certificates.ca } : {}),
       KAFKA_BROKERS: process.env['KAFKA_BROKERS']!,
       KAFKA_TOPIC_PREFIX: topics.prefix,

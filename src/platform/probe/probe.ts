@@ -1,5 +1,6 @@
 import { TLSSocket } from 'node:tls';
-import { Client } from 'pg';
+import type { Client } from 'pg';
+import { DatabaseClient } from '../database-client';
 import { wasDiskFull } from '../connection-failures';
 import { settleWithin } from '../deadline';
 import { faultOf, faultOfError, type Fault, type ProbeResult } from './findings';
@@ -112,7 +113,7 @@ export class Probe {
 
   async #connect(): Promise<Client> {
     const { connectionString, timeoutMs } = this.#options;
-    const client = new Client({
+    const client = new DatabaseClient({
       connectionString,
       connectionTimeoutMillis: timeoutMs,
       query_timeout: timeoutMs,

@@ -13,6 +13,7 @@ import {
   type ExecutionFeed,
 } from '../../kafka/topics';
 import type { Logger } from '../../platform/logger';
+import { readSecretFile } from '../../platform/secret-file';
 import { awaitServers } from './await-servers';
 
 /** Creates the Kafka client of a process. It connects on first use. */
@@ -93,7 +94,7 @@ export function kafkaServers(config: KafkaConfig): KafkaServers {
 }
 
 function kafkaLogin(config: KafkaConfig): SASLOptions | undefined {
-  const { KAFKA_SASL_MECHANISM: mechanism } = config;
+  const { KAFKA_SASL_MECHANISM: mechanism, KAFKA_SASL_PASSWORD_FILE: file } = config;
   if (mechanism === undefined) return undefined;
   if (mechanism === 'oauthbearer') {
     return { mechanism, oauthBearerProvider: loadTokenProvider(config.KAFKA_SASL_TOKEN_MODULE ?? '') };
@@ -101,7 +102,10 @@ function kafkaLogin(config: KafkaConfig): SASLOptions | undefined {
   return {
     mechanism,
     username: config.KAFKA_SASL_USERNAME ?? '',
-    password: config.KAFKA_SASL_PASSWORD ?? '',
+    // kafkajs reads this at each login.
+    get password() {
+      return file === undefined ? (config.KAFKA_SASL_PASSWORD ?? '') : readSecretFile(file);
+    },
   };
 }
 

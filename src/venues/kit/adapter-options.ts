@@ -18,6 +18,7 @@ export interface VenueAdapterOptions {
   readonly source: string;
   /** The consumer group that reads the commands. It also names the schema of the journal, so never change it. */
   readonly groupId: string;
+  /** The database of the journal. With `?password_file=PATH`, each new connection reads its password from that file. */
   readonly databaseUrl: string;
   readonly kafka: AdapterKafka;
   /**

@@ -1,12 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
-  Client,
   DatabaseError,
   escapeIdentifier,
+  type Client,
   type QueryConfig,
   type QueryResult,
   type QueryResultRow,
 } from 'pg';
+import { DatabaseClient } from '../../platform/database-client';
 import { createLimiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import { planByKey, REFRESH_PLANS } from '../../platform/postgres-pool';
@@ -171,7 +172,7 @@ export class JournalLock implements Queryable {
 }
 
 function createClient({ databaseUrl }: LockOptions, logger: Logger): Client {
-  const client = new Client({
+  const client = new DatabaseClient({
     connectionString: databaseUrl,
     connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
     query_timeout: STATEMENT_TIMEOUT_MS + 1_000,

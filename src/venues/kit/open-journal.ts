@@ -5,6 +5,7 @@ import type { Logger } from '../../platform/logger';
 import { applyMigrations } from '../../platform/migrator';
 import { packageRoot } from '../../platform/package-root';
 import { CONNECTION_CHECK_INTERVAL_MS, createPool } from '../../platform/postgres-pool';
+import { logSecretFilesTo } from '../../platform/secret-file';
 import { findSequenceFaults, listSequences } from '../../platform/sequences';
 import { refuseCopy } from '../../platform/stored-pin';
 import type { AdapterKafka } from './adapter-kafka';
@@ -27,6 +28,7 @@ const CONNECT_TIMEOUT_MS = 5_000;
  */
 export async function openJournal(options: LockOptions, logger: Logger): Promise<OpenJournal> {
   const { databaseUrl, schema } = options;
+  logSecretFilesTo(logger);
   // Before the lock, so that the process that has the journal keeps trading while a migration waits for a table.
   await migrateJournal(databaseUrl, schema, logger);
   const lock = new JournalLock(options, logger);
