@@ -274,6 +274,30 @@ tests:
         eval_time: 2m
         exp_samples: []
 
+  - name: LoadedCertificateExpires fires if one instance still has the old certificate
+    interval: 15s
+    input_series:
+      - series: 'tekil_certificate_expiry_timestamp_seconds{job="order-api", instance="a", setting="API_TLS_CERT_FILE"}'
+        values: '604800x8'
+      - series: 'tekil_certificate_expiry_timestamp_seconds{job="order-api", instance="b", setting="API_TLS_CERT_FILE"}'
+        values: '7776000x8'
+    promql_expr_test:
+      - expr: ALERTS{alertname="LoadedCertificateExpires", alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - labels: 'ALERTS{alertname="LoadedCertificateExpires", alertstate="firing", severity="ticket", job="order-api", setting="API_TLS_CERT_FILE"}'
+            value: 1
+
+  - name: LoadedCertificateExpires is quiet a month before
+    interval: 15s
+    input_series:
+      - series: 'tekil_certificate_expiry_timestamp_seconds{job="order-api", setting="API_TLS_CERT_FILE"}'
+        values: '2592000x8'
+    promql_expr_test:
+      - expr: ALERTS{alertname="LoadedCertificateExpires", alertstate="firing"}
+        eval_time: 2m
+        exp_samples: []
+
   - name: CertificateExpires fires a week before
     interval: 15s
     input_series:

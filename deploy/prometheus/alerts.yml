@@ -106,6 +106,15 @@ groups:
           action: Renew it, and reload PostgreSQL; after that time, no process can open a connection.
           runbook: docs/operations.md#postgresql-cannot-be-used
 
+      - alert: LoadedCertificateExpires
+        expr: min by (installation, job, setting) (tekil_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: 'The certificate of {{ $labels.setting }} in {{ $labels.job }} expires in {{ $value | humanizeDuration }}'
+          action: Renew the file, and restart the process; it keeps the certificate that it has read at its start.
+          runbook: docs/security.md#how-to-renew-a-certificate
+
   # What clients notice, whatever the cause. `for` is longer than the window, so a restart or a failover doesn't page.
   - name: outcomes
     rules:

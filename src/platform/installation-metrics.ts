@@ -8,4 +8,9 @@ export const INSTALLATION_METRICS = {
     'name',
     'other',
   ),
+  certificateExpiry: sampled(
+    'tekil_certificate_expiry_timestamp_seconds',
+    'Unix time at which the certificate expires that the process has loaded for this setting',
+    'setting',
+  ),
 } as const;

@@ -1,10 +1,10 @@
 import { execFile, execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
-import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { createServer, type Server } from 'node:tls';
+import type { Server } from 'node:tls';
 import { promisify } from 'node:util';
 import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from 'kafkajs';
 import { Client } from 'pg';
@@ -12,7 +12,7 @@ import { loadConfig } from '../../src/config/config';
 import { publishedAction, publishedEvent } from '../../src/contracts/published';
 import { createApiKey, revokeApiKey } from '../../src/db/operators/api-keys';
 import { applyRuleChange } from '../../src/db/trading/trading-rules';
-import { startKafka, type KafkaServer } from '../../src/dev/kafka';
+import type { KafkaServer } from '../../src/dev/kafka';
 import { startPostgres, type PostgresServer } from '../../src/dev/postgres';
 import { createKafka } from '../../src/kafka/client';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
@@ -25,7 +25,7 @@ import { createFirmTopic } from '../executions/firm-topic';
 import { aTrade } from '../executions/firm-trades';
 import { balancesOf } from '../money/movements';
 import { isMovementMissing } from '../../src/recovery/lost-movements';
-import { executionFeeds } from '../../src/services/shared/kafka-settings';
+import { createKafkaClient, executionFeeds } from '../../src/services/shared/kafka-settings';
 import { TESTER } from '../support/author';
 import { createCertificates, type Certificates } from '../support/certificates';
 import { freeTestPort } from '../support/ports';
@@ -36,57 +36,9 @@ import { createTestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 import { describeWith } from '../support/outside';
 import { bootstrapVenues } from '../torture/two-venues';
+import { PASSWORD, startSecuredKafka, startTlsProxy } from './secured-servers';
 
-const PASSWORD = 'a-password';
-const KAFKA_USERS = [
-  'tekil-orders',
-  'tekil-fill-bridge',
-  'tekil-venue-adapter',
-  'adapter-b',
-  'relay',
-  'admin',
-  'stranger',
-];
 const HOST = 'localhost';
-
-/** Kafka with SASL, client certificates and ACLs. Its other listener is for the test itself. */
-async function startSecuredKafka(
-  dataDir: string,
-  { ca, keyAndCert }: Certificates,
-  port: number,
-): Promise<KafkaServer> {
-  return startKafka({
-    dataDir,
-    securedListener: {
-      port,
-      users: Object.fromEntries(KAFKA_USERS.map((user) => [user, PASSWORD])),
-      properties: [
-        'sasl.enabled.mechanisms=SCRAM-SHA-512',
-        'listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;',
-        'ssl.client.auth=required',
-        ...['keystore', 'truststore'].map((store) => `ssl.${store}.type=PEM`),
-        `ssl.keystore.location=${keyAndCert}`,
-        `ssl.truststore.location=${ca}`,
-        'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-        'super.users=User:ANONYMOUS;User:admin',
-      ],
-    },
-  });
-}
-
-/** Temporal's development server has no TLS, so a proxy in front of it asks for client certificates. */
-async function startTlsProxy(target: string, { ca, cert, key }: Certificates): Promise<Server> {
-  const [ca_, cert_, key_] = [ca, cert, key].map((file) => readFileSync(file));
-  const port = Number(target.split(':')[1]);
-  const options = { ca: ca_, cert: cert_, key: key_, requestCert: true, ALPNProtocols: ['h2'] };
-  const server = createServer(options, (client) => {
-    const upstream = connect(port, '127.0.0.1');
-    client.on('error', () => upstream.destroy()).pipe(upstream);
-    upstream.on('error', () => client.destroy()).pipe(client);
-  });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  return server;
-}
 
 describeWith('openssl')('servers that demand TLS and logins', () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'tekil-secured-'));
@@ -212,12 +164,16 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
       rate: '0.05',
       currency: 'USD',
     });
-    await Promise.all([
+    const [gate] = await Promise.all([
       ...(['quote-health', 'order-api', 'order-worker'] as const).map((name) =>
         system.start(name, { ...env, ...kafkaUser('tekil-orders') }),
       ),
       system.start('fill-bridge', { ...env, ...kafkaUser('tekil-fill-bridge') }),
     ]);
+    const expiry = await gate.metric('tekil_certificate_expiry_timestamp_seconds', {
+      setting: 'GATE_TLS_CERT_FILE',
+    });
+    expect(expiry * 1_000).toBe(Date.parse(new X509Certificate(readFileSync(certificates.cert)).validTo));
     const { pool } = system.database;
     const { key, keyId } = await createApiKey(pool, 'secured');
     const body = aBody();
@@ -374,6 +330,17 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
     const producer = createAcknowledgedProducer(stranger, 10_000);
     await expect(producer.send(system.topics.names.executions, [{ value: '{}' }])).rejects.toThrow();
     await producer.close();
+  });
+
+  test('a Kafka client reads the file with its password for each login', async () => {
+    const file = join(dataDir, 'kafka-password');
+    writeFileSync(file, 'an old password\n');
+    const login = { KAFKA_SASL_USERNAME: 'admin', KAFKA_SASL_PASSWORD_FILE: file };
+    const admin = createKafkaClient(loadConfig({ ...env, ...login }), silentLogger(), 'admin').admin();
+    await expect(admin.connect()).rejects.toThrow(/authentication failed/i);
+    writeFileSync(file, `${PASSWORD}\n`);
+    await admin.connect();
+    await admin.disconnect();
   });
 
   test('the database user of the processes can neither delete fills nor change tables', async () => {

@@ -2,7 +2,7 @@
  * A process joins a consumer group or a task queue only once it has read the pin from its database. Before that, it could take
  * another installation's fills and orders, and could neither work on them nor say whose process it is.
  */
-import type { Config } from '../../config/config';
+import type { Config, StandaloneConfig } from '../../config/config';
 import { databaseFault } from '../../db/errors';
 import { findInstallation } from '../../db/installation';
 import { hasMigrationsTable } from '../../db/migrations';
@@ -22,7 +22,7 @@ import { openAdminServer } from './process-resources';
 
 const LIMITS = { timeoutMs: SERVER_WAIT_MS, intervalMs: 1_000 };
 
-interface Parts<Settings = Pick<Config, 'ADMIN_HOST' | 'ADMIN_PORT'>> {
+interface Parts<Settings = StandaloneConfig> {
   readonly config: Settings;
   readonly logger: Logger;
   readonly metrics: Metrics;

@@ -1,5 +1,6 @@
 /** Parts that several processes have in common. */
-import type { Config } from '../../config/config';
+import { certificateExpiries } from '../../config/certificates';
+import type { Config, StandaloneConfig } from '../../config/config';
 import { databaseFault } from '../../db/errors';
 import { logFailures } from '../../db/isolation';
 import { checkMigrations, NewerDatabaseError } from '../../db/migrations';
@@ -21,6 +22,7 @@ import { ProcessGuard } from './installation-pin';
 
 const DATABASE_CHECK_INTERVAL_MS = 5_000;
 const MIGRATION_CHECK_INTERVAL_MS = 2_000;
+const CERTIFICATE_CHECK_INTERVAL_MS = 60_000;
 
 /** The sum of the sizes of a process's pools. */
 const connections = new WeakMap<Lifecycle, number>();
@@ -191,13 +193,14 @@ async function watchMigrations(
  */
 export async function openAdminServer(
   lifecycle: Lifecycle,
-  config: Pick<Config, 'ADMIN_HOST' | 'ADMIN_PORT'>,
+  config: StandaloneConfig,
   parts: { readonly logger: Logger; readonly metrics: Metrics; readonly tradingChecks?: Checks },
   checks: Checks,
   otherChecks: Checks = {},
 ): Promise<void> {
   const watch = watchChecks({ ...checks, ...otherChecks }, parts.metrics, parts.logger);
   lifecycle.started('checks', watch.stop);
+  showCertificates(lifecycle, config, parts.metrics);
   const server = await startAdminServer({
     host: config.ADMIN_HOST,
     port: config.ADMIN_PORT,
@@ -209,4 +212,14 @@ export async function openAdminServer(
     { host: config.ADMIN_HOST, port: server.port, maxDatabaseConnections: connections.get(lifecycle) },
     'admin server started',
   );
+}
+
+function showCertificates(lifecycle: Lifecycle, config: StandaloneConfig, metrics: Metrics): void {
+  const readExpiries = certificateExpiries(config);
+  const watch = repeat(() => {
+    for (const [setting, seconds] of Object.entries(readExpiries()))
+      metrics.certificateExpiry.set({ setting }, seconds);
+    return Promise.resolve();
+  }, CERTIFICATE_CHECK_INTERVAL_MS);
+  lifecycle.started('check of the certificates', watch.stop);
 }
