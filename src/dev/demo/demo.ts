@@ -39,7 +39,8 @@ async function sendOrderFiveTimes(client: DemoClient, run: string): Promise<void
   );
   check('The five answers are identical.', new Set(orders).size === 1, answers);
   const replayed = answers.filter((answer) => answer.replayed).length;
-  check('Four of them are marked as replayed.', replayed === 4, replayed);
+  // The client repeats a request that got no answer in time, so the first one can be a replay, too.
+  check('At least four of them are marked as replayed.', replayed >= 4, replayed);
   const rows = await client.countRows('orders', order.clientOrderId);
   check('PostgreSQL contains one order.', rows === 1, rows);
   // A later fill would move the position that step 3 measures.
