@@ -52,6 +52,8 @@ testWithBrowser(
 
       await search(page, '<qqqq zzzz="(">');
       await page.getByText('Nothing was found for “<qqqq zzzz="(">”.').waitFor();
+      await page.getByRole('combobox').fill('DatabseLocked');
+      await page.getByText('for similar words, such as “databaselocked”.').waitFor();
       await page.getByRole('combobox').fill('tekil trading set');
       expect(await page.getByRole('option').first().textContent()).toContain('--reason <text>');
       await page.keyboard.press('Escape');

@@ -195,7 +195,7 @@ describe('the documentation', () => {
     const named = pages.flatMap((page) => [
       ...readPage(page).matchAll(/\bnpm (?:run )?(?:--silent )?([a-z]+(?::[a-z]+)*)\b/g),
     ]);
-    const ownCommands = ['ci', 'install', 'pack', 'package'];
+    const ownCommands = ['ci', 'install', 'pack', 'package', 'sbom'];
     const unknown = named.filter(([, name = '']) => !(name in scripts) && !ownCommands.includes(name));
     expect(unknown.map(([text]) => text)).toEqual([]);
   });

@@ -4,7 +4,7 @@ import { HELP } from '../../src/console/help';
 import { buildManual } from '../../src/console/manual/build';
 import { addressOf, MENU } from '../../src/console/manual/contents';
 import { renderPage } from '../../src/console/manual/render';
-import { createSearch, excerptOf, type Entry } from '../../src/console/manual/search';
+import { createSearch, excerptOf, summaryOf, type Entry } from '../../src/console/manual/search';
 import { ERROR_CODES } from '../../src/contracts/error-codes';
 import { packageRoot } from '../../src/platform/package-root';
 import { commandsOf } from '../support/commands';
@@ -112,6 +112,28 @@ describe('the search', () => {
         .slice(0, 3)
         .map(({ address }) => address),
     ).toContain(expected);
+  });
+
+  test.each([
+    ['helm', '/docs/production.md#what-does-your-platform-expect'],
+    ['worker versioning', '/docs/production.md#what-does-your-platform-expect'],
+    ['rolling upgrade', '/docs/production.md#during-a-rolling-upgrade'],
+    ['rds iam', '/docs/security.md#how-to-change-a-databases-password-without-a-restart'],
+    ['log format', '/docs/production.md#log-format'],
+  ])('answers a platform team\'s "%s" first', (query, expected) => {
+    expect(search(query)[0]?.address).toBe(expected);
+  });
+
+  test.each([
+    ['trad', '1 result'],
+    [
+      'halt tracing',
+      'Nothing was found for “halt tracing”. Showing 1 result for similar words, such as “trading”.',
+    ],
+    ['halt zebras', 'Nothing was found for “halt zebras”. Showing 1 result with some of these words.'],
+  ])('says what the results for "%s" have matched', (query, summary) => {
+    const entry = { address: '/', place: '', heading: 'Halt trading', alerts: [], text: '' };
+    expect(summaryOf(query, createSearch([entry])(query))).toBe(summary);
   });
 
   test.each(['', ' ', '(*\\', 'qqqqzzzz'])('finds nothing for "%s"', (query) => {

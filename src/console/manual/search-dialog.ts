@@ -1,5 +1,13 @@
 import { create, find } from './elements';
-import { createSearch, excerptOf, splitAtTerms, type Entry, type Result, type Search } from './search';
+import {
+  createSearch,
+  excerptOf,
+  splitAtTerms,
+  summaryOf,
+  type Entry,
+  type Result,
+  type Search,
+} from './search';
 
 const LOAD_TIMEOUT_MS = 60_000;
 
@@ -59,14 +67,8 @@ async function showResults(): Promise<void> {
   const results = search(input.value);
   list.replaceChildren(...results.map(optionOf));
   input.ariaExpanded = String(results.length > 0);
-  status.textContent = statusText(input.value.trim(), results.length);
+  status.textContent = summaryOf(input.value.trim(), results);
   select(0);
-}
-
-function statusText(query: string, count: number): string {
-  if (query === '') return 'Type an alert, an error code, a setting, a command or any words.';
-  if (count === 0) return `Nothing was found for “${query}”.`;
-  return count === 1 ? '1 result' : `${count} results`;
 }
 
 function optionOf(result: Result, index: number): HTMLElement {

@@ -21,15 +21,17 @@ export interface Entry {
 export interface Result extends Entry {
   /** The words that have matched, in lower case. They have only letters and digits. */
   readonly terms: readonly string[];
+  /** Whether it has all words of the query, similar ones, or only some. */
+  readonly match: 'all' | 'similar' | 'some';
 }
 
 export type Search = (query: string) => Result[];
 
 /** If one way finds nothing, the next one allows typing errors, and the last one missing words. */
-const WAYS: readonly SearchOptions[] = [
-  { combineWith: 'AND' },
-  { combineWith: 'AND', fuzzy: 0.2 },
-  { combineWith: 'OR' },
+const WAYS: readonly (readonly [Result['match'], SearchOptions])[] = [
+  ['all', { combineWith: 'AND' }],
+  ['similar', { combineWith: 'AND', fuzzy: 0.2 }],
+  ['some', { combineWith: 'OR' }],
 ];
 
 function wordsOf(text: string): string[] {
@@ -74,15 +76,29 @@ export function createSearch(entries: readonly Entry[]): Search {
   index.addAll(entries);
   const byAddress = new Map<unknown, Entry>(entries.map((entry) => [entry.address, entry]));
   return (query) => {
-    for (const way of WAYS) {
+    for (const [match, way] of WAYS) {
       const results = index.search(query, way).flatMap(({ id, terms }) => {
         const entry = byAddress.get(id);
-        return entry === undefined ? [] : { ...entry, terms, rank: rankOf(entry, query) };
+        return entry === undefined ? [] : { ...entry, terms, match, rank: rankOf(entry, query) };
       });
       if (results.length > 0) return results.toSorted((a, b) => b.rank - a.rank).slice(0, MAX_RESULTS);
     }
     return [];
   };
+}
+
+/** The line above the results. It says so if they are not for the words that were typed. */
+export function summaryOf(query: string, results: readonly Result[]): string {
+  if (query === '') return 'Type an alert, an error code, a setting, a command or any words.';
+  const nothing = `Nothing was found for “${query}”.`;
+  const [first] = results;
+  if (first === undefined) return nothing;
+  const count = results.length === 1 ? '1 result' : `${results.length} results`;
+  if (first.match === 'all') return count;
+  if (first.match === 'some') return `${nothing} Showing ${count} with some of these words.`;
+  const typed = wordsOf(query).flatMap((word) => termOf(word) ?? []);
+  const similar = first.terms.find((term) => !typed.some((word) => term.startsWith(word)));
+  return `${nothing} Showing ${count} for similar words, such as “${similar}”.`;
 }
 
 /** Splits a text so that every second part is one of the terms. */
