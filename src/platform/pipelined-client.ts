@@ -24,6 +24,8 @@ export class PipelinedClient extends DatabaseClient {
   /** Only the pool calls this, with a callback. Emits `loginEnd` first, also after a failure. */
   override connect(callback?: unknown): never {
     const settle = (error?: Error | null): void => {
+      // If pg gives up by itself, as without a password, it leaves the socket open, and a command could not exit.
+      if (error) this.connection.stream.destroy();
       this.emit('loginEnd');
       noteConnectionAttempt(this.#address, error ?? undefined);
       (callback as typeof settle)(error);

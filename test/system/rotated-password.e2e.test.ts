@@ -11,6 +11,9 @@ import { startService, type ServiceProcess } from '../support/service-process';
 import { aBody, startSystem, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
 
+/** A command that leaves a login unfinished would run until PostgreSQL ends that, after a minute. */
+const COMMAND_TIMEOUT_MS = 55_000;
+
 const folder = mkdtempSync(join(tmpdir(), 'tekil-rotated-'));
 const [passwordFile, urlFile] = [join(folder, 'password'), join(folder, 'url')];
 const processes: ServiceProcess[] = [];
@@ -41,7 +44,11 @@ async function fillAnOrder(): Promise<void> {
 
 function tekil(...words: readonly string[]): Promise<{ stdout: string }> {
   const main = join(packageRoot(), 'dist', 'src', 'cli', 'main.js');
-  return promisify(execFile)(process.execPath, [main, ...words], { cwd: folder, env: files });
+  return promisify(execFile)(process.execPath, [main, ...words], {
+    cwd: folder,
+    env: files,
+    timeout: COMMAND_TIMEOUT_MS,
+  });
 }
 
 // The server is the test's own, because one that the developer names may not ask for a password.
@@ -62,7 +69,7 @@ beforeAll(async () => {
       KAFKA_BROKERS: system.env['KAFKA_BROKERS']!,
       KAFKA_TOPIC_PREFIX: system.topics.prefix,
       QUOTE_FEED_PORT: String(await freeTestPort('udp')),
-      VENUE_GROUP_ID: `${system.topics.prefix}venue`,
+      VENUE_GROUP_ID: `${system.topics.prefix}simulated`,
       VENUE_CONTROL_PORT: '0',
       VENUE_DATABASE_URL: url,
       VENUE_DATABASE_PASSWORD_FILE: passwordFile,
@@ -86,17 +93,21 @@ test('an order fills without a restart after the password has changed and all se
 test('commands read the files, and keep the password from the URL of --database-url', async () => {
   await tekil('migrate');
   expect((await tekil('installation', 'show')).stdout).toContain('not pinned');
-  await expect(tekil('installation', 'show', '--database-url', url)).rejects.toThrow(/password/);
+  await expect(tekil('installation', 'show', '--database-url', url)).rejects.toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('password') as string,
+  });
   await tekil('installation', 'show', '--database-url', `${url}?password_file=${passwordFile}`);
 });
 
 test('an order fills while the file is missing, and each process logs that', async () => {
   rmSync(passwordFile);
-  await endSessions();
+  // The probe of each process opens a new connection by itself.
   await Promise.all(
     processes.map((each) =>
       waitFor(`the warning of ${each.name}`, () => each.log().includes("a secret's file is unusable")),
     ),
   );
+  await endSessions();
   await fillAnOrder();
 });
