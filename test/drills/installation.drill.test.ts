@@ -4,7 +4,10 @@ import { delimiter, join } from 'node:path';
 import { run } from '../../src/dev/programs/commands';
 import { unpackPackage } from '../../src/dev/programs/last-resort';
 import { packageRoot } from '../../src/platform/package-root';
+import { VERSION } from '../../src/platform/version';
+import { codeBlocks } from '../support/documentation';
 import { testInstallation } from '../system/installation';
+import { expectTestedVersions } from '../system/tested-versions';
 
 const TESTS_TIMEOUT_MS = 900_000;
 
@@ -31,6 +34,43 @@ test.each(['22.24.0', '26.10.0'])('all processes run on Node.js %s', async (vers
     env: { PATH: `${nodeFolderOf(version)}${delimiter}${process.env['PATH']}` },
     timeoutMs: TESTS_TIMEOUT_MS,
   });
+});
+
+describe.each(['10.9.11', '12.2.3'])('npm %s', (npm) => {
+  // npm 12 needs a recent Node.js.
+  const node = '26.10.0';
+  const folder = join(versions, `npm-${npm}`);
+  const PATH = [join(folder, 'node_modules', '.bin'), nodeFolderOf(node), process.env['PATH']].join(
+    delimiter,
+  );
+
+  /** Runs the commands in a new folder, which must then have a working `tekil`. Returns the folder. */
+  async function install(commands: string): Promise<string> {
+    const cwd = mkdtempSync(join(folder, 'project-'));
+    const options = { cwd, env: { PATH }, timeoutMs: TESTS_TIMEOUT_MS };
+    expect((await run('npm', ['--version'], options)).trim()).toBe(npm);
+    await run('bash', ['-e', '-c', commands], options);
+    expect((await run('node_modules/.bin/tekil', ['--version'], options)).trim()).toBe(VERSION);
+    return cwd;
+  }
+
+  beforeAll(async () => {
+    await download(node);
+    await run('npm', ['install', '--prefix', folder, `npm@${npm}`], { timeoutMs: TESTS_TIMEOUT_MS });
+  });
+
+  test('installs the tested versions with the first step of docs/production.md', async () => {
+    const step = codeBlocks().find(({ info }) => info === 'sh install')!;
+    expectTestedVersions(await install(`npm pack --ignore-scripts '${packageRoot()}'\n${step.text}`));
+  });
+
+  test(
+    'installs a git URL with the option of docs/installation.md',
+    async () => {
+      await install(`npm init --yes\nnpm install --allow-git=root 'git+file://${packageRoot()}'`);
+    },
+    TESTS_TIMEOUT_MS,
+  );
 });
 
 // test/system/start.e2e has Node.js 24 and zsh.

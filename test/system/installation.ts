@@ -89,7 +89,8 @@ class UserFolder {
   async install(): Promise<void> {
     await run(join(packageRoot(), '.ci', 'fresh-path'), [this.#freshPath, 'curl', 'date', 'git']);
     const quietly = ['--no-audit', '--no-fund', '--prefer-offline', '--loglevel=error'];
-    await this.run('npm', 'install', ...quietly, await this.#source());
+    const allowed = this.#installation.source === 'a git URL' ? ['--allow-git=root'] : [];
+    await this.run('npm', 'install', ...quietly, ...allowed, await this.#source());
   }
 
   async #source(): Promise<string> {

@@ -11,6 +11,7 @@ import { freeTestPort } from '../support/ports';
 import { aBody } from '../support/system';
 import { waitFor } from '../support/wait-for';
 import { assignments, ProductionMachine, STEP_TIMEOUT_MS, type Outcome } from './production-machine';
+import { expectTestedVersions } from './tested-versions';
 
 jest.setTimeout(2 * STEP_TIMEOUT_MS);
 
@@ -103,6 +104,10 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
     }
   });
   afterAll(() => machine.remove());
+
+  test('has the tested version of each package', () => {
+    expectTestedVersions(machine.folder);
+  });
 
   test('fills the first order without a superuser, and the adapter sees no table of Tekil', async () => {
     await awaitFill('first');
