@@ -72,9 +72,13 @@ export class JournalLock implements Queryable {
     if (await this.#tryToLock()) this.#logger.info('another process uses the journal; waiting for it to end');
     while (this.#client === undefined) {
       await sleep(POLL_INTERVAL_MS);
-      await this.#tryToLock().catch((error: unknown) => {
+      try {
+        // `#tryToLock` must first end a session of this process that may have the lock.
+        if (this.#sessions.length === 0) await this.#awaitRelease();
+        await this.#tryToLock();
+      } catch (error) {
         this.#logger.warn({ err: error }, 'the lock of the journal could not be requested');
-      });
+      }
     }
     this.#watch = repeat(() => this.#keep(), POLL_INTERVAL_MS);
   }
@@ -136,6 +140,22 @@ export class JournalLock implements Queryable {
     if (!isTakenOver) return;
     void this.#watch?.stop();
     this.#options.onFatal(new Error('another process has taken over the journal'));
+  }
+
+  /** Polls on one connection until the lock is free. Only a new one takes it, because after a failover this may be the old primary. */
+  async #awaitRelease(): Promise<void> {
+    const { schema } = this.#options;
+    const client = createClient(this.#options, this.#logger);
+    try {
+      await client.connect();
+      await client.query(sessionSettings(schema));
+      while (await isHeld(client, schema)) {
+        await this.#endSilentHolder(client);
+        await sleep(POLL_INTERVAL_MS);
+      }
+    } finally {
+      void client.end();
+    }
   }
 
   /** Takes the lock if it is free. Returns true if another process has it. */
@@ -230,6 +250,16 @@ async function endSessions(client: Client, sessions: readonly string[]): Promise
     [sessions, JOURNAL_LOCK_CLASS],
   );
   return rows.map(({ session }) => session);
+}
+
+async function isHeld(client: Client, schema: string): Promise<boolean> {
+  const { rowCount } = await client.query(
+    `select from pg_locks l join pg_database d on d.oid = l.database
+     where d.datname = current_database() and locktype = 'advisory' and objsubid = 2 and granted
+       and classid = $1::oid and objid = hashtext($2::text)::oid`,
+    [JOURNAL_LOCK_CLASS, schema],
+  );
+  return rowCount !== 0;
 }
 
 async function isFree(client: Client, schema: string): Promise<boolean> {
