@@ -1,4 +1,4 @@
-import { Connection } from '@temporalio/client';
+import { Connection, type ConnectionLike } from '@temporalio/client';
 import { accountIdAttribute, attentionAttribute, symbolAttribute } from '../../workflows/messages';
 import { pollUntil } from '../platform/repeat';
 import { serverOptions, type TemporalServer } from './connection';
@@ -57,8 +57,8 @@ function isManagedElsewhere(error: unknown): boolean {
   return error instanceof Error && 'code' in error && MANAGED_ELSEWHERE.includes(error.code);
 }
 
-/** Checks the search attributes with queries. @throws {Error} with the command that creates the missing ones */
-async function requireSearchable(connection: Connection, namespace: string): Promise<void> {
+/** Returns the search attributes that the namespace lacks. It asks with queries, which a hosted service answers, too. */
+export async function findUnsearchable(connection: ConnectionLike, namespace: string): Promise<string[]> {
   const missing: string[] = [];
   for (const { name } of SEARCH_ATTRIBUTES) {
     const query = `${name} = 'none'`;
@@ -71,6 +71,12 @@ async function requireSearchable(connection: Connection, namespace: string): Pro
       missing.push(name);
     }
   }
+  return missing;
+}
+
+/** @throws {Error} with the command that creates the missing search attributes */
+async function requireSearchable(connection: Connection, namespace: string): Promise<void> {
+  const missing = await findUnsearchable(connection, namespace);
   if (missing.length === 0) return;
   const options = missing.map((name) => `--search-attribute "${name}=${KEYWORD_TYPE_NAME}"`).join(' ');
   throw new Error(
@@ -101,6 +107,6 @@ async function missingAttributes(connection: Connection, namespace: string): Pro
   return names.filter((name) => !typeOf.has(name));
 }
 
-function callWithDeadline<T>(connection: Connection, call: () => Promise<T>): Promise<T> {
+function callWithDeadline<T>(connection: ConnectionLike, call: () => Promise<T>): Promise<T> {
   return connection.withDeadline(Date.now() + RPC_TIMEOUT_MS, call);
 }

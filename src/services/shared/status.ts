@@ -31,6 +31,7 @@ import { PinError } from '../../platform/pin';
 import { checkProbe } from '../../platform/probe/watch';
 import { findSequenceFaults, listSequences } from '../../platform/sequences';
 import { dataConverterOf, serverOptions } from '../../temporal/connection';
+import { findUnsearchable } from '../../temporal/search-attributes';
 import { listJournals } from '../../venues/kit/stored-messages';
 import { guardCommand } from './installation-pin';
 import { createKafkaClient, topicOptions } from './kafka-settings';
@@ -164,6 +165,11 @@ async function inspectPostgres(pool: Pool): Promise<CheckResult[]> {
 async function inspectTemporal(temporal: Client, neededMs: number): Promise<CheckResult[]> {
   const { namespace } = temporal.options;
   const { config } = await temporal.workflowService.describeNamespace({ namespace });
+  const missing = await findUnsearchable(temporal.connection, namespace);
+  if (missing.length > 0) {
+    const attributes = `${nounFor(missing.length, 'search attribute')} ${missing.join(', ')}`;
+    throw new Error(`the namespace ${namespace} lacks the ${attributes}; run "tekil bootstrap"`);
+  }
   const keptMs = Number(config?.workflowExecutionRetentionTtl?.seconds ?? 0) * 1_000;
   const risk = `ended workflows are kept for ${durationText(keptMs)}, but a recovery needs ${durationText(neededMs)}; raise the namespace's retention`;
   return working(`has the namespace ${namespace}`, keptMs < neededMs ? [risk] : []);
