@@ -1,10 +1,11 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { loadConfig, loadSettings } from '../config/config';
+import type { Author } from '../db/audit-log';
 import { addressOf, type Pin } from '../platform/pin';
 import { findPin, withDatabase } from '../platform/stored-pin';
 import { extendPin, replacePin } from '../services/shared/installation-pin';
 import { jsonOption, printOne, type OutputOptions, type ReadOptions } from './output';
-import { databaseUrlOption } from './shared';
+import { databaseUrlOption, operatorOption, optionalReasonOption } from './shared';
 
 const ADDRESS = /^([\w.%-]+|\[[\da-f:.]+\])(:\d+)?\/[^/,?#]+$/i;
 
@@ -26,7 +27,7 @@ export function registerInstallation(program: Command): void {
     .action(async ({ address = [], json }: OutputOptions & { readonly address?: readonly string[] }) => {
       const config = loadConfig();
       const pin = await extendPin(config, address);
-      await replacePin(config, pin, () => {
+      await replacePin(config, { pin }, () => {
         printPin({ json }, pin);
       });
     });
@@ -41,11 +42,17 @@ export function registerInstallation(program: Command): void {
   group
     .command('unpin')
     .description('remove the pin with all its addresses, so that nothing is refused')
+    .addOption(optionalReasonOption())
+    .addOption(operatorOption())
     .addOption(jsonOption())
-    .action(async (options: OutputOptions) => {
-      await replacePin(loadSettings('DATABASE_URL', 'VENUE_DATABASE_URL'), undefined, () => {
-        printPin(options, undefined);
-      });
+    .action(async ({ json, by, reason }: OutputOptions & Author) => {
+      await replacePin(
+        loadSettings('DATABASE_URL', 'VENUE_DATABASE_URL'),
+        { removedBy: { by, reason } },
+        () => {
+          printPin({ json }, undefined);
+        },
+      );
     });
 }
 

@@ -11,6 +11,7 @@ export type AuditAction =
   | `${'open' | 'close' | 'reopen' | 'name'} account`
   | 'change trading rule'
   | 'change venue'
+  | 'unpin database'
   | 'cancel all orders'
   | 'withdraw cancel-all'
   | `${'import' | 'remove'} instruments`

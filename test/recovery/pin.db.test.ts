@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import { loadConfig } from '../../src/config/config';
+import { listActions } from '../../src/db/audit-log';
 import { databaseFault } from '../../src/db/errors';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
@@ -236,6 +237,23 @@ test('the status notes a pin that is missing, or older than the settings', async
     expect(await notes(change)).toEqual([expect.stringContaining('the pin lacks')]);
   await tekil('installation unpin');
   expect(await notes()).toEqual([expect.stringContaining('the database is not pinned')]);
+});
+
+test('removing the pin has one audit entry, and fails without it', async () => {
+  await database.pool.query(`alter table audit_log add check (reason <> 'unrecordable')`);
+  await expect(tekil('installation unpin --reason unrecordable')).rejects.toThrow('audit_log');
+  await tekil('installation unpin --by ann --reason moved');
+  await tekil('installation unpin --by ann --reason again');
+  expect(await listActions(database.pool, 1)).toMatchObject([
+    {
+      action: 'unpin database',
+      subject: 'PostgreSQL',
+      by: 'ann',
+      reason: 'moved',
+      before: { addresses: [addressOf(database.url)] },
+      after: null,
+    },
+  ]);
 });
 
 // Last, because it does try the servers.

@@ -1,7 +1,10 @@
 /** The pin, for programs that have Tekil's settings. */
 import type { ClientBase } from 'pg';
 import type { Config, StandaloneConfig } from '../../config/config';
+import type { Author } from '../../db/audit-log';
+import { recordUnpin } from '../../db/operators/unpin';
 import type { Pool } from '../../db/pool';
+import { inTransaction } from '../../db/transaction';
 import { MAIN_VENUE } from '../../domain/venue';
 import { venuePrefix } from '../../kafka/topics';
 import { failureText } from '../../platform/failure-text';
@@ -101,15 +104,19 @@ export async function extendPin(config: Config, named: readonly string[]): Promi
  */
 export async function replacePin(
   config: Databases,
-  pin: Pin | undefined,
+  change: { readonly pin: Pin } | { readonly removedBy: Author },
   onStored: () => void,
 ): Promise<void> {
+  const pin = 'pin' in change ? change.pin : undefined;
   const { DATABASE_URL: mainUrl, VENUE_DATABASE_URL: journalUrl = mainUrl } = config;
   await withDatabase(mainUrl, async (pool) => {
     const schemas = await listPinSchemas(pool, 'update');
     if (!schemas.includes('public'))
       throw new Error(`DATABASE_URL can't store a pin; run "tekil bootstrap" and service-role.sql first`);
-    for (const schema of schemas) await storePin(pool, schema, pin);
+    await inTransaction(pool, async (connection) => {
+      if ('removedBy' in change) await recordUnpin(connection, change.removedBy);
+      for (const schema of schemas) await storePin(connection, schema, pin);
+    });
   });
   onStored();
   if (journalUrl === mainUrl) return;
