@@ -11,8 +11,8 @@ const SEARCH = `<dialog aria-label="Search">
  maxlength="200" autocomplete="off" autocapitalize="off" spellcheck="false" enterkeyhint="go">
 <button>Close</button>
 </form>
-<div id="Results" role="listbox" aria-label="Results"></div>
 <p role="status"></p>
+<div id="Results" role="listbox" aria-label="Results"></div>
 </dialog>`;
 
 /** Returns the whole document. Its own ids have a capital letter, which the anchor of a heading never has. */
