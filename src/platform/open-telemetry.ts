@@ -1,7 +1,12 @@
 /** The only file that imports OpenTelemetry. It registers nothing globally, so a program that embeds the adapter kit keeps its own SDK. */
 import { hostname } from 'node:os';
 import * as api from '@opentelemetry/api';
-import { ExportResultCode, getStringFromEnv, parseTraceParent } from '@opentelemetry/core';
+import {
+  ExportResultCode,
+  getStringFromEnv,
+  parseKeyPairsIntoRecord,
+  parseTraceParent,
+} from '@opentelemetry/core';
 import {
   defaultResource,
   detectResources,
@@ -27,6 +32,7 @@ export interface TracerOptions {
   /** The default of OTEL_SERVICE_NAME. */
   readonly service: string;
   readonly namespace: string;
+  readonly headers: string | undefined;
   readonly logger: Logger;
   readonly count: (stage: 'ended' | 'exported', spans: number) => void;
 }
@@ -38,11 +44,19 @@ export interface RunningTracer extends Tracer {
   readonly stop: () => Promise<void>;
 }
 
-/** By OTEL_EXPORTER_OTLP_PROTOCOL. Each reads its address, headers, certificates and time limit from the environment. */
-const EXPORTERS: Readonly<Record<string, () => Promise<{ OTLPTraceExporter: new () => SpanExporter }>>> = {
-  'http/protobuf': () => import('@opentelemetry/exporter-trace-otlp-proto'),
-  'http/json': () => import('@opentelemetry/exporter-trace-otlp-http'),
-  grpc: () => import('@opentelemetry/exporter-trace-otlp-grpc'),
+type Headers = Record<string, string>;
+
+/** By OTEL_EXPORTER_OTLP_PROTOCOL. Each reads its address, certificates and time limit from the environment. */
+const EXPORTERS: Readonly<Record<string, (headers: Headers) => Promise<SpanExporter>>> = {
+  'http/protobuf': async (headers) =>
+    new (await import('@opentelemetry/exporter-trace-otlp-proto')).OTLPTraceExporter({ headers }),
+  'http/json': async (headers) =>
+    new (await import('@opentelemetry/exporter-trace-otlp-http')).OTLPTraceExporter({ headers }),
+  grpc: async (headers) => {
+    const { Metadata } = await import('@grpc/grpc-js');
+    const { OTLPTraceExporter } = await import('@opentelemetry/exporter-trace-otlp-grpc');
+    return new OTLPTraceExporter({ metadata: Metadata.fromHttp2Headers(headers) });
+  },
 };
 
 /** @throws if one of OpenTelemetry's settings has a value that isn't supported */
@@ -56,13 +70,13 @@ export async function openTracer(options: TracerOptions): Promise<RunningTracer>
       .merge(detectResources({ detectors: [envDetector] })),
     sampler: new AlwaysOnSampler(),
     idGenerator: ids,
-    spanProcessors: [new BatchSpanProcessor(watched(await createExporter(), options))],
+    spanProcessors: [new BatchSpanProcessor(watched(await createExporter(options.headers), options))],
   });
   const tracer = orderTracer(provider.getTracer('tekil'), new TraceIdRatioBasedSampler(ratio), ids, options);
   return { ...tracer, ratio, stop: () => provider.shutdown() };
 }
 
-async function createExporter(): Promise<SpanExporter> {
+function createExporter(headers: string | undefined): Promise<SpanExporter> {
   const protocol =
     getStringFromEnv('OTEL_EXPORTER_OTLP_TRACES_PROTOCOL') ??
     getStringFromEnv('OTEL_EXPORTER_OTLP_PROTOCOL') ??
@@ -70,7 +84,9 @@ async function createExporter(): Promise<SpanExporter> {
   const load = new Map(Object.entries(EXPORTERS)).get(protocol.trim().toLowerCase());
   if (load === undefined)
     throw new Error(`OTEL_EXPORTER_OTLP_PROTOCOL must be ${Object.keys(EXPORTERS).join(' or ')}`);
-  return new (await load()).OTLPTraceExporter();
+  // The headers for traces replace those for all signals.
+  const own = getStringFromEnv('OTEL_EXPORTER_OTLP_TRACES_HEADERS');
+  return load({ ...parseKeyPairsIntoRecord(headers), ...parseKeyPairsIntoRecord(own) });
 }
 
 /** An order's trace has no parent, so `parentbased_` changes nothing. All processes decide by the trace id, and so agree. */

@@ -1,12 +1,13 @@
-import { Client, type ClientConfig } from 'pg';
+import type { Client, ClientConfig } from 'pg';
 import { noteConnectionAttempt, noteStatementFailure } from './connection-failures';
+import { DatabaseClient } from './database-client';
 import { substep } from './tracing';
 
 /**
  * A connection whose `query_timeout` counts from the previous answer. pg counts from the sending, so the statements of a pipeline
  * would share one limit, and a server that answers each in time would seem unreachable.
  */
-export class PipelinedClient extends Client {
+export class PipelinedClient extends DatabaseClient {
   readonly #timeoutMs: number | undefined;
   readonly #address: string | undefined;
   readonly #failure: Error | undefined;
@@ -24,6 +25,8 @@ export class PipelinedClient extends Client {
   /** Only the pool calls this, with a callback. Emits `loginEnd` first, also after a failure. */
   override connect(callback?: unknown): never {
     const settle = (error?: Error | null): void => {
+      // If pg gives up by itself, as without a password, it leaves the socket open, and a command could not exit.
+      if (error) this.connection.stream.destroy();
       this.emit('loginEnd');
       noteConnectionAttempt(this.#address, error ?? undefined);
       (callback as typeof settle)(error);
@@ -75,8 +78,8 @@ export function traceStatement<T>(statement: unknown, run: () => Promise<T>): Pr
 }
 
 /**
- * The constructor for a pool's connections. pg reads the files of TLS in its own, which the pool also calls where nobody can catch
- * an error.
+ * The constructor for a pool's connections. The files of TLS and of the password are read in it, and the pool also calls it where
+ * nobody can catch an error.
  */
 export const PoolConnection = function (config: ClientConfig): Client {
   try {

@@ -9,6 +9,8 @@ export interface TracingOptions {
   readonly service: string;
   /** Default: TEMPORAL_NAMESPACE, like the setting. The adapter kit has no settings. */
   readonly namespace?: string;
+  /** OTEL_EXPORTER_OTLP_HEADERS, which may have come from a file. */
+  readonly headers?: string | undefined;
   readonly logger: Logger;
   readonly metrics?: Pick<Metrics, 'orderStepSeconds' | 'traceSpans'>;
 }
@@ -52,7 +54,7 @@ async function loadTracer(options: TracingOptions): Promise<RunningTracer | unde
   const count = (stage: string, spans: number): void => metrics?.traceSpans.inc({ stage }, spans);
   try {
     const { openTracer } = await import('./open-telemetry.js');
-    const tracer = await openTracer({ service, namespace, logger, count });
+    const tracer = await openTracer({ service, namespace, headers: options.headers, logger, count });
     logger.info({ namespace, ratio: tracer.ratio }, 'orders are traced');
     return tracer;
   } catch (error) {

@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { orderWorkflowId } from '../../src/domain/order';
 import { rootIdsOf } from '../../src/platform/trace-ids';
@@ -18,7 +21,10 @@ beforeAll(async () => {
   receiver = await startSpanReceiver();
   const env = { ...receiver.env, VENUE_CHECKS: 'main=60', VENUE_CHECK_INTERVAL_MS: '1000' };
   system = await startSystem({ services: ['order-worker', 'fill-bridge', 'quote-health'], env });
-  api = await system.start('order-api');
+  const headers = join(mkdtempSync(join(tmpdir(), 'tekil-headers-')), 'headers');
+  writeFileSync(headers, 'authorization=Bearer%20abc\n');
+  api = await system.start('order-api', { OTEL_EXPORTER_OTLP_HEADERS_FILE: headers });
+  rmSync(dirname(headers), { recursive: true });
 });
 afterAll(async () => {
   await receiver.close();
@@ -95,6 +101,8 @@ test('an order that is sent five times, and whose fill is reported twice, is one
     expect.objectContaining({ name: 'commit', parentSpanId: booking?.spanId }),
   );
   expect(receiver.spans).toEqual(traceOf(client, id));
+  const ofApi = receiver.requests.find((request) => request.body.includes('tekil-order-api'));
+  expect(ofApi?.headers['authorization']).toBe('Bearer abc');
   const sent = JSON.stringify(receiver.requests);
   for (const secret of [client.apiKey, system.database.url, SYMBOL, '1.0817'])
     expect(sent).not.toContain(secret);

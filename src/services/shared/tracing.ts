@@ -5,7 +5,7 @@ import type { Metrics } from '../../platform/metrics';
 import { startTracing } from '../../platform/start-tracing';
 
 interface Parts {
-  readonly config: Pick<Config, 'TEMPORAL_NAMESPACE'>;
+  readonly config: Pick<Config, 'TEMPORAL_NAMESPACE' | 'OTEL_EXPORTER_OTLP_HEADERS'>;
   readonly logger: Logger;
   readonly metrics: Metrics;
 }
@@ -16,6 +16,7 @@ export async function traceOrders(
   { config, logger, metrics }: Parts,
   program: string,
 ): Promise<void> {
-  const options = { service: `tekil-${program}`, namespace: config.TEMPORAL_NAMESPACE, logger, metrics };
+  const { TEMPORAL_NAMESPACE: namespace, OTEL_EXPORTER_OTLP_HEADERS: headers } = config;
+  const options = { service: `tekil-${program}`, namespace, headers, logger, metrics };
   lifecycle.started('tracing', await startTracing(options));
 }
