@@ -217,7 +217,7 @@ function reportPassage(event: RecordedEvent, times: OrderTimes): Passage {
   const storedMs = arrivalMs(event, times);
   if (storedMs !== undefined) {
     const booking: Mark = { name: `Booking the ${noun}`, parties: ['tekil'], atMs: bookedMs };
-    if (!(storedMs - venueMs > CLOCK_TOLERANCE_MS))
+    if (!(storedMs - Math.max(venueMs, lastCallMs(storedMs, times)) > CLOCK_TOLERANCE_MS))
       return { ...passage, startMs: storedMs, marks: [booking] };
     // The venue has reported late, the adapter has read late, or the venue's clock is behind.
     const late: Mark = { name: `Reporting the ${noun}`, parties: ['adapter', 'venue'], atMs: storedMs };
@@ -230,6 +230,12 @@ function reportPassage(event: RecordedEvent, times: OrderTimes): Passage {
   const name = `Reporting and booking the ${noun}`;
   const startMs = Math.min(Math.max(venueMs, commandMs(event, times)), bookedMs);
   return { ...passage, startMs, marks: [{ name, parties: ['tekil', 'adapter'], atMs: bookedMs }] };
+}
+
+/** When the adapter last called the venue before a report. The report isn't late if it follows that call at once, whatever its own time. */
+function lastCallMs(storedMs: number, { journal }: OrderTimes): number {
+  const calls = journal.commands.map(({ calledAt }) => Date.parse(calledAt ?? ''));
+  return Math.max(...calls.filter((calledMs) => calledMs <= storedMs));
 }
 
 /** When Tekil recorded the command that a report answers. No venue's clock can place the report before it. */

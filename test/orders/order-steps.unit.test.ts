@@ -76,6 +76,10 @@ describe("a venue's clock", () => {
     expect(told(timesOf({ answer: 4_000 }, aheadMs))).toEqual(told(timesOf({ answer: 4_000 })));
   });
 
+  test('that is far behind changes nothing for an answer that follows the call at once', () => {
+    expect(told(timesOf({ read: 4_000 }, -DAY_MS))).toEqual(told(timesOf({ read: 4_000 })));
+  });
+
   test('that is far behind looks like a late report, which may be the adapter’s', () => {
     expect(longestOf(timesOf({ answer: 4_000 }, -DAY_MS))).toBe(
       'adapter or venue: Reporting the acknowledgement',
