@@ -20,7 +20,7 @@ const project = (kind) => ({
   testMatch: [`<rootDir>/test/**/*.${kind}.test.ts`],
   ...(kind === 'property' ? { setupFiles: ['<rootDir>/test/support/same-inputs.ts'] } : {}),
   // An import on demand names the compiled file.
-  moduleNameMapper: { '^\\./open-telemetry\\.js$': './open-telemetry' },
+  moduleNameMapper: { '^\\./open-telemetry\\.js$': '<rootDir>/src/platform/open-telemetry.ts' },
   transformIgnorePatterns: [`/node_modules/(?!${ES_MODULES}/)`],
   transform: { '^.+\\.ts$': swc, [`/node_modules/${ES_MODULES}/.+\\.js$`]: swc },
 });

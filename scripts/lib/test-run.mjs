@@ -19,6 +19,7 @@ const JEST = join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js');
 const SLOWEST_FILES = 10;
 const JEST_CONFIG = {
   transform: jestConfig.projects[0].transform,
+  moduleNameMapper: jestConfig.projects[0].moduleNameMapper,
   transformIgnorePatterns: jestConfig.projects[0].transformIgnorePatterns,
   roots: ['<rootDir>/test/support'],
   testMatch: ['<rootDir>/test/support/load-files.ts'],

@@ -217,11 +217,11 @@ function reportPassage(event: RecordedEvent, times: OrderTimes): Passage {
   const storedMs = arrivalMs(event, times);
   if (storedMs !== undefined) {
     const booking: Mark = { name: `Booking the ${noun}`, parties: ['tekil'], atMs: bookedMs };
-    if (!(storedMs - Math.max(venueMs, lastCallMs(storedMs, times)) > CLOCK_TOLERANCE_MS))
-      return { ...passage, startMs: storedMs, marks: [booking] };
+    const madeMs = Math.max(venueMs, lastContactMs(storedMs, times));
+    if (!(storedMs - madeMs > CLOCK_TOLERANCE_MS)) return { ...passage, startMs: storedMs, marks: [booking] };
     // The venue has reported late, the adapter has read late, or the venue's clock is behind.
     const late: Mark = { name: `Reporting the ${noun}`, parties: ['adapter', 'venue'], atMs: storedMs };
-    return { ...passage, startMs: Math.max(venueMs, commandMs(event, times)), marks: [late, booking] };
+    return { ...passage, startMs: Math.max(madeMs, commandMs(event, times)), marks: [late, booking] };
   }
   if (venueMs < acceptedMs - CLOCK_TOLERANCE_MS || venueMs > bookedMs + CLOCK_TOLERANCE_MS) {
     const unknown: Mark = { name: `Waiting for the ${noun}`, parties: PARTIES, atMs: bookedMs };
@@ -232,10 +232,11 @@ function reportPassage(event: RecordedEvent, times: OrderTimes): Passage {
   return { ...passage, startMs, marks: [{ name, parties: ['tekil', 'adapter'], atMs: bookedMs }] };
 }
 
-/** When the adapter last called the venue before a report. The report isn't late if it follows that call at once, whatever its own time. */
-function lastCallMs(storedMs: number, { journal }: OrderTimes): number {
+/** When the adapter last called the venue or heard from it before a report. Only the time since then can be that report's delay. */
+function lastContactMs(storedMs: number, { journal }: OrderTimes): number {
   const calls = journal.commands.map(({ calledAt }) => Date.parse(calledAt ?? ''));
-  return Math.max(...calls.filter((calledMs) => calledMs <= storedMs));
+  const reports = journal.reports.map(({ storedAt }) => Date.parse(storedAt));
+  return Math.max(...calls.filter((atMs) => atMs <= storedMs), ...reports.filter((atMs) => atMs < storedMs));
 }
 
 /** When Tekil recorded the command that a report answers. No venue's clock can place the report before it. */

@@ -146,6 +146,9 @@ describe('the documentation', () => {
       ...Object.keys(ERROR_CODES),
       'MARGIN_CALL',
       'MARGIN_CHANGED',
+      // OpenTelemetry's own.
+      'OTEL_BSP_MAX_QUEUE_SIZE',
+      'OTEL_TRACES_EXPORTER',
       'TEMPORAL_SERVER_BIN',
       'KAFKA_HOME',
     ]);
