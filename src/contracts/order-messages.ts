@@ -19,6 +19,8 @@ export interface Sender {
   readonly requestId: string;
   /** The calling workflow, if the request came through Temporal. */
   readonly workflowId?: string;
+  /** When a replacement arrived, which is stored only after Temporal and the quote gate. RFC 3339. */
+  readonly receivedAt?: string;
 }
 
 /** How an order or a group has reached Tekil. */

@@ -186,12 +186,27 @@ function commandPassage(
     ...ending(reading, storedMs),
     ...ending(sending, calledMs),
   ];
-  const passage = { startMs: Date.parse(event.recordedAt), marks, answers };
+  const passage = { ...withAcceptance(event, noun, marks), answers };
   if (isUnsent) return { ...passage, next: sending };
   if (calledMs !== undefined)
     return { ...passage, next: { name: `Answering the ${noun}`, parties: ['venue'] } };
   if (answered.some(isTekilsOwn)) return { ...passage, next: publishing };
   return { ...passage, next: unseenDelivery(noun, marks.length > 0, answered) };
+}
+
+/** A replacement waits for Temporal and the quote gate before it is recorded. Its event says since when. */
+function withAcceptance(
+  { recordedAt, detail }: RecordedEvent,
+  noun: string,
+  marks: readonly Mark[],
+): Pick<Passage, 'startMs' | 'marks'> {
+  const atMs = Date.parse(recordedAt);
+  const receivedMs = Date.parse(String(detail['receivedAt']));
+  if (!(receivedMs < atMs)) return { startMs: atMs, marks };
+  return {
+    startMs: receivedMs,
+    marks: [{ name: `Accepting the ${noun}`, parties: ['tekil'], atMs }, ...marks],
+  };
 }
 
 function ending(activity: Activity, atMs: number | undefined): Mark[] {

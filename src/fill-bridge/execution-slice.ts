@@ -14,6 +14,7 @@ import { confirmsPlainCancel } from '../domain/plain-cancels';
 import { MAIN_VENUE } from '../domain/venue';
 import type { Limiter } from '../platform/limiter';
 import type { Metrics } from '../platform/metrics';
+import { noteReading } from './report-waits';
 import { deadLetterOf, messageBytes, type DeadLetter } from './dead-letter';
 import { parseFeed, type ClaimSources } from '../kafka/parse-execution';
 import {
@@ -23,7 +24,6 @@ import {
   type OrderDelivery,
   type UnreadableMessage,
 } from '../kafka/consumed-executions';
-import { recordTopicWait } from '../kafka/topic-waits';
 import { batchStep, step } from '../platform/tracing';
 
 /** The operations that the consumer needs from other servers. src/services/fill-bridge.ts implements them. */
@@ -137,36 +137,21 @@ async function processExecutions(
   ports: ExecutionPorts,
   control: SliceControl,
 ): Promise<void> {
-  const readMs = Date.now();
+  const recordWaits = noteReading(slice);
   const orders = executions.map(({ execution }) => orderWorkflowId(execution));
   const remaining = await batchStep(orders, 'process reports', async () => {
-    const alreadyHandled = await ports.findAlreadyHandled(executions);
-    await control.heartbeat();
+    const alreadyHandled = await ports.findAlreadyHandled(executions).catch((error: unknown) => {
+      recordWaits(executions);
+      throw error;
+    });
     const { duplicates, fresh } = splitDuplicates(executions, alreadyHandled);
+    recordWaits(fresh);
+    await control.heartbeat();
     dropDuplicates(slice, duplicates, ports, control.metrics);
-    recordWaits(slice, fresh, readMs);
     noteAnswers(slice, fresh, ports);
     return bookWithoutWorkflows(slice, groupByOrder(fresh), ports, control);
   });
   await deliverAll(slice, remaining, ports, control);
-}
-
-/** A duplicate has no wait: no order waits for it, and a topic that is read again would give waits of days. */
-function recordWaits({ topic, messages }: Slice, fresh: readonly ConsumedExecution[], readMs: number): void {
-  if (fresh.length === 0) return;
-  const stamps = new Map(messages.map(({ offset, timestamp }) => [offset, Number(timestamp)]));
-  for (const { offset, execution } of fresh) {
-    recordTopicWait(
-      orderWorkflowId(execution),
-      'executions',
-      { stampMs: stamps.get(offset) ?? 0, readMs },
-      {
-        'messaging.destination.name': topic,
-        'tekil.report': execution.type,
-        'tekil.execution': execution.executionId,
-      },
-    );
-  }
 }
 
 function noteAnswers(

@@ -32,7 +32,7 @@ export interface TracerOptions {
   /** The default of OTEL_SERVICE_NAME. */
   readonly service: string;
   readonly namespace: string;
-  readonly headers: string | undefined;
+  readonly headers: string;
   readonly logger: Logger;
   readonly count: (stage: 'ended' | 'exported', spans: number) => void;
 }
@@ -76,17 +76,38 @@ export async function openTracer(options: TracerOptions): Promise<RunningTracer>
   return { ...tracer, ratio, stop: () => provider.shutdown() };
 }
 
-function createExporter(headers: string | undefined): Promise<SpanExporter> {
-  const protocol =
-    getStringFromEnv('OTEL_EXPORTER_OTLP_TRACES_PROTOCOL') ??
-    getStringFromEnv('OTEL_EXPORTER_OTLP_PROTOCOL') ??
-    'http/protobuf';
-  const load = new Map(Object.entries(EXPORTERS)).get(protocol.trim().toLowerCase());
+/** The setting for traces replaces that for all signals. */
+function exporterSetting(name: string): string | undefined {
+  return (
+    getStringFromEnv(`OTEL_EXPORTER_OTLP_TRACES_${name}`) ?? getStringFromEnv(`OTEL_EXPORTER_OTLP_${name}`)
+  )?.trim();
+}
+
+function createExporter(headers: string): Promise<SpanExporter> {
+  const protocol = exporterSetting('PROTOCOL')?.toLowerCase() ?? 'http/protobuf';
+  const load = new Map(Object.entries(EXPORTERS)).get(protocol);
   if (load === undefined)
     throw new Error(`OTEL_EXPORTER_OTLP_PROTOCOL must be ${Object.keys(EXPORTERS).join(' or ')}`);
-  // The headers for traces replace those for all signals.
-  const own = getStringFromEnv('OTEL_EXPORTER_OTLP_TRACES_HEADERS');
-  return load({ ...parseKeyPairsIntoRecord(headers), ...parseKeyPairsIntoRecord(own) });
+  const endpoint = exporterSetting('ENDPOINT') ?? '';
+  // The exporter would use its default address instead. gRPC needs no scheme.
+  if (protocol !== 'grpc' && !(/^https?:\/\//i.test(endpoint) && URL.canParse(endpoint)))
+    throw new Error('OTEL_EXPORTER_OTLP_ENDPOINT must be an address such as http://127.0.0.1:4318');
+  return load({
+    ...parseHeaders(headers),
+    ...parseHeaders(getStringFromEnv('OTEL_EXPORTER_OTLP_TRACES_HEADERS')),
+  });
+}
+
+/** Checks them first, because the errors of Node.js and gRPC would quote a secret. */
+function parseHeaders(text = ''): Headers {
+  const headers = parseKeyPairsIntoRecord(text);
+  const areValid =
+    text.split(',').every((pair) => /^\s*([\w.-]+\s*=.*)?$/s.test(pair)) &&
+    Object.values(headers).every((value) => /^[ -~]*$/.test(value));
+  if (areValid) return headers;
+  throw new Error(
+    'OTEL_EXPORTER_OTLP_HEADERS must be pairs such as authorization=Bearer%20abc, separated by commas',
+  );
 }
 
 /** An order's trace has no parent, so `parentbased_` changes nothing. All processes decide by the trace id, and so agree. */

@@ -9,7 +9,7 @@ export interface TracingOptions {
   readonly service: string;
   /** Default: TEMPORAL_NAMESPACE, like the setting. The adapter kit has no settings. */
   readonly namespace?: string;
-  /** OTEL_EXPORTER_OTLP_HEADERS, which may have come from a file. */
+  /** Default: OTEL_EXPORTER_OTLP_HEADERS. Tekil's own processes may have it from a file. */
   readonly headers?: string | undefined;
   readonly logger: Logger;
   readonly metrics?: Pick<Metrics, 'orderStepSeconds' | 'traceSpans'>;
@@ -51,10 +51,11 @@ function hasCollector(): boolean {
 
 async function loadTracer(options: TracingOptions): Promise<RunningTracer | undefined> {
   const { service, namespace = setting('TEMPORAL_NAMESPACE') || 'default', logger, metrics } = options;
+  const { headers = setting('OTEL_EXPORTER_OTLP_HEADERS') } = options;
   const count = (stage: string, spans: number): void => metrics?.traceSpans.inc({ stage }, spans);
   try {
     const { openTracer } = await import('./open-telemetry.js');
-    const tracer = await openTracer({ service, namespace, headers: options.headers, logger, count });
+    const tracer = await openTracer({ service, namespace, headers, logger, count });
     logger.info({ namespace, ratio: tracer.ratio }, 'orders are traced');
     return tracer;
   } catch (error) {

@@ -102,14 +102,18 @@ export function requestStep<T>(order: string, name: string, work: () => Promise<
   return measured(name, 1, () => inSpans(span === undefined ? NO_SPANS : [span], work));
 }
 
-/** Runs a part of the present steps, such as a statement. It has no metric, and outside a step no span. */
-export function substep<T>(name: string, work: () => Promise<T>, attributes?: Attributes): Promise<T> {
-  const parents = openSpans();
-  if (parents.length === 0) return work();
-  return inSpans(
-    parents.map((parent) => parent.child(name, attributes)),
-    work,
-  );
+/**
+ * Runs a part of the present steps, such as a statement. It has no metric, and outside a step no span.
+ * @param isExpected true for an error that is an answer rather than a failure
+ */
+export function substep<T>(
+  name: string,
+  work: () => Promise<T>,
+  attributes?: Attributes,
+  isExpected?: (error: unknown) => boolean,
+): Promise<T> {
+  const spans = openSpans().map((parent) => parent.child(name, attributes));
+  return spans.length === 0 ? work() : inSpans(spans, work, isExpected);
 }
 
 /** Adds attributes to the present steps. */
@@ -117,7 +121,7 @@ export function describeStep(attributes: Attributes): void {
   for (const span of openSpans()) span.describe(attributes);
 }
 
-/** Records a step that is over, and in which this process had no part. */
+/** Records a step that is over. */
 export function recordWait(
   order: string,
   name: string,
@@ -159,12 +163,16 @@ async function measured<T>(name: string, orders: number, work: () => Promise<T>)
   }
 }
 
-async function inSpans<T>(spans: readonly Span[], work: () => Promise<T>): Promise<T> {
+async function inSpans<T>(
+  spans: readonly Span[],
+  work: () => Promise<T>,
+  isExpected?: (error: unknown) => boolean,
+): Promise<T> {
   let errorType: string | undefined;
   try {
     return await withinSpans(spans, work);
   } catch (error) {
-    errorType = errorTypeOf(error);
+    if (isExpected?.(error) !== true) errorType = errorTypeOf(error);
     throw error;
   } finally {
     for (const span of spans) span.end(errorType);

@@ -6,6 +6,8 @@ import {
   defaultGrpcRetryOptions,
   makeGrpcRetryInterceptor,
   ServiceError,
+  WorkflowExecutionAlreadyStartedError,
+  WorkflowNotFoundError,
   type TLSConfig,
 } from '@temporalio/client';
 import type { DataConverter, PayloadCodec } from '@temporalio/common';
@@ -194,7 +196,7 @@ export async function callTemporal<T>(
 ): Promise<T> {
   try {
     const inTime = (): Promise<T> => client.withDeadline(Date.now() + timeoutMs, call);
-    return await substep('call Temporal', inTime, { 'temporal.request': request });
+    return await substep('call Temporal', inTime, { 'temporal.request': request }, isAnswer);
   } catch (error) {
     const status = unavailableStatus(error);
     if (status === undefined) throw error;
@@ -205,6 +207,11 @@ export async function callTemporal<T>(
       },
     );
   }
+}
+
+/** Callers expect these, so a trace shows no failure for them. */
+function isAnswer(error: unknown): boolean {
+  return error instanceof WorkflowNotFoundError || error instanceof WorkflowExecutionAlreadyStartedError;
 }
 
 function unavailableStatus(error: unknown): string | undefined {

@@ -134,7 +134,7 @@ describeWith('jaeger')('the trace of an order in Jaeger', () => {
       'tekil: Publishing the order',
     ],
     ['the adapter', () => whileFrozen(adapter), /^wait in venue-commands$/, 'adapter: Reading the order'],
-    ['the venue', atSlowVenue, /^gap before publish reports$/, 'venue: Answering the order'],
+    ['the venue', atSlowVenue, /^gap before store reports$/, 'venue: Answering the order'],
     ['fill-bridge', () => whileFrozen(bridge), /^wait in executions$/, 'tekil: Booking the acknowledgement'],
   ])('%s takes four seconds', async (_, delayOrder, span, step) => {
     const id = await delayOrder();

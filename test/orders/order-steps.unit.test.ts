@@ -71,6 +71,19 @@ test("Kafka's acknowledgement counts no later than the adapter had the order", (
   ]);
 });
 
+test("a replacement's wait for Temporal is Tekil's time", () => {
+  const times = timesOf();
+  const asked = {
+    type: 'REPLACE_REQUESTED',
+    recordedAt: at(5_000),
+    detail: { attempt: 1, receivedAt: at(1_000) },
+  };
+  expect(told({ ...times, events: [...times.events, asked] }).slice(-2)).toEqual([
+    'venue: Working the order 920',
+    'Tekil: Accepting the change 4000',
+  ]);
+});
+
 describe("a venue's clock", () => {
   test.each([DAY_MS, -999])('that is %d ms ahead changes nothing', (aheadMs) => {
     expect(told(timesOf({ answer: 4_000 }, aheadMs))).toEqual(told(timesOf({ answer: 4_000 })));

@@ -1,7 +1,10 @@
 import { EventEmitter } from 'node:events';
 import type { Consumer } from 'kafkajs';
+import { noteReading } from '../../src/fill-bridge/report-waits';
+import type { ConsumedExecution } from '../../src/kafka/consumed-executions';
 import { recordTopicWait, watchFetches } from '../../src/kafka/topic-waits';
 import { sendStepsTo } from '../../src/platform/tracing';
+import { anEvent } from '../support/execution-events';
 
 /** The drill `jaeger` stops a real broker and real readers. */
 
@@ -25,7 +28,7 @@ function setup() {
     return steps.splice(0);
   };
   fetch('start');
-  return { fetch, read, stampMs: Date.now() };
+  return { fetch, read, steps, stampMs: Date.now() };
 }
 
 test('while a broker is silent, a message waits for Kafka, and afterwards for its reader', () => {
@@ -55,4 +58,20 @@ test('a wait never begins after its end, and is left out without a stamp', () =>
   const { read, stampMs } = setup();
 
   expect([stampMs + 60_000, -1, NaN].map(read)).toEqual([[['wait in executions', 0]], [], []]);
+});
+
+test('a report that is read again has waited once, but one of a new topic counts', () => {
+  const { steps, stampMs } = setup();
+  const readAfter = (waitMs: number, offset: string, timestamp: number): void => {
+    jest.setSystemTime(timestamp + waitMs);
+    const messages = [{ offset, timestamp: String(timestamp) }];
+    noteReading({ topic: 'again', partition: 0, messages })([
+      { offset, execution: anEvent() } as ConsumedExecution,
+    ]);
+  };
+  readAfter(100, '7', stampMs);
+  readAfter(4_000, '7', stampMs);
+  readAfter(200, '0', stampMs + 5_000);
+
+  expect(steps.map(([, seconds]) => seconds)).toEqual([0.1, 0.2]);
 });

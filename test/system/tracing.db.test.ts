@@ -11,6 +11,8 @@ import { waitFor } from '../support/wait-for';
 const { batchStep, openSpans, recordRoot, recordWait, requestStep, step, substep, withCaller, withinSpans } =
   tracing;
 const [A, B] = ['order:acme:a', 'order:acme:b'];
+const WRONG_HEADERS =
+  'OTEL_EXPORTER_OTLP_HEADERS must be pairs such as authorization=Bearer%20abc, separated by commas';
 const nothing = (): Promise<void> => Promise.resolve();
 
 let database: TestDatabase;
@@ -202,6 +204,12 @@ test.each([
     { OTEL_EXPORTER_OTLP_PROTOCOL: 'thrift' },
     'OTEL_EXPORTER_OTLP_PROTOCOL must be http/protobuf or http/json or grpc',
   ],
+  [
+    { OTEL_EXPORTER_OTLP_ENDPOINT: '127.0.0.1:4318' },
+    'OTEL_EXPORTER_OTLP_ENDPOINT must be an address such as http://127.0.0.1:4318',
+  ],
+  [{ OTEL_EXPORTER_OTLP_HEADERS: 'Authorization: Basic U0VDUkVU==' }, WRONG_HEADERS],
+  [{ OTEL_EXPORTER_OTLP_TRACES_HEADERS: 'authorization=SECRET%0A' }, WRONG_HEADERS],
   [{ OTEL_TRACES_SAMPLER: 'xray' }, 'OTEL_TRACES_SAMPLER must be always_on, always_off or traceidratio'],
   [
     { OTEL_TRACES_SAMPLER: 'traceidratio', OTEL_TRACES_SAMPLER_ARG: '10%' },

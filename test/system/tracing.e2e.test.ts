@@ -190,6 +190,10 @@ test('the orders of a group and of a close have their traces', async () => {
       { attributes: { 'tekil.placed_by': placer } },
     ]);
   }
+  await awaitSpans(client, 'g:entry:1', 'deliver reports');
+  expect(traceOf(client, 'g:entry:1').map(({ attributes }) => attributes['error.type'])).not.toContain(
+    'WorkflowNotFoundError',
+  );
   expect(await awaitSpans(client, stop.clientOrderId, 'publish CANCEL')).not.toEqual([]);
 });
 

@@ -30,7 +30,7 @@ export class DuplicateLog {
   }
 
   add(duplicate: Duplicate): void {
-    traceDuplicate(duplicate);
+    if (duplicate.type !== 'KEY_REUSED') traceDuplicate(duplicate);
     const key = JSON.stringify(columnsOf(duplicate));
     const known = this.#waiting.get(key);
     if (known !== undefined) known.count += 1;

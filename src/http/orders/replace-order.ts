@@ -30,7 +30,8 @@ async function answerReplacement(
   replacement: ReplaceRequest,
   sentBy: Sender,
 ): Promise<Replacement> {
-  const stored = await submitReplacement(deps, order, replacement, sentBy);
+  const dated = { ...sentBy, receivedAt: new Date().toISOString() };
+  const stored = await submitReplacement(deps, order, replacement, dated);
   const { clientOrderId } = order;
   const { replaceId } = replacement;
   if (stored === undefined) throw await notStored(deps, order, replaceId);

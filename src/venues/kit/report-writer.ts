@@ -1,9 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import type { CheckAnswer } from '../../contracts/order-check';
+import { orderWorkflowId } from '../../domain/order';
 import { createLimiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import { repeat, type Repetition } from '../../platform/repeat';
+import { recordWait } from '../../platform/tracing';
 import type { Declarations } from './adapter-options';
 import { answerOf } from './check-answers';
 import type { CommandSender } from './command-sender';
@@ -203,6 +205,7 @@ export class ReportWriter {
       if (!orders.has(id) && report.venueOrderId !== undefined) {
         // The venue's id may be known only from a report of this batch.
         await this.#commit(batch);
+        recordStoring(batch, entries);
         batch = newBatch();
         id = (await findByVenueOrderId(pool, report.venueOrderId, id !== '')) ?? id;
         if (!orders.has(id)) await load([id]);
@@ -212,6 +215,7 @@ export class ReportWriter {
       else answers.push(...answer);
     }
     await this.#commit(batch, entries.findLast(({ position }) => position !== undefined)?.position);
+    recordStoring(batch, entries);
     if (answers.length === 0) return;
     await queueCheckAnswers(pool, answers);
     publisher.wake('executions');
@@ -292,4 +296,12 @@ function refusedReport({ report, movement, position }: Entry, { message }: Error
 
 function inAscii(text: string): string {
   return text.replaceAll(/[^ -~]/g, '?');
+}
+
+/** Records the step afterwards, because only the journal knows a report's order. It begins with the oldest report of the transaction. */
+function recordStoring({ reports }: ReportBatch, [oldest]: readonly Entry[]): void {
+  const endMs = Date.now();
+  const startMs = Math.min(Date.parse(oldest?.receivedAt ?? ''), endMs);
+  const orders = reports.flatMap(({ event }) => (event === undefined ? [] : orderWorkflowId(event)));
+  for (const order of new Set(orders)) recordWait(order, 'store reports', { startMs, endMs });
 }
