@@ -3,6 +3,7 @@ import { runNight } from '../../src/db/nights/run-night';
 import { importSwaps, listSwapRates } from '../../src/db/nights/swap-rates';
 import { changeTradingRule, findRule } from '../../src/db/trading/trading-rules';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../src/domain/trading-day';
+import { rootIdsOf } from '../../src/platform/trace-ids';
 import { Market, SAMPLING } from '../margin/market';
 import { testWithBrowser } from '../support/browser';
 import { freeTestPort } from '../support/ports';
@@ -162,7 +163,7 @@ testWithBrowser("an order's page draws who took its time, on one axis", async ()
     insert into publications select id, '2026-03-14T09:26:05Z', 1, 'NEW_ORDER' from orders where client_order_id = 'slow'`);
   await open(`/orders/${account.accountId}/slow`);
   await see('the stored times cannot tell them apart');
-  await see(`Trace id ${'ab'.repeat(16)}`);
+  await see(`Trace id ${rootIdsOf('default', `order:${account.accountId}:slow`).traceId}`);
   const rows = page.getByRole('list', { name: 'Steps' }).getByRole('listitem');
   expect((await rows.allInnerTexts()).map((text) => text.replaceAll(/\s+/g, ' '))).toEqual([
     'Tekil Accepting the order 1.0 s',

@@ -17,6 +17,7 @@ const ORDER = { accountId: ACCOUNT, clientOrderId: '2026-03-14-0001', symbol: 'E
 /** Commands that aren't run here, with the reason. test/repository/documentation.unit checks how they are called. */
 const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^(npm|node) /, 'other tests and drills run them'],
+  [/^OTEL_\S+ npm start$/, 'would start a second system; test/drills/jaeger.drill uses the setting'],
   [/^apt /, 'would change the machine, and needs root'],
   [/^kubectl /, 'needs Kubernetes'],
   [/FIX_/, 'needs an account at a broker'],
