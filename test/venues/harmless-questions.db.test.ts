@@ -69,6 +69,14 @@ describe('a replaced order', () => {
     expect([await outgoing('CANCELLED'), await isOpen()]).toEqual([[], true]);
   });
 
+  test("is not ended by an answer to the adapter's own question that is older than the replacement", async () => {
+    const { report, pass, ask } = await replaced();
+    await report({ ...status('LIVE'), ...soon });
+    await report({ ...status('CANCELLED'), ...soon, executedAt: '2026-03-14T10:00:04.999Z' });
+    await pass(2);
+    expect([await outgoing('CANCELLED'), await isOpen(), ask.mock.calls.length]).toEqual([[], true, 1]);
+  });
+
   test.each([
     ['an answer about the id of its replacement', [{ ...status('CANCELLED'), ...soon, id: replacement.id }]],
     [

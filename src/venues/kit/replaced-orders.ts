@@ -33,8 +33,13 @@ export function doubtOfReplaced(
     : `the status CANCELLED may be that of the order before its replacement ${replacement.id}`;
 }
 
-function endsLiveOrder({ type, orderStatus }: VenueReport, order: OrderRecord): boolean {
-  const isEnd = type === 'STATUS' ? orderStatus === 'CANCELLED' && isAsked(order) : type === 'CANCELLED';
+/** An answer that is dated before the replacement is about the cancelled half, whoever has asked. */
+function endsLiveOrder(report: VenueReport, order: OrderRecord): boolean {
+  const { type, orderStatus } = report;
+  const isEnd =
+    type === 'STATUS'
+      ? orderStatus === 'CANCELLED' && (isAsked(order) || precedesReplaced(report, order))
+      : type === 'CANCELLED';
   return isEnd && orderStateOf(order).status === 'LIVE';
 }
 
