@@ -31,7 +31,8 @@ export interface BadDayOptions {
 
 interface Day extends BadDayOptions {
   readonly rig: CalibratedRig;
-  readonly other: CalibratedRig | undefined;
+  /** Aims compare with the first. */
+  readonly others: readonly CalibratedRig[];
   /** The rounds of the part `gap`, if it has run. */
   readonly gaps: Phases[];
 }
@@ -81,21 +82,19 @@ export const DEFAULT_LIMITS = {
 
 export async function measureBadDay(
   parts: readonly string[],
-  [tekil, other]: readonly [Rig, ...Rig[]],
+  [tekil, ...builds]: readonly [Rig, ...Rig[]],
   options: BadDayOptions,
 ): Promise<void> {
   const prepare = async (build: Rig): Promise<CalibratedRig> => {
-    const rig = await calibrate(build);
-    await allowStops(rig);
-    await measureGap(rig, Math.ceil(options.warmUp / ORDERS_PER_WARM_BRACKET));
-    return rig;
+    const calibrated = await calibrate(build);
+    await allowStops(calibrated);
+    await measureGap(calibrated, Math.ceil(options.warmUp / ORDERS_PER_WARM_BRACKET));
+    return calibrated;
   };
-  const day: Day = {
-    ...options,
-    rig: await prepare(tekil),
-    other: other && (await prepare(other)),
-    gaps: [],
-  };
+  const rig = await prepare(tekil);
+  const others: CalibratedRig[] = [];
+  for (const build of builds) others.push(await prepare(build));
+  const day: Day = { ...options, rig, others, gaps: [] };
   const aims: Aim[] = [];
   try {
     for (const [name, measure] of Object.entries(PARTS))
@@ -129,8 +128,8 @@ function divide(dividends: readonly number[], divisors: readonly number[]): numb
 }
 
 async function plainSpeed(day: Day): Promise<Aim[]> {
-  const { other, rounds, seconds, orders } = day;
-  if (other === undefined) {
+  const { others, rounds, seconds, orders } = day;
+  if (others.length === 0) {
     console.log('"plain-speed" is left out, because it needs --against.\n');
     return [];
   }
@@ -169,8 +168,8 @@ function printPhases(title: string, rounds: readonly Phases[]): void {
   printRounds(title, results, false);
 }
 
-function eachBuild({ rig, other }: Day, measure: (each: CalibratedRig) => Promise<Round>): Case[] {
-  return [rig].concat(other ?? []).map((each) => ({ name: each.id, run: () => measure(each) }));
+function eachBuild({ rig, others }: Day, measure: (each: CalibratedRig) => Promise<Round>): Case[] {
+  return [rig, ...others].map((each) => ({ name: each.id, run: () => measure(each) }));
 }
 
 /** Returns the rounds of this build. Another build takes turns with it, and their times are compared. */

@@ -18,7 +18,10 @@ const BACKENDS = `
                    when application_name like 'tekil venue adapter%' then 'the venue' else 'Tekil' end as "user"
   from pg_stat_activity where backend_type = 'client backend' and pid <> pg_backend_pid()`;
 
-/** Shows where the processor time of a filled order goes, with PostgreSQL's divided among its users. */
+/**
+ * Shows where the processor time of a filled order goes. PostgreSQL's is divided among its users. Its own row is the rest, which can be
+ * slightly negative, because Linux counts a connection's time more finely.
+ */
 export async function measureOrderCost(rig: Rig, options: BrokerOptions): Promise<void> {
   const retail = (await openBroker(rig, options)).work;
   const cases = Object.entries({ retail, plain: await filledOrders(rig) }).map(([name, work]) => ({
