@@ -1,7 +1,7 @@
 import type { Client, ClientConfig } from 'pg';
 import { noteConnectionAttempt, noteStatementFailure } from './connection-failures';
 import { DatabaseClient } from './database-client';
-import { substep } from './tracing';
+import { openSpans, substep } from './tracing';
 
 /**
  * A connection whose `query_timeout` counts from the previous answer. pg counts from the sending, so the statements of a pipeline
@@ -73,6 +73,7 @@ const STATEMENT = { 'db.system.name': 'postgresql' };
 
 /** Shows a statement in the steps that wait for it: by its name or its first word, and never with its values. */
 export function traceStatement<T>(statement: unknown, run: () => Promise<T>): Promise<T> {
+  if (openSpans().length === 0) return run();
   const { name, text = statement } = statement as { readonly name?: string; readonly text?: string };
   return substep(name ?? /[a-z]+/i.exec(String(text))?.[0] ?? 'statement', run, STATEMENT);
 }
