@@ -28,7 +28,7 @@ export interface GateVerdict {
   readonly silenceMs: number | null;
   /**
    * Now − source time − measured clock offset. Heartbeats don't count: they prove that the line works, not that the price is current.
-   * So the gate closes for a symbol that is quoted less often than `QUOTE_MAX_SOURCE_AGE_MS`.
+   * The gate therefore closes if a symbol has no quote for longer than `QUOTE_MAX_SOURCE_AGE_MS`.
    */
   readonly sourceAgeMs: number | null;
   readonly clockOffsetMs: number | null;

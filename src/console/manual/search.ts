@@ -21,7 +21,7 @@ export interface Entry {
 export interface Result extends Entry {
   /** The words that have matched, in lower case. They have only letters and digits. */
   readonly terms: readonly string[];
-  /** Whether it has all words of the query, similar ones, or only some. */
+  /** The kind of match: all words of the query, similar words, or only some of them. */
   readonly match: 'all' | 'similar' | 'some';
 }
 

@@ -20,7 +20,7 @@ import { exitLot, POSITION, REDEFINITIONS } from './situation';
 
 /**
  * Checks that positions have their stops. It reads requests, orders, fills and positions, and nothing that a plan has worked out.
- * So it also finds a gap whose cause nobody has thought of. It can't see a fault in `sharePosition` or `busted_purchases.sql`, which
+ * It therefore finds a missing stop whatever the cause. It can't see a fault in `sharePosition` or `busted_purchases.sql`, which
  * the planners use, too.
  *
  * A bracket lacks a stop for what it has entered, not closed and not covered. That is excused as far as the account has sold it
