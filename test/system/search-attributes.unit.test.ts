@@ -1,9 +1,13 @@
 import { createServer, type Http2Server, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
+import { loadConfig } from '../../src/config/config';
+import { readStatus } from '../../src/services/shared/status';
 import { ensureSearchAttributes } from '../../src/temporal/search-attributes';
+import { freeTestPort } from '../support/ports';
 
 const OK = 0;
 const INVALID_ARGUMENT = 3;
+const PERMISSION_DENIED = 7;
 const UNIMPLEMENTED = 12;
 /** An uncompressed gRPC message without a body: one byte and a length of four. */
 const EMPTY_MESSAGE = Buffer.alloc(5);
@@ -16,8 +20,9 @@ afterEach(async () => {
 /**
  * Stands in for a hosted Temporal service, which answers queries but refuses the calls of operators.
  * @param known the search attributes that its queries accept
+ * @param refusal its answer to other queries
  */
-async function startHostedService(known: readonly string[]): Promise<string> {
+async function startHostedService(known: readonly string[], refusal = INVALID_ARGUMENT): Promise<string> {
   server = createServer();
   server.on('stream', (stream: ServerHttp2Stream, headers) => {
     const path = headers[':path'] ?? '';
@@ -26,9 +31,12 @@ async function startHostedService(known: readonly string[]): Promise<string> {
     stream.on('end', () => {
       const query = Buffer.concat(request).toString('latin1');
       const isKnown = known.some((name) => query.includes(name));
-      if (path.endsWith('/GetSystemInfo') || (path.endsWith('/CountWorkflowExecutions') && isKnown)) {
+      if (
+        /(GetSystemInfo|DescribeNamespace)$/.test(path) ||
+        (path.endsWith('/CountWorkflowExecutions') && isKnown)
+      ) {
         answer(stream, OK);
-      } else answer(stream, path.endsWith('/CountWorkflowExecutions') ? INVALID_ARGUMENT : UNIMPLEMENTED);
+      } else answer(stream, path.endsWith('/CountWorkflowExecutions') ? refusal : UNIMPLEMENTED);
     });
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -56,5 +64,19 @@ describe('the search attributes of a hosted Temporal service', () => {
       'tcld namespace search-attributes add --namespace orders.a1b2c ' +
         '--search-attribute "TekilSymbol=Keyword" --search-attribute "TekilAttention=Keyword"',
     );
+  });
+
+  test('fail no status if queries are forbidden, because orders need none', async () => {
+    const closed = `127.0.0.1:${await freeTestPort()}`;
+    const config = loadConfig({
+      TEMPORAL_ADDRESS: await startHostedService([], PERMISSION_DENIED),
+      DATABASE_URL: `postgres://${closed}/tekil`,
+      KAFKA_BROKERS: closed,
+      QUOTE_GATE_URL: `http://${closed}`,
+    });
+    expect((await readStatus(config, 0)).filter(({ name }) => name === 'Temporal')).toMatchObject([
+      { state: 'ok' },
+      { state: 'pending', detail: expect.stringContaining('search attributes were not checked: ') as string },
+    ]);
   });
 });

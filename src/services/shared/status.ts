@@ -58,7 +58,7 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<N
   const venues = requireAllVenues(pool, config.VENUES).then(() => checkVenues(pool));
   const lines = await Promise.all([
     checkPostgres(pool, journals),
-    runCheck('Temporal', inspectTemporal(temporal, backupAgeMs), `${config.TEMPORAL_ADDRESS}: `),
+    checkTemporal(temporal, config.TEMPORAL_ADDRESS, backupAgeMs),
     runCheck('Kafka', inspectKafka(config, backupAgeMs), `${config.KAFKA_BROKERS.join(',')}: `),
     runCheck('recovery', checkRecovery(pool)),
     checkSystem(config, { temporal, pool, logger }),
@@ -102,6 +102,22 @@ function checkSequences(pool: Pool, setting: string, schemas: readonly string[])
     ];
   };
   return answerInTime(check()).catch((error: unknown) => unchecked(failureText(error)));
+}
+
+/** Only a query shows the search attributes. Orders need no queries, so one that is slow or forbidden fails nothing. */
+async function checkTemporal(temporal: Client, address: string, neededMs: number): Promise<NamedResult[]> {
+  const [name, { namespace }] = ['Temporal', temporal.options];
+  const [server, missing] = await Promise.all([
+    runCheck(name, inspectTemporal(temporal, neededMs), `${address}: `),
+    answerInTime(findUnsearchable(temporal.connection, namespace)).catch(failureText),
+  ]);
+  if (server.some(({ state }) => state === 'FAILED')) return server;
+  if (typeof missing === 'string')
+    return [...server, { state: 'pending', name, detail: `search attributes were not checked: ${missing}` }];
+  if (missing.length === 0) return server;
+  const attributes = `${nounFor(missing.length, 'search attribute')} ${missing.join(', ')}`;
+  const detail = `${address}: the namespace ${namespace} lacks the ${attributes}; run "tekil bootstrap"`;
+  return [{ state: 'FAILED', name, detail }];
 }
 
 /** Adapters with a database of their own show their findings there. Its address may be closed to this machine, so nothing fails. */
@@ -165,11 +181,6 @@ async function inspectPostgres(pool: Pool): Promise<CheckResult[]> {
 async function inspectTemporal(temporal: Client, neededMs: number): Promise<CheckResult[]> {
   const { namespace } = temporal.options;
   const { config } = await temporal.workflowService.describeNamespace({ namespace });
-  const missing = await findUnsearchable(temporal.connection, namespace);
-  if (missing.length > 0) {
-    const attributes = `${nounFor(missing.length, 'search attribute')} ${missing.join(', ')}`;
-    throw new Error(`the namespace ${namespace} lacks the ${attributes}; run "tekil bootstrap"`);
-  }
   const keptMs = Number(config?.workflowExecutionRetentionTtl?.seconds ?? 0) * 1_000;
   const risk = `ended workflows are kept for ${durationText(keptMs)}, but a recovery needs ${durationText(neededMs)}; raise the namespace's retention`;
   return working(`has the namespace ${namespace}`, keptMs < neededMs ? [risk] : []);
