@@ -80,18 +80,17 @@ async function roll(
   return () => Promise.resolve();
 }
 
+const upgrade: Step = async (installation) => {
+  await runTekilOf(packageRoot(), installation.env, 'bootstrap');
+  return roll(installation, packageRoot(), PROCESSES);
+};
+
 const bothWays = (member: string, step: (how: How) => Step): [string, Step][] =>
   (['freeze', 'kill'] as const).map((how) => [`${how}-${member}`, step(how)]);
 
 /** In the order of a whole run. Freezing each broker in turn hits both the active controller and the group coordinator. */
 export const STEPS: ReadonlyMap<string, Step> = new Map<string, Step>([
-  [
-    'upgrade',
-    async (installation) => {
-      await runTekilOf(packageRoot(), installation.env, 'bootstrap');
-      return roll(installation, packageRoot(), PROCESSES);
-    },
-  ],
+  ['upgrade', upgrade],
   ...BROKER_IDS.map((id): [string, Step] => [`freeze-broker-${id}`, loseBroker('freeze', id)]),
   ['kill-broker', loseBroker('kill')],
   ...bothWays('primary', (how) => loseDatabase(how, 'primary')),
@@ -106,4 +105,5 @@ export const STEPS: ReadonlyMap<string, Step> = new Map<string, Step>([
       return repair;
     },
   ],
+  ['roll-forward', upgrade],
 ]);
