@@ -128,7 +128,8 @@ test('without Temporal, an interrupted cancel-all ends all orders and groups, an
       // It isn't ready until Temporal is back.
       starting = system.start('order-worker');
       await waitFor('the cancels', () => keys.every((key) => venue.orderOf(key)?.status === 'CANCELLED'));
-      expect(await count('CANCELLED')).toBe(0);
+      // Only the exits, which have no fill, may be booked without Temporal.
+      expect(await count('PARTIALLY_FILLED')).toBe(FILLING_ORDERS);
     });
     await starting;
     await waitFor('the books', async () => (await count('CANCELLED')) === keys.length, TIMEOUT_MS);
