@@ -23,7 +23,7 @@ export interface HandOver extends CommandKey {
   readonly order: OrderKey;
   /** Null for a new order. */
   readonly replacement: ReplaceRequest | null;
-  /** See `NEEDS_ACCEPTANCE`. */
+  /** See the function `needsAcceptance`. */
   readonly needsAcceptance: boolean;
   /** True if no publisher has sent it, and none will. */
   readonly isUnsent: boolean;
