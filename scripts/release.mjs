@@ -44,8 +44,8 @@ async function makeRelease(version) {
   const recorder = ['scripts/with-servers.mjs', 'tsx', 'test/releases/recorder/record-journal.ts', version];
   await run('node', recorder, { timeoutMs: STEP_TIMEOUT_MS });
   say('the tests of the new records');
-  await run('npm', ['test'], { timeoutMs: STEP_TIMEOUT_MS });
-  await run('npm', ['run', 'test:system', '--', ...RECORD_TESTS], { timeoutMs: STEP_TIMEOUT_MS });
+  await runTests(['test']);
+  await runTests(['run', 'test:system', '--', ...RECORD_TESTS]);
   say('the durations of the tests');
   await run('npm', ['test', '--', '--save-times'], { timeoutMs: STEP_TIMEOUT_MS });
   const file = await run('npm', ['pack', '--silent'], { timeoutMs: STEP_TIMEOUT_MS });
@@ -54,6 +54,12 @@ async function makeRelease(version) {
   say(`the client alone is ${client.trim()}`);
   await buildImage(`tekil:${version}`);
   say(`commit everything and tag it v${version}`);
+}
+
+/** Shows the whole output, because its end doesn't say why a test has failed. */
+async function runTests(args) {
+  const { code } = await execute('npm', args, { timeoutMs: STEP_TIMEOUT_MS, shown: ['stdout', 'stderr'] });
+  if (code !== 0) throw new Error(`npm ${args.join(' ')} has failed`);
 }
 
 /** Without a Docker engine, the image has to be built elsewhere, from the same commit. */
