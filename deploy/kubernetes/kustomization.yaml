@@ -11,7 +11,7 @@ resources:
   - console.yaml
 images:
   - name: tekil
-    newTag: 0.9.0
+    newTag: 0.10.0
 configMapGenerator:
   - name: tekil
     literals:
