@@ -42,9 +42,11 @@ export async function openRetailClients(rig: Rig, count: number): Promise<Retail
     const accountId = accountOf(number);
     keys.push((await createApiKey(pool, accountId)).key);
     await changeTradingRule(pool, { accountId, margin: 'USD', closeOut: true, reason }, by);
-    // A new database books nothing until the processes have checked it.
-    const book = async (): Promise<true | undefined> =>
-      (await decideTransfer(pool, { ...deposit, accountId }, by)) === 'booked' || undefined;
+    // A new database books nothing until the processes have checked it. An earlier part of the run may have made the deposit.
+    const book = async (): Promise<true | undefined> => {
+      const outcome = await decideTransfer(pool, { ...deposit, accountId }, by);
+      return outcome === 'booked' || outcome === 'repeated' || undefined;
+    };
     if ((await pollUntil(book, { timeoutMs: TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS })) === undefined)
       throw new Error(`the deposit of ${accountId} is not booked after ${TIMEOUT_MS} ms`);
   }
