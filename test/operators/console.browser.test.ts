@@ -177,7 +177,10 @@ describe('the console', () => {
     await open('/');
     const clientOrderId = await submitOrder({ clientOrderId: `<b>${Date.now()}` });
     const { keyboard } = page;
+    // A dialog takes the focus one frame after it opens.
+    const focusedField = page.getByRole('dialog').locator('input:focus');
     await keyboard.press('/');
+    await focusedField.waitFor();
     await keyboard.type(clientOrderId.slice(3));
     await page.getByRole('option', { name: clientOrderId }).waitFor();
     await keyboard.press('Enter');
@@ -187,7 +190,7 @@ describe('the console', () => {
       return (await page.evaluate('document.activeElement.textContent')) === 'Cancel the order';
     });
     await keyboard.press('Enter');
-    await page.getByRole('dialog').waitFor();
+    await focusedField.waitFor();
     await keyboard.type('asked by phone');
     await keyboard.press('Enter');
     await system.venue.awaitCommand(clientOrderId, 'CANCEL');
