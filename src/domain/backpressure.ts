@@ -17,7 +17,7 @@ export interface LateOrders {
   readonly maxOrders: number;
   /** The open orders that were accepted since their venue's reports are booked late. Undefined if no venue's are. */
   readonly atVenues: OrderCounts | undefined;
-  /** The orders whose own executions are late. */
+  /** The orders whose own fills are late, or any report if they have never rested. */
   readonly ofAccounts: OrderCounts;
 }
 

@@ -1,4 +1,5 @@
 import { checkBackpressure } from '../../src/db/orders/late-orders';
+import { EXECUTION_TYPES } from '../../src/domain/execution';
 import { OrderQueue } from '../../src/http/orders/order-queue';
 import { SharedReads } from '../../src/http/orders/shared-reads';
 import { api, BRACKET, OCO, setup as openAccount, TWAP } from '../order-groups/played-venues';
@@ -25,11 +26,16 @@ function setHeartbeat(secondsAgo: number, venue = 'main'): Promise<unknown> {
   );
 }
 
-function letExecutionsWait({ accountId }: HttpClient, orders: number, secondsAgo: number): Promise<unknown> {
+function letExecutionsWait(
+  { accountId }: HttpClient,
+  orders: number,
+  secondsAgo: number,
+  type = 'FILL',
+): Promise<unknown> {
   return api.pool.query(
     `insert into waiting_executions (source, event_type, execution_id, content_hash, account_id, client_order_id, execution, noticed_at)
-     select 'TEST', 'FILL', $1 || n, '', $1, n, '{}', now() - $3::integer * interval '1 s' from generate_series(1, $2::integer) n`,
-    [accountId, orders, secondsAgo],
+     select 'TEST', $4, $1 || n, '', $1, n, '{}', now() - $3::integer * interval '1 s' from generate_series(1, $2::integer) n`,
+    [accountId, orders, secondsAgo, type],
   );
 }
 
@@ -186,6 +192,31 @@ describe('while fills are booked late', () => {
     await letExecutionsWait(locked, SHARE, 100);
     expect([await countAccepted(locked, 1), await countAccepted(other, 2 * LIMIT)]).toEqual([0, 2 * LIMIT]);
     expect(await state()).toBe(`refused for ${locked.accountId}: fills are booked late`);
+  });
+});
+
+describe.each([
+  ['resting orders', ORDER, ['FILL', 'REJECTED', 'BUST', 'CORRECT']],
+  ['stops', { type: 'market', stopPrice: '200' }, ['FILL', 'REJECTED', 'BUST', 'CORRECT']],
+  ['market orders', { type: 'market' }, EXECUTION_TYPES],
+  ['immediate limit orders', { ...ORDER, timeInForce: 'ioc' }, EXECUTION_TYPES],
+] as const)('late reports about many %s', (_, terms, refusing) => {
+  test(`refuse their account only if they are ${refusing.join(', ')}`, async () => {
+    const client = await api.client();
+    for (let order = 1; order <= SHARE; order += 1)
+      await anAcceptedOrder(api.pool, {
+        symbol: 'ACME',
+        ...terms,
+        accountId: client.accountId,
+        clientOrderId: String(order),
+      });
+    const refused: string[] = [];
+    for (const type of EXECUTION_TYPES) {
+      await api.pool.query('delete from waiting_executions');
+      await letExecutionsWait(client, SHARE, 10, type);
+      if ((await countAccepted(client, 1)) === 0) refused.push(type);
+    }
+    expect(refused).toEqual(refusing);
   });
 });
 

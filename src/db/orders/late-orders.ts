@@ -2,7 +2,7 @@ import { assert } from '../../domain/assert';
 import { judgeBackpressure, type LateOrders } from '../../domain/backpressure';
 import { MAIN_VENUE } from '../../domain/venue';
 import { okIf, type CheckResult } from '../../platform/check-result';
-import { isOpen } from '../order-status';
+import { isImmediateOrder, isOpen } from '../order-status';
 import { firstRow, type Queryable } from '../pool';
 import { isLateExecution, LATE_VENUES } from './booking-delay';
 
@@ -17,6 +17,13 @@ const NAMED_ACCOUNTS = 3;
 /** True if the reports of a venue or of this account are booked late, as SQL. */
 export const isBookingLate = (accountId: string): string =>
   `(exists (${LATE_VENUES}) or exists (select from waiting_executions w where w.account_id = ${accountId} and ${isLateExecution('w')} offset 0))`;
+
+/**
+ * True for a row `w` of `waiting_executions` that counts against its account: it moves a position, or its order has never rested.
+ * Other reports come without any new order, as when stops trail or many orders expire, so a refusal would not make them fewer.
+ */
+const COUNTS_AGAINST_ACCOUNT = `(w.event_type in ('FILL', 'BUST', 'CORRECT', 'REJECTED') or exists (
+  select from orders o where (o.account_id, o.client_order_id) = (w.account_id, w.client_order_id) and ${isImmediateOrder('o')} offset 0))`;
 
 /** Both lists are pairs of an account and its number of orders. */
 type Counts = [string, number][];
@@ -33,7 +40,8 @@ export async function findLateOrders(queryable: Queryable, maxOrders: number): P
           order by accepted_at desc limit $1::bigint * ${READ_FACTOR}
         ) o join venues v on v.venue = coalesce(o.venue, '${MAIN_VENUE}') and o.accepted_at >= v.since
         where ${isOpen('o')} group by o.account_id) end as "atVenues", array(
-        select json_build_array(account_id, count(distinct client_order_id)) from waiting_executions where ${isLateExecution('waiting_executions')}
+        select json_build_array(account_id, count(distinct client_order_id)) from waiting_executions w
+        where ${isLateExecution('w')} and ${COUNTS_AGAINST_ACCOUNT}
         group by account_id order by count(distinct client_order_id) desc limit ${MAX_ACCOUNTS}) as "ofAccounts"`,
     values: [maxOrders],
   });

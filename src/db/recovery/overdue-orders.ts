@@ -6,7 +6,7 @@ import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '.
 import { defineQueue, isWaiting } from '../queue';
 import { inTransaction } from '../transaction';
 import { storeAttention } from '../orders/attention';
-import { isOpen } from '../order-status';
+import { isImmediateOrder, isOpen } from '../order-status';
 import { lockOrder } from '../orders/order-updates';
 import { reportsWait } from '../orders/backlogs';
 
@@ -47,8 +47,7 @@ const OVERDUE = `
       select * from orders
       where status in ('PENDING_NEW', 'UNACKNOWLEDGED')
          or status in ('NEW', 'PARTIALLY_FILLED')
-            and (cancel_requested_at is not null
-                 or stop_price is null and (order_type = 'market' or time_in_force in ('ioc', 'fok')))
+            and (cancel_requested_at is not null or ${isImmediateOrder('orders')})
       offset 0
     ) orders
     where ${WAITS_SINCE} < ${before('$1')} and not ${mayBeAnswered('orders.venue', WAITS_SINCE, '$1')}
