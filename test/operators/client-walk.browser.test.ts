@@ -1,6 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import type { Route } from 'playwright-core';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { createApiKey, listApiKeys } from '../../src/db/operators/api-keys';
@@ -11,11 +9,11 @@ import { testWithBrowser } from '../support/browser';
 import { freeTestPort } from '../support/ports';
 import { startSystem, SYMBOL, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
+import { findViolations } from './axe';
 import { openConsole, WIDE, type OpenConsole } from './open-console';
 
 /** The life of a retail client, from the console alone. The test plays the feed and the venue, and each step needs those before it. */
 
-const AXE = readFileSync(createRequire(__filename).resolve('axe-core/axe.min.js'), 'utf8');
 const NAME = '=Birch & <b>Partners</b>';
 
 let system: TestSystem;
@@ -65,18 +63,15 @@ async function report(end: string, type: ExecutionEvent['type'], more: Partial<E
 async function examine(place: string): Promise<void> {
   const { page } = opened!;
   await page.locator('.known.missing').first().waitFor({ state: 'detached' });
-  if (await page.evaluate('window.axe === undefined')) await page.evaluate(`${AXE};0`);
+  const part = `document.querySelector('[role=dialog]') ?? document.querySelector('main')`;
   for (const [width, colorScheme] of [
     [390, 'dark'],
     [WIDE.width, 'light'],
   ] as const) {
     await page.setViewportSize({ ...WIDE, width });
     await page.emulateMedia({ colorScheme });
-    const found = await page.evaluate<string[]>(`(async () => {
-      const part = document.querySelector('[role=dialog]') ?? document.querySelector('main');
-      const { violations } = await axe.run(part, { resultTypes: ['violations'] });
-      return violations.map(({ id, nodes }) => id + nodes[0].html).concat(part.scrollWidth > part.clientWidth ? 'too wide' : []);
-    })()`);
+    const found = await findViolations(page, part);
+    if (await page.evaluate(`(${part}).scrollWidth > (${part}).clientWidth`)) found.push('too wide');
     faults.push(...found.map((fault) => `${place} at ${width}: ${fault}`));
   }
 }

@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import type { Browser, Locator, Page } from 'playwright-core';
 import type { Instrument } from '../../src/contracts/instruments';
 import { setAsideKey, setAsideReportOf } from '../../src/contracts/set-aside-report';
@@ -13,13 +11,9 @@ import { anAcknowledgement, anEvent } from '../support/execution-events';
 import { freeTestPort } from '../support/ports';
 import { aBody, startSystem, SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
+import { findViolations } from './axe';
 
-const AXE = readFileSync(createRequire(__filename).resolve('axe-core/axe.min.js'), 'utf8');
 const MARKUP = '<img src=x onerror=document.title="run">';
-
-interface AxeResult {
-  readonly violations: readonly { readonly id: string; readonly impact: string | null }[];
-}
 
 /** All tests share one system and one page, as an operator keeps it open. */
 describe('the console', () => {
@@ -339,13 +333,9 @@ describe('the console', () => {
 
   testWithBrowser('is accessible on every page, and loads nothing from elsewhere', async () => {
     await open('/');
-    await page.evaluate(`${AXE};0`);
     const found: string[] = [];
     const examine = async (place: string, part = 'document'): Promise<void> => {
-      const { violations } = await page.evaluate<AxeResult>(
-        `axe.run(${part}, { resultTypes: ['violations'] })`,
-      );
-      found.push(...violations.map(({ id, impact }) => `${place} ${impact}: ${id}`));
+      found.push(...(await findViolations(page, part)).map((violation) => `${place}: ${violation}`));
     };
     const order = await submitOrder();
     const paths = [
