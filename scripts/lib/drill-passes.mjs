@@ -14,15 +14,7 @@ const drill = (name) => `drills/${name}.drill`;
 const ALL_TESTS = '.ci/run --all';
 /** A release also needs a pass of these commands. They are recorded like drills. */
 export const RELEASE_COMMANDS = ['npm run cluster', ALL_TESTS];
-const RELEASE_DRILLS = [
-  'mixed-close-outs',
-  'mixed-groups',
-  'released-adapters',
-  'stopped-orders',
-  'stored-orders-between',
-  'torture/fix',
-  'torture/rest',
-].map(drill);
+const RELEASE_DRILLS = ['stored-orders-between', 'torture/fix', 'torture/rest'].map(drill);
 
 /** The drills of the installation depend only on these files, and on their own. */
 const INSTALLED_FILES = {

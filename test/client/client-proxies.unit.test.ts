@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { RESULT_MEMBERS } from '../../src/client/result-members';
 import { OutcomeUnknownError, Tekil, type EventOptions } from '../../src/client/tekil';
-import { readRecord, RELEASES } from '../releases/records';
+import { LATEST_RELEASE, readRecord } from '../releases/records';
 import {
   answer,
   problem,
@@ -177,12 +177,9 @@ describe('the members by which the client recognises a result', () => {
     expect(readFileSync('src/client/result-members.ts', 'utf8')).toBe(current);
   });
 
-  test.each(RELEASES)('are in every result of %s', (release) => {
+  test(`are in every result of ${LATEST_RELEASE}`, () => {
     type Schemas = Record<string, { properties?: Schemas; required?: string[]; $ref?: string }>;
-    const { read, definitions } = readRecord(release, 'api') as unknown as Record<
-      'read' | 'definitions',
-      Schemas
-    >;
+    const { read, definitions } = readRecord('api') as unknown as Record<'read' | 'definitions', Schemas>;
     const results = Object.entries(read).flatMap(([route, { properties = {} }]) =>
       Object.entries(properties).flatMap(([status, each]) => {
         const body = each.properties?.['body'];

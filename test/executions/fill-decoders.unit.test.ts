@@ -11,8 +11,7 @@ import { translate } from '../../src/fill-relay/translation';
 import { silentLogger } from '../../src/platform/logger';
 import { packageRoot } from '../../src/platform/package-root';
 import { readRelaySettings } from '../../src/services/shared/relay-settings';
-import { hasFillRelay } from '../releases/installations';
-import { fillDecoderOf, RELEASES } from '../releases/records';
+import { LATEST_RELEASE, offeredFile } from '../releases/records';
 import { readPage } from '../support/documentation';
 import { anEvent } from '../support/execution-events';
 import { waitFor } from '../support/wait-for';
@@ -160,11 +159,9 @@ describe("the manual's decoder", () => {
     ]);
   });
 
-  for (const release of RELEASES.filter(hasFillRelay)) {
-    test(`of release ${release} still works`, async () => {
-      expect(await decode(aThread(fillDecoderOf(release)), aTrade(0))).toEqual([fill]);
-    });
-  }
+  test(`of release ${LATEST_RELEASE} still works`, async () => {
+    expect(await decode(aThread(offeredFile('json-fills.mjs')), aTrade(0))).toEqual([fill]);
+  });
 
   const decimal = (scale: number) => ({ type: 'bytes', logicalType: 'decimal', precision: 20, scale });
   /** Each field with its type and its bytes, which the example's library has not written. */

@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import type { Pool, PoolClient } from '../../src/db/pool';
 import { inTransaction } from '../../src/db/transaction';
-import { listPrices, requirePrice } from '../../src/db/valuation/operator-prices';
+import { listPrices } from '../../src/db/valuation/operator-prices';
 import { readLastKnown } from '../../src/db/valuation/price-views';
 import { countJumpedPrices, GENERATION_SAMPLES, listValuedSymbols } from '../../src/db/valuation/prices';
 import { findSteadyQuotes } from '../../src/db/valuation/steady-quotes';
@@ -77,25 +76,6 @@ test.each(['ES', 'NEW'])('%s keeps one row if it is inserted while its key chang
   });
   await inserting;
   expect((await pool.query('select from margin_prices where symbol = $1', [symbol])).rowCount).toBe(1);
-});
-
-test('the statements of 0.8.0 take turns with ours, and lose no reading', async () => {
-  const released = readFileSync('test/releases/0.8.0/stored/statements.sql', 'utf8').split('\n');
-  const asReleased = {
-    query: ({ text, values }: { text: string; values: unknown[] }) =>
-      pool.query(
-        released.find((each) => each.startsWith(text.trim().slice(0, 27)))!,
-        values,
-      ),
-  };
-  for (let price = 5_000; price < 5_000 + 2 * GENERATION_SAMPLES; price += 1) {
-    await market.read({ ES: '1' });
-    // It is made at the same time, so it replaces that reading.
-    market.quote({ ES: String(price + 1) });
-    await sampleOn(asReleased);
-    expect(await requirePrice(pool, 'ES')).toMatchObject({ price: String(price), high: String(price + 1) });
-  }
-  expect((await pool.query('select from margin_prices')).rowCount).toBe(SYMBOLS.length);
 });
 
 test('a turn tells if prices were due, and how old they were when it had replaced them', async () => {

@@ -1,4 +1,3 @@
-import { readdirSync, readFileSync } from 'node:fs';
 import { listPrices, requirePrice, setPrice } from '../../src/db/valuation/operator-prices';
 import { beginSample, forgetPrice, listValuedSymbols } from '../../src/db/valuation/prices';
 import { inTransaction } from '../../src/db/transaction';
@@ -107,59 +106,6 @@ describe('a sample', () => {
     market.quote({ ES: '4000' });
     await samplePrices(market.pool, market.quotesOf, { ...SAMPLING, everyMs: 1_000 })();
     expect((await account.margin()).equity).toBe('-25000');
-  });
-});
-
-describe('a process of 0.6.0', () => {
-  const statement = /^insert into margin_prices .*/m.exec(
-    readFileSync('test/releases/0.6.0/stored/statements.sql', 'utf8'),
-  )![0];
-  const sampleAsReleased = (price: number | null) =>
-    market.pool.query(
-      statement
-        .replaceAll(`interval '3 s'`, `interval '1 h'`)
-        .replaceAll('$1::timestamptz', 'coalesce($1::timestamptz, now())'),
-      [null, ['ES'], [price], [price]],
-    );
-
-  // The migration keeps the old key if it finds a recent sample of that release.
-  beforeAll(async () => {
-    const migration = readdirSync('migrations').find((name) => name.endsWith('_price_generations.sql'))!;
-    await database.pool.query(`insert into margin_prices values ('OLD', 1, now(), now())`);
-    await database.pool.query(/^do \$\$.*?\$\$/ms.exec(readFileSync(`migrations/${migration}`, 'utf8'))![0]);
-  });
-  afterAll(() => database.pool.query('drop index margin_prices_symbol'));
-
-  test.each([{}, CLOSED])('leaves the last price of a symbol without quotes: %j', async (hours) => {
-    await setHours(market, 'ES', hours);
-    await market.pool.query(`
-      delete from margin_prices where symbol = 'ES';
-      insert into margin_prices (symbol, price, sampled_at, kept_from) values ('ES', 4000, now(), now() - interval '10 days')`);
-    await market.hold({ ES: null });
-    expect(await priceOf()).toMatchObject({ price: '4000', isGood: false, isDoubtful: true });
-  });
-
-  test('changes no price while a later one samples', async () => {
-    await sampleAsReleased(4_000);
-    expect(await priceOf()).toMatchObject({ price: '5000', low: '5000', isDoubtful: false });
-  });
-
-  test('takes over with a doubtful price when the later ones are gone', async () => {
-    await ageSamples(market, 7_200);
-    await sampleAsReleased(4_000);
-    expect(await priceOf()).toMatchObject({ price: '4000', high: '4000', isGood: true, isDoubtful: true });
-    await market.read({ ES: '3999/4001' });
-    expect(await priceOf()).toMatchObject({ price: '4000', high: '4001', isDoubtful: false });
-  });
-
-  test('hands over the price of a closed market', async () => {
-    await market.pool.query('delete from margin_prices');
-    await sampleAsReleased(4_000);
-    await setHours(market, 'ES', CLOSED);
-    await ageSamples(market, 86_400);
-    await sampleAsReleased(null);
-    await market.hold({ ES: null });
-    expect(await priceOf()).toMatchObject({ price: '4000', isGood: true, source: 'close' });
   });
 });
 

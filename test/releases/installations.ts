@@ -51,8 +51,6 @@ export const CALLED = 'called';
 /** The user name of somebody who has signed on, and has given that account its display name. */
 export const PERSON = 'dealer';
 
-export const hasFillRelay = isFrom('0.8.0');
-
 /** True if a version has backends, closes and idempotency keys, so that its installations have the following. */
 export const hasBackend = isFrom('0.8.0');
 

@@ -24,7 +24,7 @@ export function offeredSettings(): Offers {
 
 /** The programs that users start, and the variables with which they start them. */
 export function offeredPrograms(): Offers {
-  const { bin, scripts } = JSON.parse(read('package.json')) as Readonly<Record<'bin' | 'scripts', object>>;
+  const { bin } = JSON.parse(read('package.json')) as Readonly<Record<'bin', object>>;
   const services = readdirSync(join(packageRoot(), 'src', 'services')).filter((file) => file.endsWith('.ts'));
   const variables = read('docker-compose.yml').matchAll(/\$\{(\w+):-([^}]*)\}/g);
   return {
@@ -34,7 +34,6 @@ export function offeredPrograms(): Offers {
         ...(Object.values(bin) as string[]),
         ...services.map((file) => `dist/src/services/${file.replace('.ts', '.js')}`),
       ],
-      'npm run': Object.keys(scripts),
       'docker compose': [...new Set([...variables].map(([, name, value]) => `${name}=${value}`))],
     },
   };

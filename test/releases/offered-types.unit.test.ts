@@ -1,13 +1,10 @@
 import { offeredTypes } from './offered-types';
-import { readTypes, RELEASES_WITH_TYPES } from './records';
+import { LATEST_RELEASE, readTypes } from './records';
 import { brokenTypes } from './type-changes';
 
-test.each(RELEASES_WITH_TYPES)(
-  'a program that compiled against release %s still compiles',
-  async (release) => {
-    expect(await brokenTypes(readTypes(release), offeredTypes())).toBe('');
-  },
-);
+test(`a program that compiled against release ${LATEST_RELEASE} still compiles`, async () => {
+  expect(await brokenTypes(readTypes(), offeredTypes())).toBe('');
+});
 
 test("today's types can be compared, so that their record will pass", async () => {
   expect(await brokenTypes(offeredTypes(), offeredTypes())).toBe('');
@@ -18,7 +15,7 @@ test.each([
   ['an option becomes required', 'src/venues/kit/venue-adapter', 'ids?:', 'ids:', 'ids'],
   ['a result loses a field', 'client/tekil', 'readonly replayed: boolean;', '', 'replayed'],
 ])('the comparison notices that %s', async (_, file, text, replacement, name) => {
-  const released = readTypes('0.3.0');
+  const released = readTypes();
   const path = `dist/${file}.d.ts`;
   const files = { ...released.files, [path]: released.files[path]!.replace(text, replacement) };
   expect(await brokenTypes(released, { ...released, files })).toContain(`'${name}'`);

@@ -1,26 +1,29 @@
 import { brokenOffers, describeBroken } from './broken-offers';
 import { EXCEPTIONS } from './exceptions';
-import { offeredToday, type Subject } from './offered';
+import { offeredToday, type Offers, type Subject } from './offered';
 import { loadDecoder } from '../../src/quotes/feed/quote-decoder';
-import { decoderOf, readRecord, RELEASES } from './records';
+import { LATEST_RELEASE, offeredFile, readRecord } from './records';
 
 const today = offeredToday();
 const subjects = Object.keys(today) as Subject[];
 
-describe.each(RELEASES)('a program written for release %s', (release) => {
-  const broken = subjects.flatMap((subject) =>
-    brokenOffers(subject, readRecord(release, subject), today[subject]),
-  );
-  const exceptions = EXCEPTIONS.filter((each) => each.release === release && each.isUnrecorded !== true);
+/** The record of 0.10.0 also lists the npm scripts, which are no part of what is offered. */
+function released(subject: Subject): Offers {
+  const { known: { 'npm run': _, ...known } = {}, ...offers } = readRecord(subject);
+  return { ...offers, known };
+}
+
+describe(`a program written for release ${LATEST_RELEASE}`, () => {
+  const broken = subjects.flatMap((subject) => brokenOffers(subject, released(subject), today[subject]));
   const isException = (change: { readonly place: string; readonly what: string }): boolean =>
-    exceptions.some(({ place, what }) => place === change.place && what === change.what);
+    EXCEPTIONS.some(({ place, what }) => place === change.place && what === change.what);
 
   test('finds everything that the release offered', () => {
     expect(broken.filter((change) => !isException(change)).map(describeBroken)).toEqual([]);
   });
 
   test('can be a decoder of quotes', () => {
-    const decoder = loadDecoder(decoderOf(release));
+    const decoder = loadDecoder(offeredFile('csv-decoder.cjs'));
     const decoded = ['Q,EURUSD,1.0852,1.0854,1773482400123456', 'S,the market is open', 'X'].map((message) =>
       decoder.decode(Buffer.from(message)),
     );
@@ -33,6 +36,6 @@ describe.each(RELEASES)('a program written for release %s', (release) => {
 
   test('has no exception for something that did not change', () => {
     const changes = broken.map(({ place, what }) => `${place}: ${what}`);
-    expect(exceptions.filter(({ place, what }) => !changes.includes(`${place}: ${what}`))).toEqual([]);
+    expect(EXCEPTIONS.filter(({ place, what }) => !changes.includes(`${place}: ${what}`))).toEqual([]);
   });
 });

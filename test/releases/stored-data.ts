@@ -8,12 +8,14 @@ import { silentLogger } from '../../src/platform/logger';
 import { openJournal } from '../../src/venues/kit/open-journal';
 import { send, startHttpApi, type HttpApi } from '../support/http-api';
 import { createEmptyDatabase, createTestDatabase, type TestDatabase } from '../support/test-database';
+import { DROPPED_COLUMNS } from './dropped-columns';
 import { SECOND } from './installations';
 import type { RecordedRequest } from './recorder/running-release';
 import {
   createReleasedDatabase,
-  keysOf,
   canStillRun,
+  isOfNewestRelease,
+  keysOf,
   RELEASES_WITH_JOURNAL,
   requestsOf,
   rowsOf,
@@ -72,7 +74,9 @@ export function testMigration(release: string, layout: DedupLayout, leastReads: 
 
   test('is complete after the migration', async () => {
     const after = await countValues(database.pool);
-    const lost = Object.entries(before).filter(([column, count]) => (after[column] ?? 0) < count);
+    const lost = Object.entries(before).filter(
+      ([column, count]) => (after[column] ?? 0) < count && !(column in DROPPED_COLUMNS),
+    );
     expect(lost).toEqual([]);
   });
 
@@ -91,7 +95,7 @@ export function testMigration(release: string, layout: DedupLayout, leastReads: 
   return { repeat, pool: () => database.pool };
 }
 
-/** Tests that these records migrate and give the same answers, and that their releases can run on the new schema. */
+/** Tests that these records migrate and give the same answers, and that the newest release can run on the new schema. */
 export function testStoredData(records: readonly string[]): void {
   describe.each(records.flatMap((release) => DEDUP_LAYOUTS.map((layout) => ({ release, layout }))))(
     'the data of release $release with the $layout dedup layout',
@@ -191,8 +195,8 @@ export function testStoredData(records: readonly string[]): void {
     });
   }
 
-  // Processes of releases before a migration that stops them don't meet the new schema.
-  for (const release of records.filter(canStillRun)) {
+  // Only the release before runs beside this one, and only if no migration stops it.
+  for (const release of records.filter(isOfNewestRelease).filter(canStillRun)) {
     describe(`a process of release ${release} that runs during the migration`, () => {
       let database: TestDatabase;
       beforeAll(async () => {

@@ -8,6 +8,7 @@ import { packageRoot } from '../../src/platform/package-root';
 import { aGroupId, createAdapterStage, type AdapterStage } from '../support/kit-adapters';
 import { aCommand, anIdentifiedCommand } from '../support/venue-commands';
 import { waitFor } from '../support/wait-for';
+import { offeredFile } from './records';
 import { STORED_RELEASES, storeJournal } from './stored';
 
 const JOURNAL = 'adapter-journal.sql';
@@ -20,7 +21,7 @@ beforeEach(async () => {
 });
 afterEach(() => stage.close());
 
-/** Starts the release's example adapter on its journal, with a venue that knows no order and has no events. Returns the requests. */
+/** Starts the example adapter on the release's journal, with a venue that knows no order and has no events. Returns the requests. */
 async function startReleasedAdapter(release: string, groupId: string): Promise<string[]> {
   const connection = await stage.database.pool.connect();
   await storeJournal(connection, release, groupId, JOURNAL);
@@ -33,9 +34,10 @@ async function startReleasedAdapter(release: string, groupId: string): Promise<s
   }).listen(0, '127.0.0.1');
   await once(venue, 'listening');
   // Only the names differ, because tests share the broker.
-  const program = readFileSync(join(__dirname, release, 'offered', 'rest-adapter.mjs'), 'utf8')
-    .replace('kafka: { ', `kafka: { topicPrefix: '${stage.topics.prefix}', `)
-    .replace(/(\$\{topicPrefix\})?acme-adapter/, groupId);
+  const program = readFileSync(offeredFile('rest-adapter.mjs'), 'utf8').replace(
+    /\$\{topicPrefix\}acme-adapter/,
+    groupId,
+  );
   const adapter = spawn(process.execPath, ['--input-type=module', '--eval', program], {
     cwd: packageRoot(),
     env: {
@@ -55,7 +57,7 @@ async function startReleasedAdapter(release: string, groupId: string): Promise<s
   return requests;
 }
 
-test.each(RELEASES)('the example adapter of release %s continues on its journal', async (release) => {
+test.each(RELEASES)('the example adapter continues on its journal of release %s', async (release) => {
   const groupId = aGroupId();
   const requests = await startReleasedAdapter(release, groupId);
   await stage.awaitPublished({ type: 'FILL', executionId: 'F-unpublished' });

@@ -107,7 +107,7 @@ export function canStillRun(release: string): boolean {
     .every((name) => released.has(name) || !name.endsWith(STOPS_PROCESSES));
 }
 
-/** The SQL statements of the release's processes. */
+/** The SQL statements of the release's processes. Only the newest release has them. */
 export function statementsOf(release: string): string[] {
   return linesOf(release, 'statements.sql');
 }

@@ -4,15 +4,7 @@ import { evaluate } from './script-modules';
 
 describeWith('git')('the passes of drills', () => {
   const COMMANDS = ['npm run cluster', '.ci/run --all'];
-  const ON_RELEASE = [
-    'mixed-close-outs',
-    'mixed-groups',
-    'released-adapters',
-    'stopped-orders',
-    'stored-orders-between',
-    'torture/fix',
-    'torture/rest',
-  ];
+  const ON_RELEASE = ['stored-orders-between', 'torture/fix', 'torture/rest'];
   const DRILLS = [...ON_RELEASE, 'torture/both', 'images', 'kubernetes', 'installation', 'flood'];
   const nameOf = (drill: string): string => (COMMANDS.includes(drill) ? drill : `drills/${drill}.drill`);
   let passes: Record<string, object>;
@@ -68,7 +60,7 @@ describeWith('git')('the passes of drills', () => {
   );
 
   test.each([
-    ['test/drills/mixed-groups.drill.test.ts', 'mixed-groups'],
+    ['test/drills/torture/fix.drill.test.ts', 'torture/fix'],
     ['test/orders/ids.unit.test.ts', '.ci/run --all'],
   ])('must be renewed after a change of the test %s only for %s', (file, drill) => {
     commit(file);

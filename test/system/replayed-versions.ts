@@ -2,8 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { workflowBundlePath } from '../../src/temporal/worker';
 import { replayHistories } from '../../src/temporal/worker-failures';
-import { hasPlans } from '../releases/installations';
-import { WITHOUT_WORKFLOWS } from '../releases/records';
+import { hasGroups, hasPlans } from '../releases/installations';
 
 const HISTORIES = join(__dirname, 'histories');
 
@@ -45,7 +44,7 @@ export function testHistories(versions: readonly string[]): void {
   describe.each(versions)('the workflow histories of version %s', (version) => {
     const shapes = [
       ...SHAPES,
-      ...(WITHOUT_WORKFLOWS.includes(version) ? [] : ['submission']),
+      ...(hasGroups(version) ? ['submission'] : []),
       ...(hasPlans(version) ? ['night'] : []),
     ].toSorted();
     const outcomes = new Map<string, Error | 'replayed'>();

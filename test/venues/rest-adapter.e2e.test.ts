@@ -7,19 +7,20 @@ import { silentLogger } from '../../src/platform/logger';
 import { checkAdapter, connectProbe, type AdapterCheckOptions } from '../../src/venues/kit';
 import { createTestTopics } from '../support/kafka-topics';
 import { startRestVenue } from '../support/rest-venue';
+import { offeredFile } from '../releases/records';
 import { createEmptyDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 import { startProgram } from '../torture/program';
 
 const EXAMPLE = ['docs/examples/rest-adapter.mjs'];
-/** The released example knows no topic prefix, and doesn't say when it runs. */
-const RELEASED_EXAMPLE = [
+/** The example, but it passes on neither an order's type, nor its stop price, nor its time in force. */
+const DROPPING_TERMS = [
   '--input-type=module',
   '--eval',
-  readFileSync(`${__dirname}/../releases/0.3.0/offered/rest-adapter.mjs`, 'utf8')
-    .replace('kafka: { ', '$&topicPrefix: process.env.KAFKA_TOPIC_PREFIX, ')
-    .replace('groupId: ', '$&process.env.KAFKA_TOPIC_PREFIX + ')
-    .replace('let position', "console.log('the adapter is running'); $&"),
+  readFileSync(offeredFile('rest-adapter.mjs'), 'utf8').replace(
+    '{ id, symbol, side, type, quantity, limitPrice, stopPrice, timeInForce }',
+    '{ id, symbol, side, quantity, limitPrice }',
+  ),
 ];
 const TIMEOUT_MS = 240_000;
 
@@ -91,9 +92,9 @@ test(
 );
 
 test(
-  'the example of 0.3.0 still runs, and the check finds the terms that it drops',
+  'the check finds the terms that an adapter drops',
   async () => {
-    const { options, statuses } = await setup(RELEASED_EXAMPLE);
+    const { options, statuses } = await setup(DROPPING_TERMS);
     expect(await faultsOf({ ...options, restingPrice: '1', silenceMs: 2_000 })).toEqual([
       'an ioc limit order did not end; is timeInForce passed on?',
       'a sell stop at 1 was filled at once, at 1.0801; is stopPrice passed on?',
@@ -182,12 +183,10 @@ async function startSlowVenue() {
 }
 
 test(
-  'the example of 0.5.0 books a trade that is entered again, and publishes no status that a cancel has overtaken',
+  'the released example books a trade that is entered again, and publishes no status that a cancel has overtaken',
   async () => {
     const { url, delayed } = await startSlowVenue();
-    const { options } = await setup(['test/releases/0.5.0/offered/rest-adapter.mjs'], () =>
-      Promise.resolve(url),
-    );
+    const { options } = await setup([offeredFile('rest-adapter.mjs')], () => Promise.resolve(url));
     const probe = await connectProbe(options);
     try {
       const order = probe.newOrder({ quantity: '10' });

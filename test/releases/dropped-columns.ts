@@ -1,0 +1,5 @@
+/**
+ * The columns that a migration has dropped or emptied, as `table.column`. Each says where its values went, or why nothing needs
+ * them. Every other column must keep all the values that a release has stored in it.
+ */
+export const DROPPED_COLUMNS: Readonly<Record<string, string>> = {};
