@@ -1,6 +1,6 @@
 -- What all rules that match an order demand together. The strictest of them counts, except that an exception counts instead of the
 -- rules before it: those for everything, the symbol, the account, and the symbol in the account, in this order.
--- `reserve_percent` is null unless the account has the cash check. `lacks_terms` is true if only the default plan restricts the state.
+-- `reserve_percent` is null unless the account has the cash check. `lacks_terms` is true if only the lack of terms restricts the state.
 create or replace function combined_rule(
   account text, traded text, unit_value numeric, quotes jsonb,
   out state text, out state_reason text, out max_order_quantity numeric, out max_order_value numeric, out value_currency text,
@@ -10,12 +10,12 @@ create or replace function combined_rule(
 ) language plpgsql stable as $body$
 declare
   r trading_rules;
+  own trading_rules;
   unit numeric;
   is_closed boolean := false;
 begin
   state := 'ACTIVE';
   has_margin := false;
-  lacks_terms := false;
   foreach r in array array(
     select t from trading_rules t where t.account_id in ('', account) and t.symbol in ('', traded) order by t.account_id, t.symbol)
   loop
@@ -49,7 +49,9 @@ begin
         value_of_unit := unit;
       end if;
     end if;
-    lacks_terms := r.default_plan is not null or lacks_terms and r.plan is distinct from 'unchecked';
+    if r.account_id <> '' and r.symbol = '' then
+      own := r;
+    end if;
     is_closed := is_closed or r.closed_at is not null;
     if r.funds = 'cash' then
       reserve_percent := coalesce(r.reserve_percent, 0);
@@ -74,7 +76,7 @@ begin
     state := 'REDUCE_ONLY';
     state_reason := 'the account is closed';
   end if;
-  lacks_terms := lacks_terms and state = 'ACTIVE' and not has_margin and reserve_percent is null;
+  lacks_terms := state = 'ACTIVE' and not has_terms(own);
   if lacks_terms then
     state := 'REDUCE_ONLY';
     state_reason := 'the account has no terms yet; an operator has to choose its plan';

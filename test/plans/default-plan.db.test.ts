@@ -5,15 +5,22 @@ import { aClient, desk, market, pool, refusalOf, ruleOf, succeed } from './plan-
 
 const DEFAULT = { plan: 'retail', existing: 'unchecked' };
 
-test('an account without money can buy any amount until there is a default', async () => {
+test('a new, empty account sells nothing, although nobody has chosen a default', async () => {
+  expect(await (await aClient()).refused({ side: 'sell', quantity: '1000' })).toMatchObject({
+    code: 'REDUCE_ONLY',
+    allowedQuantity: '0',
+  });
+});
+
+test('a default needs a plan for the accounts that have traded without terms', async () => {
   const observer = await desk.api.client('risk', 'observer');
   const holders = async () => (await observer.get('/v1/operator/accounts-without-terms')).json;
   const order = { quantity: '50000000' };
-  const early = new MarginAccount(market);
+  const early = await aClient('unchecked');
   const { accountId } = early;
-  expect(await succeed('api-key create', { accountId })).toContain(`${accountId} can trade without money`);
-  expect(await holders()).toMatchObject({ count: 0 });
   await early.trade('EURUSD', order.quantity, '1.1');
+  expect(await holders()).toMatchObject({ count: 0 });
+  await early.setRule({ plan: null });
   expect(await holders()).toEqual({ count: 1, accountIds: [accountId], defaultPlan: null });
 
   expect(await refusalOf('plan default', { plan: 'retail' })).toContain(
@@ -45,7 +52,6 @@ test('only a key that can trade brings the default, and only to an account witho
 });
 
 test('an account without terms can only reduce, whatever its exceptions are', async () => {
-  await succeed('plan default', DEFAULT);
   const account = await aClient('unchecked');
   await account.trade('EURUSD', '2000', '1.1');
   const open = await account.accepted({ quantity: '1000', type: 'limit', limitPrice: '1' });
@@ -62,8 +68,7 @@ test('an account without terms can only reduce, whatever its exceptions are', as
   expect(await account.refused({ quantity: '1000' })).toMatchObject({ code: 'TRADING_HALTED' });
 });
 
-test('cancel-all does not take the default for a halt that has yet to be lifted', async () => {
-  await succeed('plan default', DEFAULT);
+test('cancel-all does not take the lack of terms for a halt that has yet to be lifted', async () => {
   const { scope } = await storeOperatorsCancel(
     pool,
     { symbol: 'ES', untilResumed: true },
@@ -77,7 +82,9 @@ test('a large installation counts the holders without terms once a minute', asyn
   await pool.query(`discard plans; set local enable_seqscan = off;
      insert into trading_rules (account_id, reason, changed_by) select n, 'many', 'ann' from generate_series(0, 10000) n`);
   await countHoldersWithoutTerms(pool, 0);
-  await (await aClient()).trade('EURUSD', '1000', '1.1');
+  const account = await aClient('unchecked');
+  await account.trade('EURUSD', '1000', '1.1');
+  await account.setRule({ plan: null });
   expect(await countHoldersWithoutTerms(pool, 59_000)).toMatchObject({ count: 0 });
   expect(await countHoldersWithoutTerms(pool, 60_000)).toMatchObject({ count: 1 });
 });

@@ -7,17 +7,19 @@ const SELL = { side: 'sell', quantity: '200000' } as const;
 beforeEach(() => succeed('setPlan', { plan: 'shares', funds: 'cash' }));
 
 async function aHolder(plan?: string, quantity = '200000'): ReturnType<typeof aClient> {
-  const account = await aClient(plan, '10000');
+  const account = await aClient(plan ?? 'unchecked', '10000');
   await account.trade('EURUSD', quantity, '1.1');
+  if (plan === undefined) await account.setRule({ plan: null });
   return account;
 }
 
 test.each(['trading set', 'api-key create', 'plan default'])(
   '%s names the orders and positions that the plan would have refused',
   async (way) => {
-    const account = await aHolder();
+    const account = await aHolder('unchecked');
     const { accountId } = account;
     await account.accepted({ quantity: '9000000', type: 'limit', limitPrice: '1' });
+    await account.setRule({ plan: null });
     const whom = way === 'plan default' ? { existing: 'shares' } : { accountId };
     const notes = await succeed(way, { plan: 'shares', ...whom });
     expect(notes).toMatch(new RegExp(`the open orders of .*${accountId}.* were not checked`));
@@ -29,9 +31,10 @@ test.each(['trading set', 'api-key create', 'plan default'])(
 test.each(['trading set', 'api-key create', 'plan default'])(
   '%s also judges an account without a position',
   async (way) => {
-    const account = await aClient(undefined, '1');
+    const account = await aClient('unchecked', '1');
     const { accountId } = account;
     await account.accepted({ quantity: '9000000', type: 'limit', limitPrice: '1' });
+    await account.setRule({ plan: null });
     const join = { plan: 'pro', ...(way === 'plan default' ? { existing: 'pro' } : { accountId }) };
     await storeGuardSetting(pool, true);
     const refusal = await refusalOf(way, join);
@@ -96,6 +99,7 @@ test.each([
   await openMarket(pool);
   await succeed('setPlan', { plan: 'francs', margin: 'CHF' });
   const account = await FundedAccount.open(pool);
+  await account.setRule({ plan: 'unchecked' });
   await account.trade(symbol, '-10', '1');
   await account.setRule({ plan });
   account.quoteAt(100);

@@ -4,6 +4,7 @@ import { findRule } from '../../src/db/trading/trading-rules';
 import { INSTRUMENTS, MarginAccount, Market } from '../margin/market';
 import { openDesk, type Desk, type Fields } from '../operators/desk';
 import { TESTER } from '../support/author';
+import { createBootstrappedDatabase } from '../support/test-database';
 
 /** Each test of a file that imports this one begins with EURUSD at 1.1 and a rate of 0.5 %, two plans, and no default. */
 
@@ -12,7 +13,7 @@ export let pool: Pool;
 export let market: Market;
 
 beforeAll(async () => {
-  desk = await openDesk();
+  desk = await openDesk(await createBootstrappedDatabase());
   ({ pool } = desk.api);
 });
 beforeEach(async () => {

@@ -1,5 +1,6 @@
 import { migrate } from '../../src/db/migrations';
 import { findOrder } from '../../src/db/orders/orders';
+import { setDefaultPlan } from '../../src/db/plans/default-plan';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import type { TemporalServer } from '../../src/dev/temporal';
@@ -312,7 +313,9 @@ function testRecord(release: string): void {
     expect(schedules).toBeGreaterThan(1);
   });
 
-  test('include one whose fill arrived first', async () => {
+  test('include one whose fill arrived first, once its account has terms', async () => {
+    const upgrade = { plan: 'unchecked', existing: 'unchecked', reason: 'an upgrade' };
+    await setDefaultPlan(system.database.pool, upgrade, 'ann');
     const order = { symbol: 'EURUSD', side: 'buy', quantity: '10', type: 'market', timeInForce: 'gtc' };
     const body = JSON.stringify({ clientOrderId: 'early', ...order });
     const response = await fetch(`${system.apiUrl}/v1/orders`, { method: 'POST', headers, body });

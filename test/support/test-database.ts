@@ -21,8 +21,38 @@ export interface TestDatabase {
   drop(): Promise<void>;
 }
 
-/** Creates a migrated database as a copy of a template, which is migrated only once per server. */
+/**
+ * Most tests invent accounts as they go, and are not about their terms. So until a test chooses a default plan, an account without terms
+ * trades and withdraws as on the plan `unchecked`.
+ */
+const UNCHECKED_UNTIL_A_DEFAULT = `
+  alter function has_terms rename to has_chosen_terms;
+  create function has_terms(own trading_rules) returns boolean language plpgsql stable set enable_seqscan = off as $body$
+  begin
+    return has_chosen_terms(own)
+      or not exists (select from trading_rules where account_id = '' and symbol = '' and default_plan is not null);
+  end
+  $body$`;
+
+/** Creates a migrated database whose accounts need no terms of their own. */
 export async function createTestDatabase(layout: DedupLayout = 'plain'): Promise<TestDatabase> {
+  return withUncheckedAccounts(await createBootstrappedDatabase(layout));
+}
+
+async function withUncheckedAccounts(database: TestDatabase): Promise<TestDatabase> {
+  // Not with the pool: some tests count its connections.
+  const client = new Client({ connectionString: database.url });
+  await client.connect();
+  try {
+    await client.query(UNCHECKED_UNTIL_A_DEFAULT);
+  } finally {
+    await client.end();
+  }
+  return database;
+}
+
+/** Creates a database exactly as `bootstrap` leaves it. It is a copy of a template, which is migrated only once per server. */
+export async function createBootstrappedDatabase(layout: DedupLayout = 'plain'): Promise<TestDatabase> {
   const template = await withServer((client) => ensureTemplate(client, layout));
   // Copying the files takes half the time of the default, which writes all pages to the log.
   return openTestDatabase(`template ${template} strategy file_copy`);
@@ -37,7 +67,7 @@ export async function createEmptyDatabase(): Promise<TestDatabase> {
 export async function createDatabaseWith(locale: string): Promise<TestDatabase> {
   const database = await openTestDatabase(`template template0 strategy file_copy ${locale}`);
   await migrate({ connectionString: database.url, dedupLayout: 'plain' }, silentLogger());
-  return database;
+  return withUncheckedAccounts(database);
 }
 
 /** Counts the connections to this database that are waiting for a lock. */

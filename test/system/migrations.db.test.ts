@@ -12,7 +12,7 @@ import { silentLogger } from '../../src/platform/logger';
 import { dumpSchema, readFunctions, SCHEMA_FILE } from '../support/dump-schema';
 import { serverAddress } from '../support/environment';
 import { startService } from '../support/service-process';
-import { createEmptyDatabase, createTestDatabase, type TestDatabase } from '../support/test-database';
+import { createEmptyDatabase, createBootstrappedDatabase, type TestDatabase } from '../support/test-database';
 
 const databases: TestDatabase[] = [];
 
@@ -39,12 +39,12 @@ async function setup(create: () => Promise<TestDatabase>): Promise<Setup> {
 
 describe('the migrations', () => {
   test('create the committed schema', async () => {
-    const { database } = await setup(() => createTestDatabase());
+    const { database } = await setup(() => createBootstrappedDatabase());
     expect(await dumpSchema(database.pool)).toBe(readFileSync(SCHEMA_FILE, 'utf8'));
   });
 
   test('create exactly the functions in migrations/functions', async () => {
-    const { pool } = (await setup(() => createTestDatabase())).database;
+    const { pool } = (await setup(() => createBootstrappedDatabase())).database;
     const migrated = await readFunctions(pool);
     const folder = join(MIGRATIONS_DIRECTORY, 'functions');
     const files = readdirSync(folder).sort();
@@ -73,7 +73,7 @@ describe('the migrations', () => {
   });
 
   test('accept the database of a newer version, unless one of its migrations stops processes', async () => {
-    const { database, runMigrations } = await setup(() => createTestDatabase());
+    const { database, runMigrations } = await setup(() => createBootstrappedDatabase());
     const apply = (name: string): Promise<unknown> =>
       database.pool.query('insert into pgmigrations (name, run_on) values ($1, now())', [name]);
     await apply('9998_from-the-future');
@@ -103,7 +103,7 @@ describe('the migrations', () => {
 });
 
 test('a running process stops at a migration of a newer version only if its name says so', async () => {
-  const { database } = await setup(() => createTestDatabase());
+  const { database } = await setup(() => createBootstrappedDatabase());
   const apply = (name: string): Promise<unknown> =>
     database.pool.query('insert into pgmigrations (name, run_on) values ($1, now())', [name]);
   await apply('9998_from-the-future');
@@ -120,7 +120,7 @@ test('a running process stops at a migration of a newer version only if its name
 
 describe('the schema dump', () => {
   test('changes with every kind of change to a table or function', async () => {
-    const { database } = await setup(() => createTestDatabase());
+    const { database } = await setup(() => createBootstrappedDatabase());
     const changes = [
       'alter table api_keys add column note text',
       "alter table api_keys alter column note set default 'none'",
@@ -153,7 +153,7 @@ describe('the schema dump', () => {
     ['create aggregate total (numeric) (sfunc = numeric_add, stype = numeric)', 'total (aggregate)'],
     ["create type colour as enum ('red')", 'colour (type)'],
   ])('fails for an object that it does not support: %s', async (change, named) => {
-    const { database } = await setup(() => createTestDatabase());
+    const { database } = await setup(() => createBootstrappedDatabase());
     await database.pool.query(change);
     await expect(dumpSchema(database.pool)).rejects.toThrow(named);
   });

@@ -68,7 +68,9 @@ describe('what version 0.1.0 stored', () => {
         text: 'select check_trading_rules($1, $2, $3, $4, $5, $6) as broken',
         values,
       });
-    await database.pool.query('delete from instruments');
+    await database.pool.query(`
+      delete from instruments;
+      insert into trading_rules (account_id, plan, reason, changed_by) values ('acme', 'unchecked', 'an upgrade', 'cli')`);
     const quote = { bid: 1.0844, ask: 1.0846 };
     expect(await check('acme', 'EURUSD', 'buy', '10', '1.08', quote)).toEqual([{ broken: null }]);
     expect(await check('acme', 'EURUSD', 'buy', '10', '10.8', quote)).toMatchObject([
