@@ -1,13 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { changedFiles, filesOfTest, git } from './changes.mjs';
-import { ROTATION } from './rotation.mjs';
 import { readJson, writeJson } from './test-times.mjs';
 
 /** The last pass of each drill: `{ commit, passedAt, seconds }`. A failure replaces it with `{ failedSeed }`. */
 const PASSES = 'test/drills/passes.json';
 /** The files in which the test runs keep their own records. */
-const RECORDS = [PASSES, ROTATION, 'test/durations.json'];
+const RECORDS = [PASSES, 'test/durations.json'];
 
 const drill = (name) => `drills/${name}.drill`;
 

@@ -7,12 +7,11 @@ import { isRotated } from './suites.cjs';
 
 /** A landing runs one of three parts of the slowest test files. CONTRIBUTING.md has the rules. */
 
-export const ROTATION = 'test/rotation.json';
 const PARTS = [1, 2, 3];
 /** Chosen so that the parts take about the same time. Change it only with a release, which runs all of them. */
 const SALT = 1389;
-/** How many changes of ROTATION are searched for the last landing. */
-const MAX_ATTEMPTS = 20;
+/** Git doesn't know where a landing begins, so the commits of this time before its last one count as its changes. */
+const LANDING_SECONDS = 4 * 3_600;
 
 /** Depends only on the name. Parts that followed the durations would change with each new file, and another could miss its turn. */
 export function partOf(name) {
@@ -34,25 +33,14 @@ export function chooseLater(root, names) {
   return { later: names.filter(canWait), reason: `this landing runs part ${part} of ${PARTS.length}` };
 }
 
-/** Git doesn't know where a landing ends, so its last commit has to say so. Otherwise two landings could run the same part. */
+/** The part follows from the hash of the commit. */
 function readTurn(root) {
-  const log = git(root, 'log', `--max-count=${MAX_ATTEMPTS + 1}`, '--format=%H', '--', ROTATION);
-  if (!log) return { doubt: `git has no history of ${ROTATION}` };
-  const commits = log.split('\n');
-  if (git(root, 'diff', '--quiet', commits[0], 'HEAD') === undefined)
-    return { doubt: `the last commit doesn't change ${ROTATION}` };
-  const part = partIn(root, 'HEAD');
-  const lastLanding = commits.find((commit) => partIn(root, commit) !== part);
-  if (lastLanding === undefined) return { doubt: `git has no earlier part in ${ROTATION}` };
-  const next = (partIn(root, lastLanding) % PARTS.length) + 1;
-  if (part !== next)
-    return { doubt: `"part" in ${ROTATION} must be ${next}, not ${part}: amend that commit` };
-  const changed = changedFiles(root, lastLanding);
-  return changed === undefined ? { doubt: 'git cannot list the changed files' } : { part, changed };
-}
-
-function partIn(root, commit) {
-  return Number(/"part": *(\d+)/.exec(git(root, 'show', `${commit}:./${ROTATION}`) ?? '')?.[1] ?? 0);
+  const [commit, seconds] = git(root, 'log', '--max-count=1', '--format=%H %ct')?.split(' ') ?? [];
+  if (commit === undefined) return { doubt: 'git has no commit' };
+  const before = git(root, 'rev-list', '--max-count=1', `--min-age=${seconds - LANDING_SECONDS}`, commit);
+  const changed = before ? changedFiles(root, before) : undefined;
+  if (changed === undefined) return { doubt: 'git has no earlier landing' };
+  return { part: PARTS[Number.parseInt(commit.slice(0, 8), 16) % PARTS.length], changed };
 }
 
 /** Remembers that a file has failed, until all its tests have passed. */

@@ -161,7 +161,7 @@ function suiteOf(name) {
   return SYSTEM.includes(kind) ? 'system' : 'drills';
 }
 
-/** True for the files that only every third landing runs: whole systems, browsers and outside programs. */
+/** True for the files that only about every third landing runs: whole systems, browsers and outside programs. */
 function isRotated(name) {
   return suiteOf(name) === 'system' && SYSTEM.includes(kindOf(name)) && !WITHOUT_SYSTEM.includes(name);
 }

@@ -38,16 +38,13 @@ describeWith('git')('the passes of drills', () => {
     pass([...DRILLS, ...COMMANDS]);
   });
 
-  test.each([
-    'CHANGELOG.md',
-    'docs/orders.md',
-    'test/drills/flood.drill.test.ts',
-    'test/durations.json',
-    'test/rotation.json',
-  ])('still count for a release after a change of %s', (file) => {
-    commit(file);
-    expect(missing()).toEqual({});
-  });
+  test.each(['CHANGELOG.md', 'docs/orders.md', 'test/drills/flood.drill.test.ts', 'test/durations.json'])(
+    'still count for a release after a change of %s',
+    (file) => {
+      commit(file);
+      expect(missing()).toEqual({});
+    },
+  );
 
   test.each(['src/feature.ts', 'migrations/0001_orders.sql', 'test/support/system.ts', 'scripts/test.mjs'])(
     'must be renewed after a change of %s, but only those that a release needs',

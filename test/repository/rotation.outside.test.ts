@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeWith } from '../support/outside';
-import { commit, git, root, useScratchRepository, write } from './scratch-repository';
+import { commit, git, root, setCommitTime, useScratchRepository, write } from './scratch-repository';
 import { evaluate } from './script-modules';
 
 describeWith('git')('the rotation of the slowest files', () => {
@@ -20,8 +20,14 @@ describeWith('git')('the rotation of the slowest files', () => {
       later: string[];
       reason: string;
     };
-  const end = (part: number, attempt = 1): void => {
-    commit('test/rotation.json', JSON.stringify({ part, attempt }));
+  let day = 0;
+  const partOfHead = () => 1 + (Number.parseInt(git('rev-parse', '--short=8', 'HEAD'), 16) % 3);
+  /** Commits everything, a day after the landing before, with a hash that chooses this part. */
+  const end = (part: number, hour = 0): void => {
+    if (hour === 0) day += 1;
+    setCommitTime(new Date(Date.UTC(2026, 0, day, hour)));
+    do commit('src/feature.ts');
+    while (partOfHead() !== part);
   };
   /** Returns the files that the landing runs. */
   const land = (part: number, files = names): string[] => {
@@ -78,12 +84,10 @@ describeWith('git')('the rotation of the slowest files', () => {
       end(3);
     });
 
-    test('in the landing that has changed it, also at a further attempt, but not in the next one', () => {
-      commit(file);
-      commit('src/feature.ts');
+    test('in the landing that has changed it, also three hours later, but not in the next one', () => {
+      write(file);
       expect(land(1)).toContain(name);
-      commit('src/fix.ts');
-      end(1, 2);
+      end(1, 3);
       expect(choose()).toMatchObject({ reason: 'this landing runs part 1 of 3' });
       expect(choose().later).not.toContain(name);
       expect(land(2)).not.toContain(name);
@@ -112,25 +116,12 @@ describeWith('git')('the rotation of the slowest files', () => {
   describe('leaves nothing out', () => {
     const everything = (doubt: string) => ({ later: [], reason: `every file runs, because ${doubt}` });
 
-    test('if a landing has not moved it on', () => {
-      end(1);
-      commit('README.md');
-      expect(choose()).toEqual(everything("the last commit doesn't change test/rotation.json"));
-    });
-
-    test.each([2, 4])('if the part after 3 is %d', (part) => {
-      end(part);
-      expect(choose()).toEqual(
-        everything(`"part" in test/rotation.json must be 1, not ${part}: amend that commit`),
-      );
-    });
-
     test('in a shallow clone, and without git', () => {
       end(1);
       write('.git/shallow', `${git('rev-parse', 'HEAD')}\n`);
-      expect(choose()).toEqual(everything('git has no earlier part in test/rotation.json'));
+      expect(choose()).toEqual(everything('git has no earlier landing'));
       rmSync(join(root, '.git'), { recursive: true });
-      expect(choose()).toEqual(everything('git has no history of test/rotation.json'));
+      expect(choose()).toEqual(everything('git has no commit'));
     });
   });
 });

@@ -5,9 +5,17 @@ import { dirname, join } from 'node:path';
 
 export let root: string;
 let writes = 0;
+let env = process.env;
+
+export function setCommitTime(time: Date): void {
+  env = { ...process.env, GIT_COMMITTER_DATE: time.toISOString() };
+}
 
 export const git = (...args: string[]): string =>
-  execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], { cwd: root })
+  execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], {
+    cwd: root,
+    env,
+  })
     .toString()
     .trim();
 
