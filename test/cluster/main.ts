@@ -12,13 +12,13 @@ import { waitFor } from '../support/wait-for';
 import { RunLog } from '../torture/log';
 import { findHaproxy } from './balancer';
 import { install, type Installation } from './installation';
-import { EARLIER_RELEASE, STEPS } from './steps';
+import { STEPS } from './steps';
 import { createClients, Traffic, type SentOrder, type UrgentCommand } from './traffic';
 import { judgeDelays, prepareUrgentCommands, type Delay } from './urgent-commands';
 import { judge, type Verdict } from './verdict';
-import { buildRelease, COMMITS } from './versions';
+import { buildRelease } from './versions';
 
-/** `npm run cluster -- [--venue fix] [--rate 2] [--release 0.6.0] [STEP…]`: exits with 1 if a promise was broken. */
+/** `npm run cluster -- [--venue fix] [--rate 2] [--earlier] [STEP…]`: exits with 1 if a promise was broken. */
 
 /** Orders must fill again within this time after the failover. */
 const MAX_PAUSE_MS = 30_000;
@@ -48,7 +48,7 @@ function readOptions() {
   const options = {
     venue: { type: 'string', default: 'rest' },
     rate: { type: 'string', default: '2' },
-    release: { type: 'string' },
+    earlier: { type: 'boolean', default: false },
   } as const;
   const { values, positionals: parts } = parseArgs({ options, allowPositionals: true });
   const { venue: protocol } = values;
@@ -62,11 +62,7 @@ function readOptions() {
   if (unknown !== undefined)
     throw new Error(`no step has "${unknown}" in its name. The steps: ${all.join(', ')}`);
   const names = all.filter((name) => parts.length === 0 || parts.some((part) => name.includes(part)));
-  const releases = Object.keys(COMMITS) as (keyof typeof COMMITS)[];
-  const wanted = values.release ?? (names.includes('upgrade') ? EARLIER_RELEASE : undefined);
-  const release = releases.find((each) => each === wanted);
-  if (release !== wanted) throw new Error(`--release must be one of ${releases.join(', ')}, not ${wanted}`);
-  return { protocol, rate, names, release } as const;
+  return { protocol, rate, names, beginsEarlier: values.earlier || names.includes('upgrade') } as const;
 }
 
 /** Processes that have just started are slow, and would fall behind at the full rate. So single rounds come first. */
@@ -88,8 +84,6 @@ async function measure(
   log: RunLog,
 ): Promise<Measurement> {
   const step = STEPS.get(name)!;
-  traffic.mayMeetEarlierRelease =
-    installation.processes['order-api'][0]?.root !== packageRoot() || name === 'roll-back';
   await step.prepare?.(installation);
   const urgent = name.includes('broker') ? await prepareUrgentCommands(installation, traffic) : undefined;
   traffic.resume();
@@ -173,11 +167,11 @@ function report(measurements: readonly Measurement[], { evidence, ledger, violat
 
 /** Returns true if all promises were kept. It ends with the first step after which the books are wrong. */
 async function drill(lifecycle: Lifecycle): Promise<boolean> {
-  const { protocol, rate, names, release } = readOptions();
+  const { protocol, rate, names, beginsEarlier } = readOptions();
   findHaproxy();
   await provideAll([temporalServerPrograms, node], { say: console.log });
-  if (names.includes('roll-back')) await buildRelease(EARLIER_RELEASE);
-  const root = release === undefined ? packageRoot() : await buildRelease(release);
+  if (names.includes('roll-back')) await buildRelease();
+  const root = beginsEarlier ? await buildRelease() : packageRoot();
   const folder = mkdtempSync(join(tmpdir(), 'tekil-cluster-'));
   console.log(`logs: ${folder}`);
   const log = new RunLog(folder);
@@ -194,7 +188,6 @@ async function drill(lifecycle: Lifecycle): Promise<boolean> {
     writeFileSync(join(folder, 'orders.json'), JSON.stringify(traffic.requests));
     await traffic.stop();
   });
-  traffic.mayMeetEarlierRelease = root !== packageRoot();
   await warmUp(installation, traffic);
   const measurements: Measurement[] = [];
   let verdict = await judge(installation, traffic.requests);

@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { packageRoot } from '../../src/platform/package-root';
+import { canStillRun } from '../releases/stored';
 import { PROCESSES, type Installation, type ProcessName } from './installation';
 import { BROKER_IDS } from './kafka-cluster';
 import { signalFamily } from './signal-family';
-import { buildRelease, runTekilOf } from './versions';
+import { buildRelease, PREVIOUS_RELEASE, runTekilOf } from './versions';
 
 type How = 'freeze' | 'kill';
 type Repair = () => Promise<void>;
@@ -13,8 +14,8 @@ type Fault = (installation: Installation, onBrokerLost: (id: number) => void) =>
 /** `prepare` runs before the clock starts. */
 type Step = Fault & { readonly prepare?: (installation: Installation) => Promise<void> };
 
-/** The version before an upgrade, and after going back. */
-export const EARLIER_RELEASE = '0.9.0';
+/** False if a migration stops the processes of the previous release. Nobody can go back to it then. */
+const CAN_ROLL = canStillRun(PREVIOUS_RELEASE.version);
 
 /** The time that a failover manager is assumed to need to notice the loss of a database server. */
 const DETECTION_MS = 5_000;
@@ -80,9 +81,29 @@ async function roll(
   return () => Promise.resolve();
 }
 
-const upgrade: Step = async (installation) => {
+const rollForward: Step = async (installation) => {
   await runTekilOf(packageRoot(), installation.env, 'bootstrap');
   return roll(installation, packageRoot(), PROCESSES);
+};
+
+const rollBack: Step = async (installation) => {
+  const repair = await roll(installation, await buildRelease(), PROCESSES.toReversed());
+  await runTekilOf(packageRoot(), installation.env, 'order', 'repair');
+  return repair;
+};
+
+/** Stops all processes, migrates, and starts those of this checkout, a standby last. */
+const stopAndUpgrade: Step = async ({ processes, env }) => {
+  const instances = PROCESSES.flatMap((name) => processes[name]);
+  await Promise.all(instances.map(({ supervised }) => supervised.stop()));
+  await runTekilOf(packageRoot(), env, 'bootstrap');
+  for (const instance of instances) instance.root = packageRoot();
+  for (const isStandby of [false, true]) {
+    const next = instances.filter((each) => each.isStandby === isStandby);
+    await Promise.all(next.map(({ supervised }) => supervised.start()));
+  }
+  await runTekilOf(packageRoot(), env, 'order', 'repair');
+  return () => Promise.resolve();
 };
 
 const bothWays = (member: string, step: (how: How) => Step): [string, Step][] =>
@@ -90,20 +111,12 @@ const bothWays = (member: string, step: (how: How) => Step): [string, Step][] =>
 
 /** In the order of a whole run. Freezing each broker in turn hits both the active controller and the group coordinator. */
 export const STEPS: ReadonlyMap<string, Step> = new Map<string, Step>([
-  ['upgrade', upgrade],
+  ['upgrade', CAN_ROLL ? rollForward : stopAndUpgrade],
   ...BROKER_IDS.map((id): [string, Step] => [`freeze-broker-${id}`, loseBroker('freeze', id)]),
   ['kill-broker', loseBroker('kill')],
   ...bothWays('primary', (how) => loseDatabase(how, 'primary')),
   ['freeze-standby', loseDatabase('freeze', 'standby')],
   ...bothWays('temporal', loseTemporal),
   ...PROCESSES.flatMap((name) => bothWays(name, (how) => loseProcess(how, name))),
-  [
-    'roll-back',
-    async (installation) => {
-      const repair = await roll(installation, await buildRelease(EARLIER_RELEASE), PROCESSES.toReversed());
-      await runTekilOf(packageRoot(), installation.env, 'order', 'repair');
-      return repair;
-    },
-  ],
-  ['roll-forward', upgrade],
+  ...(CAN_ROLL ? Object.entries({ 'roll-back': rollBack, 'roll-forward': rollForward }) : []),
 ]);

@@ -35,7 +35,6 @@ export interface Sent {
   readonly order: string;
   /** `accepted`, the code of a refusal, or the client's error. */
   answer?: string;
-  mayMeetEarlierRelease?: boolean;
 }
 
 export interface SentOrder extends Sent {
@@ -94,8 +93,6 @@ export class Traffic {
   /** The market orders. */
   readonly orders: SentOrder[] = [];
   readonly requests: Sent[] = [];
-  /** Marks the requests that are sent from now on. */
-  mayMeetEarlierRelease = false;
   readonly #tekil: Tekil;
   readonly #groupClients: Client[];
   readonly #intervalMs: number;
@@ -188,7 +185,6 @@ export class Traffic {
     sent: Sent,
     call: Promise<{ readonly refusal?: { readonly code: string } | undefined }>,
   ): Promise<string> {
-    sent.mayMeetEarlierRelease = this.mayMeetEarlierRelease;
     this.requests.push(sent);
     const answered = call
       .then(({ refusal }) => refusal?.code ?? 'accepted', String)

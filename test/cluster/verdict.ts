@@ -55,7 +55,7 @@ export function verdictOf(
   return {
     evidence,
     ledger,
-    violations: [...violations, ...checkOutcomes(evidence, requests), ...checkEnds(evidence, requests)],
+    violations: [...violations, ...checkOutcomes(evidence, requests), ...checkEnds(evidence)],
   };
 }
 
@@ -79,12 +79,7 @@ function checkOutcomes({ orders }: Evidence, requests: readonly Sent[]): Violati
   });
 }
 
-function checkEnds({ orders, groups, commands }: Evidence, requests: readonly Sent[]): Violation[] {
-  // 0.5.0 ends the unsent orders of a group as REJECTED.
-  const groupOf = (order: string) => order.split(':')[0];
-  const excused = new Set(
-    requests.filter((each) => each.mayMeetEarlierRelease).map(({ order }) => groupOf(order)),
-  );
+function checkEnds({ orders, groups, commands }: Evidence): Violation[] {
   const sent = new Set(
     commands
       .filter(({ command }) => command === 'NEW_ORDER')
@@ -92,9 +87,7 @@ function checkEnds({ orders, groups, commands }: Evidence, requests: readonly Se
   );
   return [
     ...orders
-      .filter(
-        ({ order = '', status }) => status === 'REJECTED' && !sent.has(order) && !excused.has(groupOf(order)),
-      )
+      .filter(({ order = '', status }) => status === 'REJECTED' && !sent.has(order))
       .map(({ order = '' }) => ({
         rule: 'only the venue rejects an order',
         detail: 'it was never sent',

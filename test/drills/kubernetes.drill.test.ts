@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { packageRoot } from '../../src/platform/package-root';
-import { COMMITS } from '../cluster/versions';
+import { PREVIOUS_RELEASE } from '../cluster/versions';
 import { codeBlocks } from '../support/documentation';
 import { describeWith } from '../support/outside';
 import { waitFor } from '../support/wait-for';
@@ -126,16 +126,17 @@ describeWith(
     expect(await shell('kubectl get configmaps --output yaml')).toContain('other-kafka:9092');
   });
 
-  test('upgrades the last release as the changelog says, and its gates keep running until they are replaced', async () => {
-    await shell(`rm -rf deploy; git -C ${quoted(packageRoot())} archive ${COMMITS['0.5.0']} deploy | tar -x`);
+  test('upgrades the previous release, and its gates keep running until they are replaced', async () => {
+    await shell(
+      `rm -rf deploy; git -C ${quoted(packageRoot())} archive ${PREVIOUS_RELEASE.commit} deploy | tar -x`,
+    );
     await install('released');
     await copyManifests();
     await shell(`
       sed -i 's/newTag: .*/newTag: next/' ${KUSTOMIZATION}
       kubectl delete job bootstrap
-      kubectl delete statefulset quote-health --cascade=orphan
       ${APPLY}
-      kubectl wait statefulset/quote-health --for 'jsonpath={.status.observedGeneration}=1'`);
+      kubectl wait statefulset/quote-health --for 'jsonpath={.status.observedGeneration}=2'`);
     expect(await shell('kubectl get pod quote-health-0 --output jsonpath={.status.phase}')).toBe('Running');
     await rollOut('tekil:next');
   });

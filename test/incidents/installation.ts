@@ -80,11 +80,9 @@ export async function install(place: Place, lifecycle: Lifecycle) {
     const grants = join(root, 'deploy/postgres/service-role.sql');
     await postgres.run('psql', asOwner.DATABASE_URL, '--set=ON_ERROR_STOP=1', `--file=${grants}`);
   };
-  const pin = () =>
-    runTekilOf(packageRoot(), asOwner, 'installation', 'pin', `--address=${new URL(pooledUrl).host}/tekil`);
   await bootstrap(place.root);
   await createUsers(servers, place.root);
-  if (place.root === packageRoot()) await pin();
+  await runTekilOf(place.root, asOwner, 'installation', 'pin', `--address=${new URL(pooledUrl).host}/tekil`);
   const url = `http://127.0.0.1:${env.API_PORT}`;
   const accounts = await createClients(postgres.url, url, place.root, CLIENTS);
   await enterFirstData(place, env);
@@ -104,7 +102,6 @@ export async function install(place: Place, lifecycle: Lifecycle) {
     accounts,
     processes,
     bootstrap,
-    pin,
     tekil,
   };
 }

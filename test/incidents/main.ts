@@ -5,7 +5,6 @@ import { parseArgs } from 'node:util';
 import { which } from '../../src/dev/programs/commands';
 import type { Lifecycle } from '../../src/platform/lifecycle';
 import { packageRoot } from '../../src/platform/package-root';
-import { EARLIER_RELEASE } from '../cluster/steps';
 import { buildRelease } from '../cluster/versions';
 import { ALERTMANAGER } from '../support/outside';
 import { RunLog } from '../torture/log';
@@ -65,7 +64,7 @@ async function runIncidents(lifecycle: Lifecycle): Promise<boolean> {
   const { names, holdMs, beginsEarlier } = readOptions();
   const missing = PROGRAMS.filter((program) => which(program) === undefined);
   if (missing.length > 0) throw new Error(`install ${missing.join(', ')}; see docs/testing.md#incidents`);
-  const root = beginsEarlier ? await buildRelease(EARLIER_RELEASE) : packageRoot();
+  const root = beginsEarlier ? await buildRelease() : packageRoot();
   const folder = mkdtempSync(join(tmpdir(), 'tekil-incidents-'));
   console.log(`logs: ${folder}`);
   const log = new RunLog(folder);

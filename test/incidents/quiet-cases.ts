@@ -6,13 +6,12 @@ import { PASSWORD } from './servers';
 /** Everyday work, which must page nobody. */
 export const QUIET_CASES: Incidents = {
   upgrade: {
-    cause: async ({ bootstrap, pin, processes }) => {
+    cause: async ({ bootstrap, processes }) => {
+      const services = PROCESSES.map((name) => processes[name]);
+      await Promise.all(services.map(({ supervised }) => supervised.stop()));
       await bootstrap(packageRoot());
-      for (const name of PROCESSES) {
-        processes[name].root = packageRoot();
-        await processes[name].restart();
-      }
-      await pin();
+      for (const service of services) service.root = packageRoot();
+      await Promise.all(services.map(({ supervised }) => supervised.start()));
     },
     pages: 'nobody',
   },
