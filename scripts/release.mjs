@@ -1,3 +1,5 @@
+import { readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { ROOT } from './lib/checkout.mjs';
 import { DrillPasses } from './lib/drill-passes.mjs';
 import { nameRelease } from './lib/release-files.mjs';
@@ -40,6 +42,7 @@ async function makeRelease(version) {
     say(step);
     await run('npm', ['run', '--silent', ...step.split(' ')], { timeoutMs: STEP_TIMEOUT_MS });
   }
+  deleteEarlierStatements(version);
   say('the journal of a venue adapter');
   const recorder = ['scripts/with-servers.mjs', 'tsx', 'test/releases/recorder/record-journal.ts', version];
   await run('node', recorder, { timeoutMs: STEP_TIMEOUT_MS });
@@ -54,6 +57,13 @@ async function makeRelease(version) {
   say(`the client alone is ${client.trim()}`);
   await buildImage(`tekil:${version}`);
   say(`commit everything and tag it v${version}`);
+}
+
+/** Only the processes of the latest release run beside the next one. */
+function deleteEarlierStatements(version) {
+  const folder = join(ROOT, 'test', 'releases');
+  for (const file of readdirSync(folder, { recursive: true }))
+    if (file.endsWith('/statements.sql') && !file.startsWith(`${version}/`)) rmSync(join(folder, file));
 }
 
 /** Shows the whole output, because its end doesn't say why a test has failed. */

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../src/platform/package-root';
 import { offeredToday } from './offered';
@@ -12,3 +12,11 @@ const { version } = JSON.parse(readFileSync(join(packageRoot(), 'package.json'),
 };
 writeRecord(version, offeredToday());
 recordAlertCases();
+
+// The exceptions were those from the record that has just been replaced.
+const exceptions = join(__dirname, 'exceptions.ts');
+const [type] = readFileSync(exceptions, 'utf8').split(/(?<=^\}\n)/m);
+writeFileSync(
+  exceptions,
+  `${type}\n/** A release empties this list. */\nexport const EXCEPTIONS: readonly Exception[] = [];\n`,
+);

@@ -117,7 +117,7 @@ describe('the search', () => {
   test.each([
     ['helm', '/docs/production.md#what-does-your-platform-expect'],
     ['worker versioning', '/docs/production.md#what-does-your-platform-expect'],
-    ['rolling upgrade', '/docs/production.md#during-a-rolling-upgrade'],
+    ['rolling upgrade', '/docs/production.md#upgrading'],
     ['rds iam', '/docs/security.md#how-to-change-a-databases-password-without-a-restart'],
     ['log format', '/docs/production.md#log-format'],
   ])('answers a platform team\'s "%s" first', (query, expected) => {
