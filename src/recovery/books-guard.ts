@@ -12,7 +12,7 @@ import {
 import { findUnknownActions } from '../db/recovery/published-actions';
 import type { OrderKey } from '../domain/order';
 import { withAdmin } from '../kafka/connections';
-import { countMessages, readLast } from '../kafka/topic-reader';
+import { countDeleted, countMessages, readLast } from '../kafka/topic-reader';
 import type { Lifecycle } from '../platform/lifecycle';
 import { forEachLimited } from '../platform/limiter';
 import type { Logger } from '../platform/logger';
@@ -96,23 +96,39 @@ export class BooksGuard {
     return this.#isOrderMissing(published);
   }
 
-  async #isEventMissing({ topicEnd }: PublicationState): Promise<boolean> {
+  #isEventMissing({ topicEnd }: PublicationState): Promise<boolean> {
     const { pool, topics } = this.#parts;
-    return isEventMissing(pool, await this.#readNews(topics.orderEvents, topicEnd, publishedEvent));
+    return this.#isMissing(topics.orderEvents, topicEnd, publishedEvent, (events) =>
+      isEventMissing(pool, events),
+    );
   }
 
-  async #isActionMissing({ actionsEnd }: PublicationState): Promise<boolean> {
+  #isActionMissing({ actionsEnd }: PublicationState): Promise<boolean> {
     const { pool, topics } = this.#parts;
-    const actions = await this.#readNews(topics.operatorActions, actionsEnd, publishedAction);
-    return (await findUnknownActions(pool, actions)).length > 0;
+    return this.#isMissing(
+      topics.operatorActions,
+      actionsEnd,
+      publishedAction,
+      async (actions) => (await findUnknownActions(pool, actions)).length > 0,
+    );
   }
 
-  /** Reads the last values of a topic, unless it ends where the database expects it to. */
-  async #readNews<T>(topic: string, expectedEnd: number | null, schema: z.ZodType<T>): Promise<T[]> {
+  /** Judges the last values of a topic, unless it ends where the database expects it to. */
+  async #isMissing<T>(
+    topic: string,
+    expectedEnd: number | null,
+    schema: z.ZodType<T>,
+    isUnknown: (values: T[]) => Promise<boolean>,
+  ): Promise<boolean> {
     const { kafka } = this.#parts;
     // Without retries, because the next check tries again.
-    const end = await withAdmin(kafka, (admin) => countMessages(admin, topic), { retry: { retries: 0 } });
-    return end === (expectedEnd ?? 0) ? [] : readLast(kafka, topic, schema);
+    const once = { retry: { retries: 0 } };
+    const end = await withAdmin(kafka, (admin) => countMessages(admin, topic), once);
+    if (end === (expectedEnd ?? 0)) return false;
+    const values = await readLast(kafka, topic, schema);
+    if (values.length > 0 || expectedEnd === null) return isUnknown(values);
+    // If retention has left no value, only the offsets show that there were later ones.
+    return (await withAdmin(kafka, (admin) => countDeleted(admin, topic), once)) > expectedEnd;
   }
 
   /** Nothing is published while Kafka or all order-workers are away, but Temporal knows the orders of that time. */

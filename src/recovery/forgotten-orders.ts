@@ -42,7 +42,14 @@ export async function restoreOrders(recovery: Recovery): Promise<readonly string
     isDryRun ? 'orders that the database has forgotten' : 'orders restored',
   );
   const { gaps, ...memories } = await readEvents(recovery);
-  const search = { ...recovery, ...memories, found: new Set<string>(), count: counter.add, left: [...gaps] };
+  recovery.gaps.push(...gaps);
+  const search = {
+    ...recovery,
+    ...memories,
+    found: new Set<string>(),
+    count: counter.add,
+    left: [] as string[],
+  };
   for (const [venue, topic] of commandTopics) await restoreSent(search, venue, topic);
   for await (const page of inPages(listStartedOrders(temporal, recovery))) {
     await restoreMissing(search, page);

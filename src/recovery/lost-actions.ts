@@ -31,7 +31,8 @@ interface Lost {
 export async function restoreActions(recovery: Recovery): Promise<string[]> {
   const { pool, say, isDryRun } = recovery;
   const published = await readActions(recovery, (messages) => findUnknownActions(pool, messages));
-  const left = await findGaps(recovery);
+  for (const gap of await findGaps(recovery)) recovery.gaps.push(gap);
+  const left: string[] = [];
   const restorePlans = (): Promise<string[]> => restorePlanHistory(pool, published).then(() => []);
   if (!isDryRun) left.push(...(await tryStep(recovery, 'restoring the plans', restorePlans)));
   const restored = new Set<PublishedAction>();

@@ -37,6 +37,8 @@ export interface Recovery extends RecoveryParts {
   readonly isDryRun: boolean;
   /** Ends even if steps fail. */
   readonly skipsFailures: boolean;
+  /** Collects the orders and actions that retention has deleted since the backup. Trading stays closed while there are any. */
+  readonly gaps: string[];
 }
 
 export const SILENT_WORKFLOW = 'its workflow does not answer; start order-worker and run this command again';

@@ -62,12 +62,13 @@ export async function recover(
   const since = isDryRun ? await findRecoveryStart(parts.pool) : await beginRecovery(parts.pool);
   const { database } = await findPublicationState(parts.pool);
   const log = isDryRun ? undefined : await RecoveryLog.begin(parts);
-  const recovery = {
+  const recovery: Recovery = {
     ...parts,
     say: log?.say ?? parts.say,
     since,
     isDryRun,
     skipsFailures: endedBy !== undefined,
+    gaps: [],
   };
   recovery.say(`reading what has happened since ${since}`);
   // First, because a revoked key works until then.
@@ -82,12 +83,14 @@ export async function recover(
     ...(await tryStep(recovery, 'restoring the sequence of executions', restoreSequence)),
     ...(await tryStep(recovery, 'booking movements', restoreMovements)),
     ...(await tryStep(recovery, 'asking the venues', lookAfterOrders)),
-    ...(await nameGaps(recovery)),
-    ...(await findMissingTrades(recovery)),
+    ...(await listUnread(recovery)),
     ...(await tryStep(recovery, 'checking the result', checkResult)),
   ];
+  left.unshift(...recovery.gaps);
   if (log === undefined) return left;
-  if (endedBy !== undefined) {
+  if (endedBy === undefined) {
+    refuseGaps(recovery);
+  } else {
     left.push(...(await cancelOpenTwaps(recovery)));
     await recordAction(parts.pool, {
       ...endedBy,
@@ -103,6 +106,26 @@ export async function recover(
   await closeGaps(parts.pool);
   await finish(recovery, database);
   return left;
+}
+
+/** A published trade that is not back is a gap if retention has deleted unread messages. Otherwise an operator may have adopted it. */
+async function listUnread(recovery: Recovery): Promise<string[]> {
+  const deleted = await nameGaps(recovery);
+  const trades = await findMissingTrades(recovery);
+  if (deleted.length === 0) return trades;
+  recovery.gaps.push(...trades);
+  return deleted;
+}
+
+function refuseGaps({ gaps }: Recovery): void {
+  if (gaps.length === 0) return;
+  throw new Error(
+    [
+      'the books are incomplete, because retention has deleted messages since the backup:',
+      ...gaps.map((gap) => `- ${gap}`),
+      'New orders wait. Halt the accounts that you doubt, and then open trading: tekil recover --end --reason TEXT',
+    ].join('\n'),
+  );
 }
 
 /** Starts the workflows that open orders lack, and asks the venues about every order that may have changed. */

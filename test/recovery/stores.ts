@@ -63,6 +63,7 @@ beforeEach(async () => {
       since: '',
       isDryRun: false,
       skipsFailures: false,
+      gaps: [],
     },
     commandTopics: new Map([['main', topics.names.venueCommands]]),
     executionFeeds: [{ topic: topics.names.executions, groupId: randomUUID() }],

@@ -10,13 +10,14 @@ import { recordCancelRequest } from '../../src/db/orders/venue-commands';
 import { findPosition } from '../../src/db/positions/positions';
 import { applyRuleChange } from '../../src/db/trading/trading-rules';
 import { keepProducer } from '../../src/kafka/connections';
-import { countMessages } from '../../src/kafka/topic-reader';
+import { countMessages, fetchClusterId } from '../../src/kafka/topic-reader';
 import { createMetrics } from '../../src/platform/metrics';
 import { BooksGuard } from '../../src/recovery/books-guard';
 import { lossChecks, startLossSampling } from '../../src/recovery/loss-sampling';
 import { recover } from '../../src/recovery/recovery';
 import { eventPublisherOf } from '../../src/services/tasks/event-publisher';
 import { startTask } from '../../src/services/tasks/start-task';
+import { readOffsetsOf } from '../../src/db/recovery/read-offsets';
 import { connectOrderWorkflows } from '../../src/services/shared/order-workflows';
 import { connectClient } from '../../src/temporal/connection';
 import { TESTER } from '../support/author';
@@ -136,7 +137,7 @@ test('stray messages and the markers of transactions neither stop a healthy syst
   expect(await findState()).toBe('incomplete');
 });
 
-test('a recovery says what retention has deleted since the backup', async () => {
+test('a recovery opens trading after a gap only if an operator ends it', async () => {
   const order = await anAcceptedOrder(pool);
   const restore = await makeBackup();
   for (let count = 0; count < 4; count += 1) await fill(order, '1');
@@ -154,12 +155,52 @@ test('a recovery says what retention has deleted since the backup', async () => 
     'lacks 4 of the events after number 1',
     `FILL ${executionId} is not back`,
   ];
-  expect(await recover(parts)).toEqual(texts.map((text): unknown => expect.stringContaining(text)));
+  for (let run = 0; run < 2; run += 1) {
+    await expect(recover(parts)).rejects.toThrow(
+      /operator-actions has a gap.*lacks 4 of the events.*tekil recover --end/s,
+    );
+    expect(await findState()).toBe('incomplete');
+  }
+  expect(await recover(parts, { endedBy: TESTER })).toEqual(
+    texts.map((text): unknown => expect.stringContaining(text)),
+  );
+  expect(await findState()).toBe('complete');
   await restore();
   await deleteBefore(orderEvents, 6);
   expect(await recover(parts, { isDryRun: true })).toContainEqual(
     expect.stringContaining('lacks 5 of the events'),
   );
+});
+
+test.each(['orderEvents', 'operatorActions'] as const)(
+  'a restore is noticed although retention has emptied %s',
+  async (name) => {
+    const order = await anAcceptedOrder(pool);
+    await applyRuleChange(pool, { state: 'REDUCE_ONLY', reason: 'a test' }, 'ann');
+    const restore = await makeBackup();
+    await (name === 'orderEvents'
+      ? fill(order, '1')
+      : applyRuleChange(pool, { state: 'HALTED', reason: 'a test' }, 'ann'));
+    await publish();
+    await deleteBefore(topics.names[name], 2);
+    expect(await findState()).toBe('complete');
+    await restore();
+    expect(await findState()).toBe('incomplete');
+    await expect(recover(parts)).rejects.toThrow('has a gap');
+  },
+);
+
+test('a recovery opens no trading while a trade is missing whose execution retention has deleted', async () => {
+  const order = await anAcceptedOrder(pool);
+  await publish();
+  const executions = { topic: topics.names.executions, clusterId: await fetchClusterId(topics.admin) };
+  await readOffsetsOf(pool, 'complete').pass(executions, { partition: 0, from: 0, end: 0 });
+  const restore = await makeBackup();
+  const { executionId } = await fill(order, '1');
+  await restore();
+  await deleteBefore(topics.names.executions, 1);
+  await expect(recover(parts)).rejects.toThrow(`FILL ${executionId} is not back`);
+  expect(await findState()).toBe('incomplete');
 });
 
 test('an operator can end a recovery whose step keeps failing, with the restrictions in force', async () => {
