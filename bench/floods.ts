@@ -7,6 +7,7 @@ import { heading, load, percentile, runBenchmark } from './support/measurements'
 import { filledOrders } from './support/order-lives';
 import { anOrderBody, statusOfOrder } from './support/order-requests';
 import { createKey, startRig, startServers, type Rig } from './support/rig';
+import { giveUncheckedTerms } from '../test/support/unchecked';
 
 /** Measures how long one account's orders take while another account and a stranger flood the API. */
 const ROUNDS = 3;
@@ -87,6 +88,7 @@ runBenchmark(async (defer) => {
   for (const [id, root] of Object.entries(rootsOf(command.opts()))) {
     const rig = await startRig(defer, servers, { id, root, env });
     const key = await createKey(rig.tekil, 'flood');
+    await giveUncheckedTerms(rig.pool, 'flood');
     await warmUp(rig);
     cases.push({ name: id, run: () => measureRound(rig, key) });
   }

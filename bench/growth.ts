@@ -7,6 +7,7 @@ import {
   stepsOfOrder,
   type OrderPools,
 } from '../test/support/grown-books';
+import { giveUncheckedTerms } from '../test/support/unchecked';
 import { benchPool, databaseAt, migrateBench, withPostgres } from './support/bench-postgres';
 import { runRounds, type Round } from './support/cases';
 import { heading, percentile, runBenchmark } from './support/measurements';
@@ -36,6 +37,7 @@ async function measureSteps(pools: OrderPools): Promise<Round> {
 async function openBooks(url: string): Promise<OrderPools> {
   await migrateBench(url);
   const pools = await openOrderPools(url, CONNECTION_CHECK_INTERVAL_MS);
+  await giveUncheckedTerms(pools.api, 'a0');
   await measureSteps(pools);
   for (const pool of Object.values(pools))
     pool.on('connect', () => {

@@ -7,6 +7,7 @@ import type { Pool } from '../src/db/pool';
 import type { DedupLayout } from '../src/db/retention/dedup-layout';
 import { DAYS_AHEAD } from '../src/db/retention/dedup-partitions';
 import { anExecutionOf, anOrderCommand } from '../test/support/orders';
+import { giveUncheckedTerms } from '../test/support/unchecked';
 import { benchPool, databaseAt, migrateBench, withPostgres } from './support/bench-postgres';
 import { heading, load, runBenchmark, spreadText, table } from './support/measurements';
 import { insertEvents, partitionByDay } from './support/partitioned';
@@ -32,8 +33,9 @@ async function createDatabase(url: string, layout: DedupLayout): Promise<Pool> {
 /** Measures one client, so that the result doesn't include waiting for others. */
 async function measureBooking(pool: Pool, fillsPerBatch: number): Promise<number> {
   const order = anOrderCommand({ quantity: '100000000' });
-  await storeOrder(pool, order, {});
   const { accountId, clientOrderId } = order.request;
+  await giveUncheckedTerms(pool, accountId);
+  await storeOrder(pool, order, {});
   const executedAt = new Date().toISOString();
   const { p50Ms } = await load(1, CALLS, async () => {
     const executions = Array.from({ length: fillsPerBatch }, () =>

@@ -6,6 +6,7 @@ import { anInstrument, FULL } from '../test/money/funded-account';
 import { TESTER } from '../test/support/author';
 import { anOrderCommand } from '../test/support/orders';
 import { aVerdict } from '../test/support/quote-source';
+import { giveUncheckedTerms } from '../test/support/unchecked';
 import { benchPool, migrateBench, withPostgres } from './support/bench-postgres';
 import { heading, percentile, runBenchmark, spreadText, table } from './support/measurements';
 import { fundAccounts, openMarginMarket } from './support/valuation';
@@ -97,6 +98,7 @@ runBenchmark(() =>
   withPostgres(async (url) => {
     await migrateBench(url);
     const pool = benchPool(url, 1);
+    await giveUncheckedTerms(pool, ...CASES.map(({ accountId }) => accountId));
     await skipChecks(pool, 'unchecked');
     const limits = { maxOpenOrders: 1_000, maxPosition: '1000000', maxOpenQuantity: '1000000' };
     await changeTradingRule(pool, { accountId: 'limited', ...limits, reason: 'a benchmark' }, 'bench');

@@ -2,6 +2,7 @@ import type { AcceptOrderCommand } from '../src/contracts/order-messages';
 import type { Pool } from '../src/db/pool';
 import { openMarket } from '../test/money/funded-account';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../test/support/orders';
+import { giveUncheckedTerms } from '../test/support/unchecked';
 import { benchPool, databaseAt, migrateBench, withPostgres } from './support/bench-postgres';
 import { heading, runBenchmark, spreadText, table } from './support/measurements';
 
@@ -34,6 +35,7 @@ async function openBooks(url: string, entries: number): Promise<Books> {
   );
   await pool.query('vacuum analyze money_entries');
   await pool.query('checkpoint');
+  await giveUncheckedTerms(pool, 'bench');
   const order = await anAcceptedOrder(pool, { accountId: 'bench', symbol: 'ACME', quantity: '100000' });
   return { entries, pool, order, timesMs: [] };
 }

@@ -4,6 +4,7 @@ import type { Pool } from '../src/db/pool';
 import type { AcceptOrderCommand } from '../src/contracts/order-messages';
 import type { Execution } from '../src/domain/execution';
 import { anExecutionOf, anOrderCommand } from '../test/support/orders';
+import { giveUncheckedTerms } from '../test/support/unchecked';
 import { benchPool, migrateBench, withPostgres } from './support/bench-postgres';
 import { heading, runBenchmark, spreadText, table } from './support/measurements';
 
@@ -96,6 +97,7 @@ runBenchmark(() =>
   withPostgres(async (url) => {
     await migrateBench(url);
     const pool = benchPool(url, 2);
+    await giveUncheckedTerms(pool, ACCOUNT_ID);
     const rows = await measureAll(pool);
     await pool.end();
     console.log(`${heading('npm run bench:positions')} ${TRIES} executions per row.\n`);

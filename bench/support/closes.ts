@@ -8,6 +8,7 @@ import { startWatch } from './group-watch';
 import { load, percentile } from './measurements';
 import { functionsOf } from './own-functions';
 import { withCost, type CalibratedRig } from './settling';
+import { giveUncheckedTerms } from '../../test/support/unchecked';
 
 /** Many clients with a stop close their positions at once, through `tekil/client`. */
 
@@ -39,6 +40,7 @@ async function openAccounts(rig: CalibratedRig, count: number): Promise<Client[]
   while (clients.length < count) {
     const accountId = randomUUID();
     const { key: apiKey } = await createApiKey(rig.pool, accountId);
+    await giveUncheckedTerms(rig.pool, accountId);
     clients.push({ accountId, tekil: new Tekil({ url: rig.apiUrl, apiKey, timeoutMs: TIMEOUT_MS }) });
   }
   return clients;

@@ -10,6 +10,7 @@ import { allowStops } from './order-groups';
 import { functionsOf } from './own-functions';
 import { openRetailClients, RETAIL_TERMS } from './retail-clients';
 import { ACCOUNT_ID, type Rig } from './rig';
+import { giveUncheckedTerms } from '../../test/support/unchecked';
 
 /** The clients of the benchmark `recovery`. They use the library of the build that is measured, with its retries and time limits. */
 
@@ -54,6 +55,7 @@ export async function openTraffic(rig: Rig): Promise<Traffic> {
   await openRetailClients(rig, ACCOUNTS);
   const retail: Client.Tekil[] = [];
   while (retail.length < ACCOUNTS) retail.push(await clientOf(`retail-${retail.length}`));
+  await giveUncheckedTerms(rig.pool, PROBES);
   const [desk, prober] = [await clientOf(ACCOUNT_ID), await clientOf(PROBES)];
   let turn = 0;
   return {

@@ -15,6 +15,7 @@ import {
   prepareTemporalOnPostgres,
   temporalServerPrograms,
 } from '../../test/support/temporal-on-postgres';
+import { giveUncheckedTerms } from '../../test/support/unchecked';
 import { benchPool, databaseAt } from './bench-postgres';
 import { startService, type Defer, type Env, type Service } from './processes';
 import type { Processes } from './processor-time';
@@ -128,6 +129,7 @@ export async function startRig(defer: Defer, servers: Servers, options: RigOptio
   const apiKey = await createKey(tekil, ACCOUNT_ID);
   const pool = benchPool(env.DATABASE_URL, 4);
   defer(() => pool.end());
+  await giveUncheckedTerms(pool, ACCOUNT_ID);
   const services = new Map<string, Service>();
   for (const name of ['quote-health', ...venue, 'order-api', 'order-worker', 'fill-bridge']) {
     const flags = profiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profiles, name)}`];

@@ -3,6 +3,7 @@ import { storeOrder } from '../../src/db/orders/accept-order';
 import type { Pool } from '../../src/db/pool';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { anExecutionOf, anOrderCommand } from '../../test/support/orders';
+import { giveUncheckedTerms } from '../../test/support/unchecked';
 
 const ORDERS = 100;
 const SYMBOLS = 25;
@@ -76,6 +77,7 @@ async function acceptOrders(pool: Pool): Promise<AcceptOrderCommand[]> {
   const orders = Array.from({ length: ORDERS }, (_, index) =>
     anOrderCommand({ accountId: 'bench', symbol: `S${index % SYMBOLS}`, quantity: '100000000' }),
   );
+  await giveUncheckedTerms(pool, 'bench');
   for (const order of orders) await storeOrder(pool, order, {});
   return orders;
 }

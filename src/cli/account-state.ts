@@ -4,7 +4,7 @@ import type { Once } from '../db/once';
 import { awaitPublication } from '../db/operators/account-state';
 import { closeAccount, reopenAccount } from '../db/operators/close-account';
 import { openAccount } from '../db/operators/open-account';
-import { noteMissingDefault } from '../db/plans/default-plan';
+import { noteWithoutTerms } from '../db/plans/default-plan';
 import { readDayEnd } from './day-end';
 import { jsonOption, printOne, type OutputOptions } from './output';
 import { keyed, keyOption } from './retries';
@@ -57,7 +57,7 @@ async function open({ databaseUrl, json, account, by, ...given }: Options): Prom
     if (outcome.kind === 'pending') throw notPublished();
     printState({ json }, outcome.account);
     if (outcome.replayed) printNotes(['it was opened before, and nothing has changed now']);
-    printNotes(await noteMissingDefault(pool, account));
+    printNotes(await noteWithoutTerms(pool, account));
   });
 }
 

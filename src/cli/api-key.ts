@@ -11,7 +11,6 @@ import {
   type ApiKeyRow,
 } from '../db/operators/api-keys';
 import { issueOnce } from '../db/operators/issue-once';
-import { noteMissingDefault } from '../db/plans/default-plan';
 import {
   API_KEY_SCOPES,
   BACKEND_RIGHTS,
@@ -151,10 +150,8 @@ async function create(options: CreateOptions, once: Once): Promise<void> {
     mayMoveMoney: options.funds === true,
   };
   await withPool('api-key', databaseUrl, async (pool) => {
-    const isUnplanned = key.scope === 'trade' && key.plan === undefined;
-    const warnings = isUnplanned ? await noteMissingDefault(pool, account) : [];
     const created = await issueOnce(pool, once, (connection) => issueApiKey(connection, key, { by, reason }));
-    printNotes([...created.notes, ...warnings]);
+    printNotes(created.notes);
     printKey(options, created, `it belongs to account ${account}`);
   });
 }

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { loadConfig } from '../config/config';
 import { hasMigrationsTable } from '../db/migrations';
-import { noteMissingDefault } from '../db/plans/default-plan';
+import { noteAllWithoutTerms } from '../db/plans/default-plan';
 import type { DedupLayout } from '../db/retention/dedup-layout';
 import { createLogger } from '../platform/logger';
 import { withDatabase } from '../platform/stored-pin';
@@ -23,7 +23,7 @@ export function registerBootstrap(program: Command): void {
       const isNew = !(await withDatabase(config.DATABASE_URL, hasMigrationsTable));
       await bootstrap(config, logger, dedupLayout);
       await withPool('bootstrap', config.DATABASE_URL, async (pool) => {
-        printNotes(await noteMissingDefault(pool));
+        printNotes(await noteAllWithoutTerms(pool));
         printNotes(await noteForeignClients({ config, pool, isNew }, logger));
       });
       printOne({ json }, { ready: true }, () => 'the database, Temporal and Kafka are ready');

@@ -1,10 +1,8 @@
 import type { Command } from 'commander';
 import { defaultPlanRequestBody, planChangeBody, type Plan } from '../contracts/plans';
 import type { Once } from '../db/once';
-import { namesOf } from '../db/valuation/guard';
-import { noteMissingDefault, setDefaultPlan } from '../db/plans/default-plan';
+import { noteAllWithoutTerms, setDefaultPlan } from '../db/plans/default-plan';
 import { listPlans, setPlan } from '../db/plans/plans';
-import { countHoldersWithoutTerms } from '../db/plans/without-terms';
 import { nounFor } from '../domain/noun-for';
 import { TERM_NAMES } from '../domain/plans';
 import { describePrices, wholeNumber } from './commission';
@@ -97,12 +95,7 @@ function setDefault(
 function list({ databaseUrl, ...output }: ReadOptions): Promise<void> {
   return withPool('plan', databaseUrl, async (pool) => {
     await printList(output, await listPlans(pool), describePlan, cellsOfPlan);
-    printNotes(await noteMissingDefault(pool));
-    const { accountIds, count } = await countHoldersWithoutTerms(pool);
-    if (count > 0)
-      printNotes([
-        `accounts that hold positions without terms: ${namesOf(accountIds, accountIds.length, count)}`,
-      ]);
+    printNotes(await noteAllWithoutTerms(pool));
   });
 }
 

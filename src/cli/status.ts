@@ -1,7 +1,7 @@
 import { Option, type Command } from 'commander';
 import { z } from 'zod';
 import { loadConfig } from '../config/config';
-import { noteMissingDefault } from '../db/plans/default-plan';
+import { noteAllWithoutTerms } from '../db/plans/default-plan';
 import { checkAgainIfBusy } from '../platform/busy-process';
 import type { NamedResult } from '../platform/check-result';
 import { noteMissingPin } from '../services/shared/installation-pin';
@@ -47,7 +47,7 @@ export function registerStatus(program: Command): void {
       if (lines.some(({ name, state }) => name === 'PostgreSQL' && state === 'ok')) {
         // A note never changes the exit code.
         await withPool('status', config.DATABASE_URL, async (pool) => {
-          printNotes(await noteMissingDefault(pool).catch(() => []));
+          printNotes(await noteAllWithoutTerms(pool).catch(() => []));
           printNotes(await noteMissingPin(pool, config).catch(() => []));
         });
       }

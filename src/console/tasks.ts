@@ -52,7 +52,7 @@ export const RISKS: Readonly<Record<Risk['kind'], Omit<Task, 'about'>>> = {
   MARGIN_CALL: { title: 'Margin call', path: '/margin' },
   DEBT: { title: 'Debt', path: '/firm', isUrgent: true },
   UNVALUED: { title: 'Not valued, so a debt would go unnoticed', path: '/firm' },
-  NO_TERMS: { title: 'Positions without terms, on unlimited credit', path: '/plans' },
+  NO_TERMS: { title: 'Accounts without terms, which can only reduce', path: '/plans' },
   NO_STOP: { title: 'Position without its stop', path: '/orders?attention=true', isUrgent: true },
   CLOSED_OUT: { title: 'Closed out', path: '/audit?action=close+out' },
 };

@@ -8,8 +8,10 @@ import { changeSchedule } from '../db/money/commission-schedules';
 import { decideTransfer } from '../db/money/transfers';
 import { importSwaps } from '../db/nights/swap-rates';
 import { createApiKey } from '../db/operators/api-keys';
+import { joinBatch, storeDefaultPlan } from '../db/plans/default-plan';
 import { applyPlanEdit } from '../db/plans/plans';
-import type { Pool, PoolClient, Queryable } from '../db/pool';
+import { listWithoutTerms } from '../db/plans/without-terms';
+import { firstRow, type Pool, type PoolClient, type Queryable } from '../db/pool';
 import { importSamples, listInstruments } from '../db/trading/instruments';
 import { applyWithPlan } from '../db/trading/trading-rules';
 import { inTransaction, type Database } from '../db/transaction';
@@ -90,8 +92,18 @@ export function enterSamples(pool: Pool, market: DatedMarket): Promise<SampleKey
       market,
       async () => (await createApiKey(connection, MARGIN_ACCOUNT, 'trade')).key,
     );
+    await chooseFirstDefault(connection);
     return { apiKey: trader.key, operatorKey: operator.key, marginKey };
   });
+}
+
+/** Makes `unchecked` the default, and the plan of the accounts without terms. Once somebody has chosen a default, even none, it does nothing. */
+export async function chooseFirstDefault(connection: PoolClient): Promise<void> {
+  await connection.query(`select ${exclusive(LOCKS.rules)}`);
+  const text = `select from audit_log where action = 'set default plan' limit 1`;
+  if ((await firstRow(connection, { text })) !== undefined) return;
+  await joinBatch(connection, await listWithoutTerms(connection), UNCHECKED, AUTHOR);
+  await storeDefaultPlan(connection, UNCHECKED, AUTHOR);
 }
 
 /** Imports a sample instrument for each simulated symbol, and funds an account in their quote currencies. */

@@ -11,6 +11,7 @@ import { silentLogger } from '../platform/logger';
 import { ALPACA_QUOTES, enterPaperAccount, readPaperAccount, type PaperAccount } from './alpaca';
 import { claimDataDirectory } from './data-directory';
 import {
+  chooseFirstDefault,
   DEMO_ACCOUNT,
   enterFirstData,
   enterMarginAccount,
@@ -115,7 +116,13 @@ export class TekilSystem {
       if (!environment['TEMPORAL_ADDRESS']) await ensureEndpoint(config);
       if (venue === 'two') await withPool(config, listSecondVenue);
       return withPool(config, (pool) =>
-        inTransaction(pool, (connection) => ensureAccounts(connection, config, venue, paper, keyFiles)),
+        inTransaction(pool, async (connection) => {
+          // A database that you run yourself may have real clients.
+          const isSample = !environment['DATABASE_URL'] || (await isNewDatabase(connection));
+          const ensured = await ensureAccounts(connection, config, venue, paper, keyFiles);
+          if (isSample) await chooseFirstDefault(connection);
+          return ensured;
+        }),
       );
     }, this.#terminal);
 

@@ -131,7 +131,7 @@ describeWith(
       'import',
       '/etc/tekil/fix/instruments.csv',
     ]);
-    const apiKey = await tekil('api-key', 'create', '--account', 'desk', '--operator');
+    const apiKey = await tekil('api-key', 'create', '--account', 'desk', '--operator', '--plan', 'unchecked');
     await awaitAnswer(`${CONSOLE}/v1/operator/fix-sessions`, apiKey, { sessions: [{ state: 'up' }] });
     await awaitAnswer(`${API}/v1/quotes/EURUSD`, apiKey, { bid: expect.any(String) as string });
     await call(`${API}/v1/orders`, apiKey, { clientOrderId: 'first', ...TERMS, ...MARKET });

@@ -1,4 +1,6 @@
 import { storeOperatorsCancel } from '../../src/db/orders/mass-cancels';
+import { createApiKey } from '../../src/db/operators/api-keys';
+import { noteAllWithoutTerms } from '../../src/db/plans/default-plan';
 import { countHoldersWithoutTerms } from '../../src/db/plans/without-terms';
 import { MarginAccount } from '../margin/market';
 import { aClient, desk, market, pool, refusalOf, ruleOf, succeed } from './plan-desk';
@@ -10,6 +12,20 @@ test('a new, empty account sells nothing, although nobody has chosen a default',
     code: 'REDUCE_ONLY',
     allowedQuantity: '0',
   });
+});
+
+test('an account without terms is named when it gets a key, and later with at most nine others', async () => {
+  expect(await noteAllWithoutTerms(pool)).toEqual([]);
+  for (const way of ['api-key create', 'createApiKey'])
+    expect(await succeed(way, { accountId: 'a', scope: 'trade' })).toContain('a has no terms');
+  for (const accountId of 'bcdefghijkl') await createApiKey(pool, accountId);
+  expect(await noteAllWithoutTerms(pool)).toEqual([
+    expect.stringContaining(
+      'a, b, c, d, e, f, g, h, i, j and 2 more. "tekil plan default PLAN --existing PLAN',
+    ),
+  ]);
+  await succeed('plan default', DEFAULT);
+  expect(await noteAllWithoutTerms(pool)).toEqual([]);
 });
 
 test('a default needs a plan for the accounts that have traded without terms', async () => {

@@ -10,22 +10,32 @@ import { changeTradingRule, listTradingRules } from '../../src/db/trading/tradin
 import type { AdjustmentRequest } from '../../src/contracts/adjustments';
 import { findFunds } from '../../src/db/money/balances';
 import { listSchedules } from '../../src/db/money/commission-schedules';
-import { findKeyHolder, listApiKeys } from '../../src/db/operators/api-keys';
+import { findKeyHolder, issueApiKey, listApiKeys } from '../../src/db/operators/api-keys';
+import { findDefaultPlan, setDefaultPlan } from '../../src/db/plans/default-plan';
+import { inTransaction } from '../../src/db/transaction';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import {
   importInstruments,
   listInstrumentsWithTerms,
   listUnlistedSymbols,
 } from '../../src/db/trading/instruments';
-import { enterFirstData, enterSamples, isNewDatabase, samplePrices } from '../../src/dev/first-data';
+import {
+  chooseFirstDefault,
+  enterFirstData,
+  enterSamples,
+  isNewDatabase,
+  samplePrices,
+} from '../../src/dev/first-data';
 import { anInstrument, FULL } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { anOrder, startHttpApi, type HttpApi } from '../support/http-api';
 import { anAcceptedOrder, anOrderCommand } from '../support/orders';
+import { createBootstrappedDatabase } from '../support/test-database';
+import { giveUncheckedTerms } from '../support/unchecked';
 
 let api: HttpApi;
 beforeEach(async () => {
-  api = await startHttpApi();
+  api = await startHttpApi({}, await createBootstrappedDatabase());
 });
 afterEach(() => api.stop());
 
@@ -49,6 +59,18 @@ test('a new local system has instruments with terms, takes stop orders, and has 
     expect((await findFunds(pool, 'demo', currency)).balance).toBe('1000000');
   for (const terms of [{ type: 'market', limitPrice: undefined }, { limitPrice: '1.21' }])
     expect(await client.submit(anOrder({ ...terms, stopPrice: '1.2' }))).toMatchObject({ status: 201 });
+});
+
+test('the accounts of an earlier local system go on trading, but a chosen default stays', async () => {
+  const { pool } = api;
+  const client = await api.client('maple');
+  expect((await client.submit(anOrder())).json).toMatchObject({ code: 'REDUCE_ONLY' });
+  await inTransaction(pool, chooseFirstDefault);
+  expect(await findDefaultPlan(pool)).toBe('unchecked');
+  expect(await client.submit(anOrder())).toMatchObject({ status: 201 });
+  await setDefaultPlan(pool, { plan: null, reason: 'a test' }, 'ann');
+  await inTransaction(pool, chooseFirstDefault);
+  expect(await findDefaultPlan(pool)).toBeNull();
 });
 
 describe('the samples of Compose', () => {
@@ -91,7 +113,9 @@ describe('the samples of Compose', () => {
     );
     expect(rows).toEqual([{ plan: 'retail', symbol: 'EURUSD.CFD', settlement: 'profit' }]);
     expect(await listTradingRules(pool)).toMatchObject([{}, { plan: 'unchecked' }, { plan: 'retail' }]);
-    await anAcceptedOrder(pool, { accountId: 'keyless' });
+    const { notes } = await issueApiKey(pool, { accountId: 'maple', scope: 'trade' }, TESTER);
+    expect(notes).toEqual(['maple has joined the default plan unchecked']);
+    await anAcceptedOrder(pool, { accountId: 'maple' });
     for (const accountId of ['demo', 'demo-margin'])
       expect(
         await changeTradingRule(pool, { accountId, margin: 'EUR', reason: 'a test' }, 'ann'),
@@ -107,6 +131,7 @@ describe('the samples of Compose', () => {
 
   test('stay out of an installation that has an order, even without a key', async () => {
     const { pool } = api;
+    await giveUncheckedTerms(pool, 'acme');
     await anAcceptedOrder(pool, { accountId: 'acme' });
     expect(await enterSamples(pool, market)).toBeUndefined();
     expect([await listApiKeys(pool), await listInstrumentsWithTerms(pool)]).toEqual([[], []]);

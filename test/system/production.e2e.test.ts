@@ -128,9 +128,12 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
     expect(namesIn(output)).toEqual([...SERVERS, ...(checks as { name: string }[]).map(({ name }) => name)]);
   });
 
-  test('warns without a default plan, and keeps its exit code', async () => {
+  test('names an account without terms, and keeps its exit code', async () => {
     await machine.run('tekil plan default none --reason test');
-    const note = expect.stringContaining('note: there is no default plan') as string;
+    expect(await machine.run('tekil api-key create --account late 2>&1')).toContain('late has no terms');
+    const note = expect.stringContaining(
+      'withdraw: late. "tekil plan default PLAN --existing PLAN',
+    ) as string;
     expect(await statusOfWorkingSystem()).toEqual({ code: 2, output: note });
     expect(await machine.run('DATABASE_URL=$OWNER_URL tekil bootstrap')).toEqual(note);
   });

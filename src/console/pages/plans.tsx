@@ -55,7 +55,7 @@ export function PlansPage(): ReactElement {
       <Card title="Plans" more={more}>
         <p className={chosen === undefined ? 'late' : 'quiet'}>
           {chosen === undefined
-            ? 'There is no default, so an account without a plan has unlimited credit.'
+            ? 'There is no default, so a new account can trade only after you have chosen its plan.'
             : `New accounts join ${chosen}.`}
         </p>
         <FundsHint task="change a plan" />
@@ -242,13 +242,12 @@ export function Terms({ accountId }: Client): ReactElement {
   const { plan: name, margin, funds } = useAwaited(useOwnRules({ accountId }))?.rules[0] ?? {};
   const plans = usePlans();
   const plan = plans.find((each) => each.plan === name);
-  const isHeld = name !== UNCHECKED && plans.some(({ isDefault }) => isDefault);
   const commissions = commissionFacts(useOwnSchedules(accountId, plan));
   return (
     <div className="terms">
       <p>{plan === undefined ? 'No plan' : <Link href="/plans">Plan {plan.plan}</Link>}</p>
       {(margin ?? funds) === undefined ? (
-        <p className="late">{isHeld ? 'It can only reduce its positions.' : NO_CHECK}</p>
+        <p className="late">{name === UNCHECKED ? NO_CHECK : 'It can only reduce its positions.'}</p>
       ) : null}
       <Preview facts={[...planFacts(plan), ...commissions]} />
       <div className="actions">

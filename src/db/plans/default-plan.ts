@@ -1,5 +1,5 @@
 import type { DefaultPlanRequest } from '../../contracts/plans';
-import { followsPlan, joinPlan, membershipOf, termsIn } from '../../domain/plans';
+import { followsPlan, joinPlan, membershipOf, termsIn, UNCHECKED } from '../../domain/plans';
 import { recordAction, subjectOfScope, type Author } from '../audit-log';
 import { requireCheckedBooks } from '../books';
 import { FieldRefusedError, type Noted } from '../known-names';
@@ -21,17 +21,25 @@ export async function findDefaultPlan(queryable: Queryable): Promise<string | nu
   return (await firstRow<{ plan: string | null }>(queryable, { text }))?.plan ?? null;
 }
 
-/** Warns of unlimited credit, for new accounts or for this one. */
-export async function noteMissingDefault(queryable: Queryable, accountId?: string): Promise<string[]> {
-  if ((await findDefaultPlan(queryable)) !== null) return [];
-  if (accountId !== undefined && hasTerms(await findRule(queryable, { accountId }))) return [];
+/** Names the accounts without terms, and the command that covers them all. */
+export async function noteAllWithoutTerms(queryable: Queryable): Promise<string[]> {
+  const accounts = await listWithoutTerms(queryable);
+  if (accounts.length === 0) return [];
+  const command = `tekil plan default ${(await findDefaultPlan(queryable)) ?? 'PLAN'} --existing PLAN --reason TEXT`;
   return [
-    `there is no default plan, so ${accountId ?? 'a new account'} can trade without money. Choose one with "tekil plan default"`,
+    `accounts without terms can only reduce their positions, and can't withdraw: ${namesOf(accounts, MAX_NAMED)}. "${command}" gives them a plan; "${UNCHECKED}" is unlimited credit`,
+  ];
+}
+
+export async function noteWithoutTerms(queryable: Queryable, accountId: string): Promise<string[]> {
+  if (hasTerms(await findRule(queryable, { accountId }))) return [];
+  return [
+    `${accountId} has no terms, so it can't open a position or withdraw. Choose them with "tekil trading set --account ${accountId} --plan PLAN --reason TEXT"`,
   ];
 }
 
 /**
- * Chooses the plan of new accounts. The existing ones join theirs first, so an interruption restricts nobody, and a repeat goes on.
+ * Chooses the plan of new accounts. The existing ones join theirs first, and a repeat after an interruption goes on.
  * @throws {FieldRefusedError}
  */
 export async function setDefaultPlan(
@@ -48,7 +56,7 @@ export async function setDefaultPlan(
       if (existing === undefined && plan !== null && accounts.length > 0)
         throw new FieldRefusedError(
           'existing',
-          `must name a plan for the accounts without terms: ${namesOf(accounts, MAX_NAMED)}. With "unchecked", they trade as before`,
+          `must name a plan for the accounts without terms: ${namesOf(accounts, MAX_NAMED)}. With "unchecked", they have unlimited credit`,
         );
       return existing === undefined
         ? { joined: 0, notes: [] as string[] }
@@ -64,7 +72,7 @@ export async function setDefaultPlan(
     notes.push(
       `accounts that came meanwhile have no terms: ${namesOf(late, MAX_NAMED)}. Repeat this for them`,
     );
-  return { defaultPlan: plan, joined, notes: [...notes, ...(await noteMissingDefault(pool))] };
+  return { defaultPlan: plan, joined, notes };
 }
 
 async function joinAll(
@@ -161,7 +169,8 @@ export async function joinWithKey(
     const rule = await findRule(connection, { accountId });
     return !hasTerms(rule) || (chosen !== undefined && rule?.plan !== chosen);
   };
-  if (plan === null || !(await isDue())) return [];
+  if (plan === null) return noteWithoutTerms(connection, accountId);
+  if (!(await isDue())) return [];
   if (chosen !== undefined) await requireCheckedBooks(connection);
   const request = { accountId, plan, reason };
   const current = await findRule(connection, request);
@@ -180,3 +189,5 @@ export async function joinWithKey(
     notes.unshift(`${accountId} has left the plan ${current.plan} for ${plan}`);
   return chosen === undefined ? [`${accountId} has joined the default plan ${plan}`, ...notes] : notes;
 }
+
+export const noteMissingDefault = noteWithoutTerms;

@@ -5,7 +5,7 @@ import { allRows, type Pool, type Queryable } from '../pool';
 import type { RuleRow } from '../trading/rule-members';
 import { CHECKED_ACCOUNTS, countUnchecked, ON_UNCHECKED_PLAN, type Counted } from '../money/unchecked';
 
-/** Accounts for which nobody has chosen margin, the cash check or the plan `unchecked`. combined_rule.sql decides in the same way. */
+/** Accounts for which nobody has chosen margin, the cash check or the plan `unchecked`. has_terms.sql decides in the same way. */
 
 export function hasTerms(rule: TradingRule | RuleRow | undefined): boolean {
   return (rule?.margin ?? rule?.funds) != null || rule?.plan === UNCHECKED;

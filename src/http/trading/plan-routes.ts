@@ -57,7 +57,7 @@ export const PLAN_OPERATIONS = {
     retry: 'key',
     permission: 'funds',
     summary: 'Choose the plan of new accounts',
-    description: `${NEEDS_FUNDS} An account joins it with its first key that can trade. One without terms can then only reduce its positions.`,
+    description: `${NEEDS_FUNDS} An account joins it with its first key that can trade. One without terms can only reduce its positions.`,
     body: {
       schema: defaultPlanRequestBody,
       example: { plan: 'retail', existing: 'unchecked', reason: 'going live' },
