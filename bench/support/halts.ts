@@ -34,7 +34,11 @@ async function prepare({ pool, tekil, apiUrl, services }: Rig, size: number): Pr
     /tk_[\w-]{40,}/.exec(await tekil('api-key', 'create', '--account', 'desk', '--operator')) ?? [];
   return async (query, change) => {
     const response = await fetch(`${apiUrl}/v1/operator/trading-rules${query}`, {
-      headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' },
+      headers: {
+        authorization: `Bearer ${key}`,
+        'content-type': 'application/json',
+        'idempotency-key': crypto.randomUUID(),
+      },
       ...(change === undefined
         ? {}
         : { method: 'PATCH', body: JSON.stringify({ ...change, reason: 'a benchmark' }) }),

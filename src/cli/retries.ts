@@ -1,6 +1,8 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { createReadStream, statSync } from 'node:fs';
 import { Option, type Command } from 'commander';
+import type { z } from 'zod';
+import { decimalField, rateField, timestampField } from '../contracts/fields';
 import { databaseFault } from '../db/errors';
 import { KeyReusedError, Once } from '../db/once';
 import { isLiftedNote, NOT_IN_FORCE } from '../domain/lifted-states';
@@ -11,6 +13,15 @@ import { printNotes } from './shared';
 const NO_CONTENT = new Set(['idempotencyKey', 'databaseUrl', 'gateUrl', 'json', 'confirm', 'yes']);
 /** The arguments and options that name a file. Its content counts instead of its path. */
 const FILES = new Set(['file', 'format']);
+/** The values that can be written in several ways, by the name of their argument or their option's placeholder. */
+const CANONICAL: Readonly<Record<string, z.ZodType<string>>> = {
+  amount: decimalField,
+  number: decimalField,
+  percent: decimalField,
+  price: decimalField,
+  rate: rateField,
+  time: timestampField,
+};
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** `--idempotency-key`, for a command whose action is `keyed`. */
@@ -26,7 +37,15 @@ export function keyed(action: (...given: never[]) => Promise<void>): (this: Comm
     const isMadeUp = idempotencyKey === '';
     const key = isMadeUp ? randomUUID() : idempotencyKey;
     const content = await contentOf(this, isMadeUp);
-    const once = new Once({ key, isMadeUp, sender: '', target: nameOf(this), content, by: options.by });
+    const once = new Once({
+      key,
+      isMadeUp,
+      sender: '',
+      target: nameOf(this),
+      content,
+      meaning: meaningOf(this, content),
+      by: options.by,
+    });
     const given = [...(this.processedArgs as unknown[]), options, once] as never[];
     try {
       await namingKey(key, () => action(...given));
@@ -79,6 +98,20 @@ async function contentOf(command: Command, isMadeUp: boolean): Promise<object> {
   for (const [name, value] of given)
     content[name] = FILES.has(name) ? await hashFile(String(value), isMadeUp) : value;
   return content;
+}
+
+/** The content with the defaults, and with each value in its canonical form. */
+function meaningOf(command: Command, content: object): object {
+  const meaning: Record<string, unknown> = { ...command.opts(), ...content };
+  const kinds = [
+    ...command.registeredArguments.map((argument) => [argument.name(), argument.name()] as const),
+    ...command.options.map((option) => [option.attributeName(), /<(\w+)>/.exec(option.flags)?.[1]] as const),
+  ];
+  for (const [name, kind = ''] of kinds) {
+    const value = meaning[name];
+    meaning[name] = NO_CONTENT.has(name) ? undefined : (CANONICAL[kind]?.safeParse(value).data ?? value);
+  }
+  return meaning;
 }
 
 /** Without a given key, the command itself says what is wrong with its file. */

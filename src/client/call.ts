@@ -1,5 +1,4 @@
 import { newId, repeatFor, send, type Connection, type Message } from './connection';
-import { warnOfIgnoredKey } from './misuse';
 import type { RequestOptions, Schemas } from './operations';
 import { Outcome, type Answer, type NoAnswer } from './outcome';
 import { KEYED_ROUTES } from './result-members';
@@ -32,7 +31,7 @@ export async function call<T>(
   const outcome = new Outcome<T>(clientOrderId, isKeyed || ROUTES_WITH_OWN_ID.includes(route));
   const ownsKey = idempotencyKey === '';
   if (isKeyed) outcome.idempotencyKey = ownsKey ? (unansweredKey ?? newId()) : idempotencyKey;
-  else warnOfIgnoredKey(route, { idempotencyKey });
+  else if (!ownsKey && message.method !== 'GET') outcome.idempotencyKey = idempotencyKey;
   const attempt = async (leftMs: number): Promise<number | undefined> => {
     const endsAtMs = performance.now() + leftMs;
     const answer = await send(withKey(connection, outcome.idempotencyKey), message, leftMs);
@@ -50,8 +49,8 @@ export async function call<T>(
 }
 
 /** The key replaces one in the headers of all requests, which would make each later change a retry. */
-function withKey(connection: Connection, key: string | undefined): Connection {
-  if (key === undefined) return connection;
+export function withKey(connection: Connection, key = ''): Connection {
+  if (key === '') return connection;
   const others = Object.entries(connection.headers).filter(
     ([name]) => name.toLowerCase() !== 'idempotency-key',
   );

@@ -1,21 +1,7 @@
-import type { AnyInput, RequestOptions, Schemas } from './operations';
+import type { AnyInput, Schemas } from './operations';
 import type { Answer } from './outcome';
 
 /** Mistakes in a call that the server can't see, and that no compiler catches in JavaScript. */
-
-const warnedRoutes = new Set<string>();
-
-/** Warns once for each route. The request is sent all the same, because a program may share its options among calls. */
-export function warnOfIgnoredKey(route: string, { idempotencyKey }: RequestOptions): void {
-  const key = idempotencyKey ?? '';
-  if (key === '' || route.startsWith('GET ') || warnedRoutes.has(route)) return;
-  warnedRoutes.add(route);
-  // oxlint-disable-next-line no-console -- the only log that both browsers and Node.js have
-  console.warn(
-    `tekil/client: ${route} ignores the option idempotencyKey. If the request has an id of its own, such as ` +
-      'clientOrderId, send the same one with each retry. See docs/retries.md.',
-  );
-}
 
 export function isMissing(parameter: unknown): boolean {
   return parameter === undefined || parameter === null;

@@ -63,13 +63,16 @@ export type Input<M extends Method, P extends PathOf<M>> = (object extends Param
 export interface CallOptions {
   /** How long a request is repeated while its outcome is unknown. Default: 30 seconds. */
   readonly timeoutMs?: number;
+  /**
+   * Calls of one operation with the same key have at most one effect. It is also the id of an order, a replacement or a `cancelAll`
+   * that has none. Default: a new key, where one is required.
+   */
+  readonly idempotencyKey?: string | undefined;
 }
 
 export interface RequestOptions extends CallOptions {
   /** Gets the warnings that come with an answer to an operator, such as for an unknown account. */
   readonly onNotes?: (notes: readonly string[]) => void;
-  /** For an operator's change that has no id of its own: a call with the same key is its retry. Default: a new key. */
-  readonly idempotencyKey?: string | undefined;
 }
 
 /** The arguments after the path. The input can be left out if nothing in it is required. */

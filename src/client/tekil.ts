@@ -1,9 +1,9 @@
 import { submitTogether } from './batch';
-import { call } from './call';
+import { call, withKey } from './call';
 import { repeatUntilEnd, type CloseAnswer } from './close-end';
 import { newId, requireValid, type Connection } from './connection';
 import { streamEvents, type EventOptions } from './event-stream';
-import { isMissing, warnOfIgnoredKey } from './misuse';
+import { isMissing } from './misuse';
 import type {
   AnyInput,
   CallOptions,
@@ -42,7 +42,7 @@ export type {
   TypedEvent,
 };
 
-export interface TekilOptions extends CallOptions {
+export interface TekilOptions extends Pick<CallOptions, 'timeoutMs'> {
   /** The address of the API, such as `https://tekil.example.com`. In a browser, the default is the page's own server. */
   readonly url?: string;
   readonly apiKey?: string;
@@ -131,7 +131,7 @@ export class Tekil extends Reads {
 
   /** @throws {OutcomeUnknownError} */
   async submit(order: NewOrder, options?: CallOptions): Promise<Submitted> {
-    const body = withId(order);
+    const body = withId(order, options);
     return submittedOf(await this.#call('POST', '/v1/orders', { body }, options, body.clientOrderId));
   }
 
@@ -141,10 +141,14 @@ export class Tekil extends Reads {
    */
   async submitAll(
     orders: readonly NewOrder[],
-    { timeoutMs = this.#timeoutMs, ...options }: CallOptions = {},
+    { timeoutMs = this.#timeoutMs, idempotencyKey }: CallOptions = {},
   ): Promise<readonly (Submitted | { readonly unknown: OutcomeUnknownError })[]> {
-    warnOfIgnoredKey('POST /v1/orders/batch', options);
-    const outcomes = await submitTogether(this.#connection, orders.map(withId), timeoutMs);
+    const connection = withKey(this.#connection, idempotencyKey);
+    const outcomes = await submitTogether(
+      connection,
+      orders.map((order) => withId(order)),
+      timeoutMs,
+    );
     return outcomes.map((outcome) => {
       try {
         return submittedOf(outcome);
@@ -176,10 +180,11 @@ export class Tekil extends Reads {
    * @throws {OutcomeUnknownError}
    */
   async cancelAll(
-    { cancelId = newId(), ...filter }: Partial<Schemas['MassCancelRequest']> = {},
+    filter: Partial<Schemas['MassCancelRequest']> = {},
     options?: CallOptions,
   ): Promise<Answered<'progress', Schemas['MassCancel']>> {
-    const outcome = await this.#call('POST', '/v1/cancel-all', { body: { cancelId, ...filter } }, options);
+    const body = { ...filter, cancelId: filter.cancelId ?? idOf(options) };
+    const outcome = await this.#call('POST', '/v1/cancel-all', { body }, options);
     return named('progress', outcome.result());
   }
 
@@ -195,7 +200,7 @@ export class Tekil extends Reads {
   ): Promise<Answered<'replacement', Schemas['Replacement']>> {
     const input = {
       params: { path: { clientOrderId } },
-      body: { ...change, replaceId: change.replaceId ?? newId() },
+      body: { ...change, replaceId: change.replaceId ?? idOf(options) },
     };
     const path = '/v1/orders/{clientOrderId}/replace';
     const outcome = await this.#call('POST', path, input, options, clientOrderId);
@@ -369,8 +374,13 @@ export function codeOf(refusal: Schemas['Problem']): ErrorCode {
   return refusal.code;
 }
 
-function withId(order: NewOrder): Schemas['OrderRequest'] {
-  return { ...order, clientOrderId: order.clientOrderId ?? newId() };
+/** The id of a request that has none of its own. */
+function idOf({ idempotencyKey = '' }: CallOptions = {}): string {
+  return idempotencyKey === '' ? newId() : idempotencyKey;
+}
+
+function withId(order: NewOrder, options?: CallOptions): Schemas['OrderRequest'] {
+  return { ...order, clientOrderId: order.clientOrderId ?? idOf(options) };
 }
 
 function submittedOf(outcome: Outcome<Schemas['Order']>): Submitted {

@@ -1,20 +1,31 @@
 import { createHash } from 'node:crypto';
+import type { BooksState } from '../contracts/system-state';
+import { assert } from '../domain/assert';
 import { watchDelay } from '../platform/probe/watch';
+import { findBooksState } from './books';
 import { databaseFault, HeldUpError } from './errors';
 import type { Pool, PoolClient } from './pool';
 import { findReceipt, storeReceipt, type Receipt, type ReceiptHead } from './receipts';
 import { inTransaction, withoutDeferring } from './transaction';
 
-/** An operator's request with an idempotency key. */
-export interface KeyedRequest {
+/** An idempotency key, and what it counts for. */
+export interface KeyScope {
   readonly key: string;
   /** The account that sends it. All commands have one sender. */
   readonly sender: string;
   /** The method and path, or the command. */
   readonly target: string;
-  /** Everything else that it says, as JSON values. */
-  readonly content: unknown;
   readonly by: string;
+}
+
+/** An operator's request with an idempotency key. */
+export interface KeyedRequest extends KeyScope {
+  /** With its quotes and repeats, as the receipts of 0.10.0 and earlier have it. */
+  readonly keyAsSent?: string | undefined;
+  /** Everything else that it says, as JSON values. Every release recognises the same text. */
+  readonly content: unknown;
+  /** The same in its canonical form. It has defaults, which a later release may add to. */
+  readonly meaning: unknown;
   /** True if Tekil has made the key, which then doesn't show that the request is new. */
   readonly isMadeUp?: boolean;
 }
@@ -90,11 +101,11 @@ export class Once {
     const request = this.#request;
     if (request === undefined) return carryOut(pool, steps);
     const id = idOf(request);
-    const contentHash = hashOf(request.content);
-    let receipt = await findReceipt(pool, id);
+    const hashes = { contentHash: hashOf(request.content), meaningHash: hashOf(request.meaning) };
+    let receipt = (await findReceipt(pool, id)) ?? (await findBySpelling(pool, request));
     if (receipt === undefined) {
       try {
-        return await carryOut(pool, withReceipt(steps, { ...request, id, contentHash }));
+        return await carryOut(pool, withReceipt(steps, { ...request, id, ...hashes }));
       } catch (error) {
         if (databaseFault(error) !== 'permanent') throw error;
         // A refusal, too, can be the effect of another attempt.
@@ -102,13 +113,42 @@ export class Once {
         if (receipt === undefined) throw error;
       }
     }
-    if (receipt.contentHash === contentHash) {
+    if (Object.values(hashes).some((hash) => receipt.hashes.includes(hash))) {
       this.#replayed = receipt;
       return receipt.result as Result;
     }
     if (steps.isUrgent === true) return carryOut(pool, steps);
     throw new KeyReusedError(`was used at ${receipt.at} for a request with other content; use a new one`);
   }
+}
+
+async function findBySpelling(pool: Pool, request: KeyedRequest): Promise<Receipt | undefined> {
+  const { key, keyAsSent = key } = request;
+  return keyAsSent === key ? undefined : findReceipt(pool, idOf({ ...request, key: keyAsSent }));
+}
+
+type Tie =
+  /** The id that the key came with first, and when. */
+  | { readonly kind: 'tied'; readonly id: unknown; readonly at: string }
+  /** Nothing was stored, because the database may be a backup that lacks the key's first use. */
+  | { readonly kind: 'held'; readonly books: Exclude<BooksState, 'complete'> | undefined };
+
+/**
+ * Ties a key to the id of a request, unless it is tied already. The id makes its request happen once, so the key then does, too.
+ * The receipt is committed and published before the request's effect, so a recovery that finds the effect finds the receipt.
+ */
+export async function tieKey(pool: Pool, scope: KeyScope, id: string): Promise<Tie> {
+  const head = { ...scope, id: idOf(scope), contentHash: hashOf(id) };
+  // This is read first, because a recovery stores the lost receipts before it ends.
+  const books = await findBooksState(pool);
+  let receipt = await findReceipt(pool, head.id);
+  if (receipt === undefined) {
+    if (books !== 'complete') return { kind: 'held', books };
+    await storeReceipt(pool, head, id);
+    receipt = await findReceipt(pool, head.id);
+    assert(receipt !== undefined, 'this attempt or another one has stored the receipt');
+  }
+  return { kind: 'tied', id: receipt.result, at: receipt.at };
 }
 
 /** PostgreSQL's own error names neither a blocking session nor a missing standby. */
@@ -149,7 +189,7 @@ function withReceipt<Prepared, Result>(
 }
 
 /** It looks like a random UUID, which every release expects of an audit entry. Stored receipts rely on it, so it never changes. */
-function idOf({ sender, target, key }: KeyedRequest): string {
+function idOf({ sender, target, key }: KeyScope): string {
   return hashOf([sender, target, key]).replace(/^(.{8})(.{4})(.{3})(.{3})(.{12}).*/, '$1-$2-4$3-8$4-$5');
 }
 

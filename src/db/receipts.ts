@@ -1,8 +1,8 @@
-import { firstRow, rfc3339, type PoolClient, type Queryable } from './pool';
+import { firstRow, rfc3339, type Queryable } from './pool';
 
 /**
- * A receipt says that a request with an idempotency key was carried out. It is an audit entry, so that it is published and outlives
- * a restore: because of its `repeats`, the recovery of every release keeps it in `lost_actions`, and asks nobody about it.
+ * A receipt says that a request with an idempotency key was carried out, or which id the key is tied to. It is an audit entry,
+ * so that it is published and outlives a restore: because of its `repeats`, a recovery keeps it in `lost_actions`, and asks nobody about it.
  */
 
 /** The action of a receipt. Lists of actions leave it out. */
@@ -13,6 +13,7 @@ export interface ReceiptHead {
   readonly target: string;
   readonly by: string;
   readonly contentHash: string;
+  readonly meaningHash?: string;
 }
 
 export interface Receipt {
@@ -20,25 +21,26 @@ export interface Receipt {
   readonly at: string;
   /** True if a restore has lost the change, and a recovery has found the receipt. */
   readonly wasLost: boolean;
-  /** Undefined if a recovery has found only a part of the receipt. */
-  readonly contentHash: string | undefined;
+  /** The hashes of the request's text and meaning. Empty if a recovery has found only a part of the receipt. */
+  readonly hashes: readonly string[];
   readonly result: unknown;
 }
 
 /** The result is JSON in a string, because jsonb would sort its members. */
 interface Input {
   readonly contentHash: string;
+  readonly meaningHash?: string | undefined;
   readonly result?: string;
 }
 
 /** Returns false if another transaction has stored it. */
 export async function storeReceipt(
-  connection: PoolClient,
-  { id, target, by, contentHash }: ReceiptHead,
+  queryable: Queryable,
+  { id, target, by, contentHash, meaningHash }: ReceiptHead,
   result: unknown,
 ): Promise<boolean> {
-  const input: Input = { contentHash, result: JSON.stringify(result) };
-  const { rowCount } = await connection.query({
+  const input: Input = { contentHash, meaningHash, result: JSON.stringify(result) };
+  const { rowCount } = await queryable.query({
     text: `
       insert into audit_log (id, action, subject, reason, done_by, input, repeats)
       values ($1::uuid, '${RECEIPT}', $2::text, 'idempotency key', $3::text, $4::jsonb, 'receipt')
@@ -59,5 +61,6 @@ export async function findReceipt(queryable: Queryable, id: string): Promise<Rec
   if (row === undefined) return undefined;
   const { at, wasLost, input } = row;
   const result: unknown = input?.result === undefined ? undefined : JSON.parse(input.result);
-  return { at, wasLost, contentHash: input?.contentHash, result };
+  const hashes = [input?.contentHash, input?.meaningHash].filter((hash) => hash !== undefined);
+  return { at, wasLost, hashes, result };
 }

@@ -27,7 +27,7 @@ function dryRunsOf<Id extends string>(
   return Object.fromEntries(ids.map((id) => [`${id}DryRun`, dryRunOf(subject[id])]));
 }
 
-function dryRunOf({ otherAnswer, backend, ...change }: Operation<Deps>): Operation<Deps> {
+function dryRunOf({ otherAnswer, backend, idMember, ...change }: Operation<Deps>): Operation<Deps> {
   return {
     ...change,
     route: `${change.route}/dry-run`,

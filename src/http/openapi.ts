@@ -6,12 +6,13 @@ import {
   type ZodOpenApiResponsesObject,
 } from 'zod-openapi';
 import { problemBody, type ErrorCode } from '../contracts/error-codes';
+import { clientOrderIdField } from '../contracts/fields';
 import { API } from './api';
 import { NOTES_HEADER } from './notes';
 import { forGenerators } from './openapi-generators';
 import { problems, REPLAYED, REQUEST_ID } from './openapi-responses';
 import { backendRightOf, OPERATOR_PREFIX, type Answer, type Operation } from './operation';
-import { KEY_HEADER } from './retries';
+import { KEY_HEADER, ORDER_ID } from './retries';
 
 const DESCRIPTION = `
 Submit, read and cancel orders. Send your API key with each request, as \`Authorization: Bearer KEY\`.
@@ -20,8 +21,8 @@ Submitting an order is safe to retry: if you don't get an answer, send the same 
 key and the \`clientOrderId\` identify the order. A retry gets the first answer, byte for byte, with the header
 \`Idempotency-Replayed: true\`.
 
-Every other change is safe to retry, too. Its \`x-retry\` says why: it has its own \`id\`, a repeat is \`harmless\`, or it takes
-a \`key\` in the header \`Idempotency-Key\`.
+Every other change is safe to retry, too. Its \`x-retry\` says why: it has its own \`id\`, a repeat is \`harmless\`, or it needs
+a \`key\` in the header \`Idempotency-Key\`. A request with its own id may have a key, too, which is then refused with any other id.
 
 A backend's key may call the operations whose \`x-backend\` is one of its rights. With \`trade\`, it names its client in the
 header \`Tekil-Account\`.
@@ -93,14 +94,33 @@ function describePaths(): ZodOpenApiPathsObject {
 
 /** Adds what all operations with an `Idempotency-Key` have. */
 function withKey(operation: Operation<never>): Operation<never> {
-  const { retry, answer, errors = [] } = operation;
-  if (retry !== 'key') return operation;
+  const { retry, idMember, answer, errors = [] } = operation;
+  if (retry !== 'key' && idMember === undefined) return operation;
+  const keyed = { ...operation, headers: z.object({ [KEY_HEADER]: keyFieldOf(operation) }) };
+  if (idMember === ORDER_ID) return keyed;
+  const added: ErrorCode[] = [
+    'IDEMPOTENCY_KEY_REUSED',
+    ...(retry === 'key' ? [] : (['ORDERS_MISSING'] as const)),
+  ];
   return {
-    ...operation,
-    headers: KEY_HEADER,
-    answer: { ...answer, headers: { ...REQUEST_ID, ...REPLAYED } },
-    errors: [...errors, 'IDEMPOTENCY_KEY_REUSED'],
+    ...keyed,
+    ...(retry === 'key' && { answer: { ...answer, headers: { ...REQUEST_ID, ...REPLAYED } } }),
+    errors: [...new Set([...errors, ...added])],
   };
+}
+
+function keyFieldOf(operation: Operation<never>): z.ZodType {
+  const { idMember } = operation;
+  if (idMember === ORDER_ID)
+    return clientOrderIdField.optional().meta({ description: `Optional. It must equal \`${ORDER_ID}\`` });
+  const optional = z.string().optional();
+  if (idMember !== undefined)
+    return optional.meta({ description: `Optional. The same key with another \`${idMember}\` is refused.` });
+  const description =
+    'A new text for each change, such as a UUID. A retry with the same key changes nothing, and gets the first result.';
+  return 'restricts' in operation
+    ? optional.meta({ description: `${description} Required unless the request only restricts trading.` })
+    : z.string().meta({ description });
 }
 
 function describeOperation(operation: Operation<never>): ZodOpenApiOperationObject {

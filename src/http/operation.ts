@@ -2,13 +2,13 @@ import type { Request, Response } from 'express';
 import type { z } from 'zod';
 import type { ErrorCode } from '../contracts/error-codes';
 import { operatorActionBody } from '../contracts/operator-views';
-import { Once } from '../db/once';
-import type { BackendRight, Permission } from '../domain/api-key-scopes';
+import type { Once } from '../db/once';
+import type { BackendRight } from '../domain/api-key-scopes';
 import type { ApiDeps, OperatorDeps } from './dependencies';
 import type { DocumentedHeaders } from './openapi-responses';
 import { parseBody, parseQuery } from './parse-request';
 import { sendJson, type JsonResponse } from './responses';
-import { handleOnce, type Retry } from './retries';
+import { admitKey, markReplay, throwKeyProblem, type RetryRules } from './retries';
 
 export const OPERATOR_PREFIX = '/v1/operator';
 
@@ -29,13 +29,16 @@ export interface Answer<Result = unknown> {
   readonly textTypes?: readonly string[];
 }
 
-interface Declaration<Deps, Path = unknown, Query = unknown, Body = unknown, Result = unknown> {
+interface Declaration<
+  Deps,
+  Path = unknown,
+  Query = unknown,
+  Body = unknown,
+  Result = unknown,
+> extends RetryRules<Deps, Input<NoInfer<Path>, NoInfer<Query>, NoInfer<Body>>> {
   readonly route: `${Method} /v1/${string}`;
-  readonly permission: Permission;
   /** The right with which a backend's key may call an operator's route. Default: it may not. */
   readonly backend?: Exclude<BackendRight, 'trade'>;
-  /** Required unless the method is GET. */
-  readonly retry?: Retry;
   readonly summary: string;
   readonly description?: string;
   /** A value that doesn't fit still reaches the handler, which answers as for anything else that doesn't exist. */
@@ -44,8 +47,6 @@ interface Declaration<Deps, Path = unknown, Query = unknown, Body = unknown, Res
   readonly query?: z.ZodType<Query, Record<string, unknown>>;
   /** Documents the headers that the handler reads. */
   readonly headers?: z.ZodObject;
-  /** Runs before the body is parsed. */
-  readonly checkHeaders?: (request: Request) => void;
   readonly body?: {
     readonly schema: z.ZodType<Body>;
     readonly example: unknown;
@@ -64,10 +65,13 @@ interface Exchange {
   readonly answerError: (error: unknown, request: Request, response: Response) => JsonResponse;
 }
 
-interface Call<Path, Query, Body> extends Exchange {
+interface Input<Path, Query, Body> extends Exchange {
   readonly params: Readonly<Record<keyof Path, string>>;
   readonly query: Query;
   readonly body: Body;
+}
+
+interface Call<Path, Query, Body> extends Input<Path, Query, Body> {
   /** It has a key only with `retry: 'key'`. */
   readonly once: Once;
 }
@@ -80,13 +84,13 @@ type Sendable<T> = T extends object
     : T;
 
 /** `handle` returns the result. `respond` writes the response itself: a stored answer, a stream or a file. */
-type Handler<Deps, Input, Result> =
+type Handler<Deps, Given, Result> =
   | {
-      readonly handle: (deps: Deps, call: Input) => Result | Promise<Result>;
+      readonly handle: (deps: Deps, call: Given) => Result | Promise<Result>;
       /** Chooses between the statuses of `answer` and `otherAnswer`. */
       readonly statusOf?: (result: Result) => number;
     }
-  | { readonly respond: (deps: Deps, call: Input) => Promise<void> };
+  | { readonly respond: (deps: Deps, call: Given) => Promise<void> };
 
 export interface Operation<Deps> extends Declaration<Deps> {
   readonly method: Lowercase<Method>;
@@ -99,25 +103,21 @@ export interface Operation<Deps> extends Declaration<Deps> {
 export type Operations<Deps> = Readonly<Record<string, Operation<Deps>>>;
 
 /** Declares an operation. router.ts serves it, and openapi.ts describes it. */
-export function operation<Path, Query, Body, Result, Deps = ApiDeps & OperatorDeps>(
-  declared: Declaration<Deps, Path, Query, Body, Result> &
-    Handler<Deps, Call<Path, Query, Body>, Sendable<NoInfer<Result>>>,
+export function operation<Path, Query, Body, Result, Deps extends ApiDeps = ApiDeps & OperatorDeps>(
+  declared: Declaration<Deps, Path, Query, Body, Result> & {
+    readonly idMember?: keyof NoInfer<Body>;
+  } & Handler<Deps, Call<Path, Query, Body>, Sendable<NoInfer<Result>>>,
 ): Operation<NoInfer<Deps>> {
   const [method, path] = declared.route.split(' ') as [Method, string];
   const run = async (deps: Deps, exchange: Exchange, dryRun?: Once): Promise<void> => {
     const { request, response } = exchange;
     const query = parseQuery(declared.query, request);
-    declared.checkHeaders?.(request);
     const body = declared.body === undefined ? undefined : parseBody(declared.body.schema, request);
-    const call = { ...exchange, params: request.params, query, body, once: dryRun ?? new Once() } as Call<
-      Path,
-      Query,
-      Body
-    >;
-    if ('respond' in declared) return declared.respond(deps, call);
-    const result = await (declared.retry === 'key' && dryRun === undefined
-      ? handleOnce(declared.route, request, response, (once) => declared.handle(deps, { ...call, once }))
-      : declared.handle(deps, call));
+    const input = { ...exchange, params: request.params, query, body } as Input<Path, Query, Body>;
+    const call = { ...input, once: dryRun ?? (await admitKey(declared, deps, input)) };
+    if ('respond' in declared) return declared.respond(deps, call).catch(throwKeyProblem);
+    const result = await Promise.resolve(declared.handle(deps, call)).catch(throwKeyProblem);
+    markReplay(response, call.once);
     sendJson(response, declared.statusOf?.(result) ?? declared.answer.status ?? 200, result);
   };
   return { ...declared, method: method.toLowerCase() as Lowercase<Method>, path, run };

@@ -3,19 +3,7 @@ import type { Request } from 'express';
 import { z } from 'zod';
 import { fieldFaults, type FieldFault } from '../contracts/fields';
 import { FieldRefusedError } from '../db/known-names';
-import type { OrderKey } from '../domain/order';
 import { ProblemError } from './responses';
-
-/** @throws {ProblemError} if the request has another idempotency key than its order */
-export function requireSameKey(
-  { headers }: Request,
-  { clientOrderId }: Pick<OrderKey, 'clientOrderId'>,
-): void {
-  const header = headers['idempotency-key'];
-  if (header === undefined || header === clientOrderId) return;
-  const detail = 'the Idempotency-Key header must equal clientOrderId or be left out';
-  throw new ProblemError('IDEMPOTENCY_KEY_MISMATCH', detail);
-}
 
 /** @throws {ProblemError} UNSUPPORTED_MEDIA_TYPE, MALFORMED_JSON or INVALID_REQUEST */
 export function parseBody<T>(schema: z.ZodType<T>, request: Request): T {

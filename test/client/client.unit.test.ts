@@ -48,21 +48,18 @@ describe('the client', () => {
     },
   );
 
-  test('warns once for each change that ignores idempotencyKey, and still sends it', async () => {
-    const warn = jest.spyOn(console, 'warn').mockReturnValue();
-    const options = { idempotencyKey: 'mine', timeoutMs: 30_000 };
-    server.steps.push(...Array.from({ length: 7 }, () => problem(403, 'NOT_PERMITTED')));
+  test('makes idempotencyKey the id of a request that has none', async () => {
+    const options = { idempotencyKey: 'mine' };
+    const bodies: unknown[] = [];
+    const refuse: Step = (response, body) => {
+      bodies.push(JSON.parse(body));
+      problem(403, 'NOT_PERMITTED')(response, body);
+    };
+    server.steps.push(refuse, refuse, refuse);
     await tekil.submit(ORDER, options);
-    await tekil.submit(ORDER, options);
-    await tekil.submitAll([ORDER], options);
-    await tekil.closePosition('EURUSD', { closeId: 'tap' }, options);
-    await tekil.closeAccount('acme', 'has left', options);
-    await tekil.request('GET', '/v1/account', {}, options);
-    await tekil.cancelAll();
-    const routes = warn.mock.calls.map(([text]) => /(\S+) ignores/.exec(String(text))?.[1]);
-    warn.mockRestore();
-    expect(routes).toEqual(['/v1/orders', '/v1/orders/batch', '/v1/positions/{symbol}/close']);
-    expect(server.requests).toHaveLength(7);
+    await tekil.replace('order', { quantity: '1' }, options);
+    await tekil.cancelAll({}, options);
+    expect(bodies).toMatchObject([{ clientOrderId: 'mine' }, { replaceId: 'mine' }, { cancelId: 'mine' }]);
   });
 
   test.each<[string, Step]>([

@@ -9,6 +9,7 @@ import type { Operation } from '../../src/http/operation';
 import { Market } from '../margin/market';
 import { TESTER } from '../support/author';
 import { anOrder, startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
+import { newKeyFor } from '../support/idempotency-keys';
 import { DEADLINE_RULES } from '../support/orders';
 import { aDeposit, publishAtOnce } from '../support/transfers';
 
@@ -107,6 +108,7 @@ async function send({ route, method, path, body, answer }: Operation<never>, key
       authorization: `Bearer ${key}`,
       'content-type': 'application/json',
       'last-event-id': '0',
+      ...newKeyFor(method, url),
       ...(named !== undefined && { 'tekil-account': named }),
     },
     body: content === undefined ? null : JSON.stringify(content),

@@ -52,7 +52,7 @@ describe('an idempotency key', () => {
   test('gets the first answer in any order of members, and refuses other content', async () => {
     const accountId = await anAccount();
     const first = await call('PATCH', RULES, accountId, { accountId, maxPosition: '5', reason });
-    await call('PATCH', RULES, '', { accountId, maxPosition: '6', reason });
+    await call('PATCH', RULES, 'correction', { accountId, maxPosition: '6', reason });
     const retry = await call('PATCH', RULES, accountId, { reason, maxPosition: '5', accountId });
     expect(first.headers).not.toHaveProperty('idempotency-replayed');
     expect(retry).toMatchObject({ body: first.body, headers: { 'idempotency-replayed': 'true' } });
@@ -87,6 +87,18 @@ describe('an idempotency key', () => {
     await load('a.csv', '2026-12-24');
     expect((await load('b.csv', '2026-12-24')).notes).toContain('not again now');
     expect((await load('a.csv', '2026-12-25')).refusal).toContain('--idempotency-key was used at');
+  });
+
+  test.each([
+    ['trading set', { maxPosition: '5', marginRate: '0.04' }, { marginRate: '4%', maxPosition: '5.0' }],
+    ['commission set', { perUnit: '0.5', currency: 'USD' }, { perUnit: '0.50', currency: 'USD' }],
+  ])('of %s stands for the meaning of its values', async (command, first, retry) => {
+    const common = { accountId: await anAccount(), idempotencyKey: 'meaning', reason };
+    expect((await desk.run(command, { ...common, ...first })).refusal).toBeUndefined();
+    expect((await desk.run(command, { ...common, ...retry })).notes).toContain('not again now');
+    expect((await desk.run(command, { ...common, ...retry, symbol: 'EURUSD' })).refusal).toContain(
+      'was used at',
+    );
   });
 
   test('keeps a retried import from warning of an effect that it does not have', async () => {
@@ -141,7 +153,7 @@ describe('a halt', () => {
     const halt = () => call('PATCH', path, state, { state, reason });
     const { json } = await halt();
     expect((await halt()).headers['tekil-notes']).not.toContain('NOT IN FORCE');
-    await call('PATCH', path, '', { state: lifted, reason });
+    await call('PATCH', path, `lift ${state}`, { state: lifted, reason });
     const retry = await halt();
     expect([retry.status, { ...retry.json, notes: [] }]).toEqual([200, { ...json, notes: [] }]);
     expect(retry.headers['tekil-notes']).toMatch(
@@ -239,18 +251,15 @@ describe('the client', () => {
   });
 });
 
-test.each(['setPrice', 'price set'])(
-  '%s sets a price back with a key, and fails without one',
-  async (way) => {
-    const set = (price: string, more = {}) =>
-      desk.run(way, { symbol: 'EURUSD', price, reason: way, ...more });
-    const inForce = async () => (await requirePrice(desk.api.pool, 'EURUSD')).price;
-    await set('1.1');
-    expect(await set('1.1')).toEqual({ notes: expect.stringContaining('nothing was changed') as string });
-    await set('11');
-    expect((await set('1.1')).refusal).toContain('price stays 11');
-    expect(await inForce()).toBe('11');
-    await set('1.1', { idempotencyKey: 'back' });
-    expect(await inForce()).toBe('1.1');
-  },
-);
+test('price set sets a price back with a key, and fails without one', async () => {
+  const set = (price: string, more = {}) =>
+    desk.run('price set', { symbol: 'EURUSD', price, reason, ...more });
+  const inForce = async () => (await requirePrice(desk.api.pool, 'EURUSD')).price;
+  await set('1.1');
+  expect(await set('1.1')).toEqual({ notes: expect.stringContaining('nothing was changed') as string });
+  await set('11');
+  expect((await set('1.1')).refusal).toContain('price stays 11');
+  expect(await inForce()).toBe('11');
+  await set('1.1', { idempotencyKey: 'back' });
+  expect(await inForce()).toBe('1.1');
+});

@@ -7,5 +7,37 @@ export interface Exception {
   readonly reason: string;
 }
 
+const NEED_A_KEY = [
+  'PATCH /v1/operator/accounts/{accountId}',
+  'PATCH /v1/operator/instrument-names',
+  'POST /v1/operator/accounts/{accountId}/close',
+  'POST /v1/operator/accounts/{accountId}/reopen',
+  'POST /v1/operator/api-keys',
+  'POST /v1/operator/commissions',
+  'POST /v1/operator/commissions/remove',
+  'POST /v1/operator/differences/accept',
+  'POST /v1/operator/differences/adopt',
+  'POST /v1/operator/differences/{differenceId}/accept',
+  'POST /v1/operator/differences/{differenceId}/adopt',
+  'POST /v1/operator/instruments',
+  'POST /v1/operator/nights/{day}',
+  'POST /v1/operator/orders/{accountId}/{clientOrderId}/end',
+  'POST /v1/operator/orders/{accountId}/{clientOrderId}/seen',
+  'POST /v1/operator/plans',
+  'POST /v1/operator/plans/default',
+  'POST /v1/operator/prices',
+  'POST /v1/operator/prices/pair',
+  'POST /v1/operator/recovery/seen',
+  'POST /v1/operator/statements',
+  'POST /v1/operator/statements/{statementId}/withdraw',
+  'POST /v1/operator/swaps',
+];
+
 /** A release empties this list. */
-export const EXCEPTIONS: readonly Exception[] = [];
+export const EXCEPTIONS: readonly Exception[] = [
+  ...NEED_A_KEY.map((route) => ({
+    place: `api ${route} Idempotency-Key`,
+    what: 'it is now required',
+    reason: "A retry without a key could undo another operator's change.",
+  })),
+];

@@ -1,6 +1,7 @@
 import type { Pool } from '../../src/db/pool';
 import { findRule } from '../../src/db/trading/trading-rules';
 import type { HttpAnswer } from '../support/http-api';
+import { newKeyFor } from '../support/idempotency-keys';
 import { aBody, type TestSystem } from '../support/system';
 import { aDeposit } from '../support/transfers';
 import { waitFor } from '../support/wait-for';
@@ -54,6 +55,7 @@ export function testBackendClients(release: string, system: () => TestSystem): v
     const headers = {
       authorization: `Bearer ${keysOf(release)[key]}`,
       'content-type': 'application/json',
+      ...newKeyFor('POST', path),
       ...(client !== undefined && { 'tekil-account': client }),
     };
     const request = { method: 'POST', headers, body: JSON.stringify(body) };

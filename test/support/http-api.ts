@@ -20,6 +20,7 @@ import { createMetrics } from '../../src/platform/metrics';
 import { readJournalTimes, readVenueMessages } from '../../src/venues/kit/stored-messages';
 import { expectDocumented } from './documented-answer';
 import { FakeOrderWorkflows } from './fake-order-workflows';
+import { newKeyFor } from './idempotency-keys';
 import { DEADLINE_RULES } from './orders';
 import { aVerdict } from './quote-source';
 import { connectAsService } from './service-role';
@@ -34,7 +35,8 @@ export interface HttpAnswer {
 }
 
 export interface CallOptions {
-  readonly headers?: Readonly<Record<string, string>>;
+  /** A list is sent as several lines. */
+  readonly headers?: Readonly<Record<string, string | string[]>>;
   readonly body?: string | Buffer;
 }
 
@@ -175,13 +177,14 @@ async function createClient(
   };
 }
 
-/** Sends exactly this path and these headers. `fetch` would normalise them. */
+/** Sends exactly this path and these headers, and a new idempotency key where one is required. `fetch` would normalise them. */
 export function send(
   port: number,
   method: string,
   path: string,
-  { headers = {}, body }: CallOptions = {},
+  { headers: given, body }: CallOptions = {},
 ): Promise<HttpAnswer> {
+  const headers = { ...newKeyFor(method, path), ...given };
   return new Promise((resolve, reject) => {
     const request = httpRequest({ host: '127.0.0.1', port, method, path, headers }, (response) => {
       const chunks: Buffer[] = [];

@@ -3,6 +3,7 @@ import { createApiKey, type ApiKeyOptions } from '../../src/db/operators/api-key
 import type { ApiKeyScope } from '../../src/domain/api-key-scopes';
 import { SimulatedFeed } from '../../src/venues/simulated/simulated-feed';
 import { serverAddress } from './environment';
+import { newKeyFor } from './idempotency-keys';
 import { createTestTopics, type TestTopics } from './kafka-topics';
 import { freeTestPort } from './ports';
 import { startService, type ServiceProcess } from './service-process';
@@ -164,7 +165,11 @@ async function createClient(
   const request: ApiClient['request'] = async (method, path, body) => {
     const response = await fetch(`${apiUrl}${path}`, {
       method,
-      headers: { authorization: `Bearer ${apiKey}`, 'content-type': 'application/json' },
+      headers: {
+        authorization: `Bearer ${apiKey}`,
+        'content-type': 'application/json',
+        ...newKeyFor(method, path),
+      },
       ...(body === undefined ? {} : { body: typeof body === 'string' ? body : JSON.stringify(body) }),
       signal: AbortSignal.timeout(30_000),
     });

@@ -80,6 +80,7 @@ export const NIGHT_OPERATIONS = {
   runNight: operation({
     route: 'POST /v1/operator/nights',
     retry: 'harmless',
+    idMember: 'accountId',
     permission: 'operate',
     summary: 'Book the swaps and conversions that are due',
     description: `${NEEDS_FUNDS} Safe to repeat. What it can't book within a few seconds is left to the schedule.`,

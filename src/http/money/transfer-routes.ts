@@ -46,6 +46,7 @@ export const TRANSFER_OPERATIONS = {
   transferMoney: operation({
     route: 'POST /v1/operator/transfers',
     retry: 'id',
+    idMember: 'transferId',
     permission: 'funds',
     backend: 'payments',
     summary: 'Deposit, withdraw, transfer or correct money',
@@ -85,6 +86,7 @@ export const TRANSFER_OPERATIONS = {
   chargeAccount: operation({
     route: 'POST /v1/operator/charges',
     retry: 'id',
+    idMember: 'chargeId',
     permission: 'funds',
     summary: 'Book a fee, a credit or another amount between the firm and an account',
     description:

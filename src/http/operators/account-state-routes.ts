@@ -18,10 +18,7 @@ import { setNotes } from '../notes';
 import { REPLAYED, REQUEST_ID, RETRY_AFTER } from '../openapi-responses';
 import { operation, OPERATOR_ACTION } from '../operation';
 import { ProblemError, RETRY_AFTER_SECONDS, sendJson } from '../responses';
-import { handleOnce } from '../retries';
-
-const CLOSE = 'POST /v1/operator/accounts/{accountId}/close';
-const REOPEN = 'POST /v1/operator/accounts/{accountId}/reopen';
+import { markReplay } from '../retries';
 
 const NOT_FINAL = {
   status: 202,
@@ -42,6 +39,7 @@ export const ACCOUNT_STATE_OPERATIONS = {
   openAccount: operation({
     route: 'POST /v1/operator/accounts',
     retry: 'id',
+    idMember: 'accountId',
     permission: 'operate',
     backend: 'accounts',
     summary: 'Open an account',
@@ -70,38 +68,35 @@ export const ACCOUNT_STATE_OPERATIONS = {
     },
   }),
   closeAccount: operation({
-    route: CLOSE,
+    route: 'POST /v1/operator/accounts/{accountId}/close',
     ...CHANGE,
     backend: 'accounts',
     summary: 'Close an empty account',
     description:
       "An operator's key needs `--funds`. The account then takes no new position, key or deposit, except one that only pays a debt. Late fills and fees are still booked.",
     errors: ['DECISION_IMPOSSIBLE', 'ORDERS_MISSING'],
-    async respond(deps, { params: { accountId }, body: { reason }, request, response }) {
+    async respond(deps, { params: { accountId }, body: { reason }, response, once }) {
       const { pool } = deps;
       if (isBackend(response)) await requireClient(pool, holderOf(response), accountId);
       else requirePermission(response, 'funds');
       const calendar = { tradingDayEnd: await findDayEnd(pool, deps.tradingDayEnd) };
-      const decision = await handleOnce(CLOSE, request, response, (once) =>
-        closeAccount(pool, accountId, authorOf(response, reason), calendar, once),
-      ).catch(throwProblem);
+      const decision = await closeAccount(pool, accountId, authorOf(response, reason), calendar, once).catch(
+        throwProblem,
+      );
+      markReplay(response, once);
       sendState(response, accountId, await awaitPublication(pool, decision, deps.answerDeadlineMs));
     },
   }),
   reopenAccount: operation({
-    route: REOPEN,
+    route: 'POST /v1/operator/accounts/{accountId}/reopen',
     ...CHANGE,
     summary: 'Reopen a closed account',
     description: "Needs an operator's key with `--funds`.",
     errors: ['ORDERS_MISSING'],
-    async respond(
-      { pool, answerDeadlineMs },
-      { params: { accountId }, body: { reason }, request, response },
-    ) {
+    async respond({ pool, answerDeadlineMs }, { params: { accountId }, body: { reason }, response, once }) {
       requirePermission(response, 'funds');
-      const decision = await handleOnce(REOPEN, request, response, (once) =>
-        reopenAccount(pool, accountId, authorOf(response, reason), once),
-      );
+      const decision = await reopenAccount(pool, accountId, authorOf(response, reason), once);
+      markReplay(response, once);
       sendState(response, accountId, await awaitPublication(pool, decision, answerDeadlineMs));
     },
   }),

@@ -64,7 +64,7 @@ export const API_KEY_OPERATIONS = {
     permission: 'operate',
     summary: 'Create an API key for a client or an observer',
     description:
-      'The secret is not stored, so a retry with the same `Idempotency-Key` gets `ALREADY_DECIDED` with the `keyId`. Without that header, it creates another key. The reason is recorded in the audit log.',
+      'The secret is not stored, so a retry with the same `Idempotency-Key` gets `ALREADY_DECIDED` with the `keyId`. The reason is recorded in the audit log.',
     body: {
       schema: newApiKeyBody,
       example: { accountId: 'ana', scope: 'observer', days: 90, reason: 'new at the desk' },

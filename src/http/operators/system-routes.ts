@@ -38,6 +38,7 @@ export const SYSTEM_OPERATIONS = {
   decideLostAction: operation({
     route: 'POST /v1/operator/recovery/decisions',
     retry: 'harmless',
+    idMember: 'number',
     permission: 'operate',
     summary: 'Apply an action again that a restore has lost, or dismiss it',
     description: 'Sending the same decision again changes nothing.',

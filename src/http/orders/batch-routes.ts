@@ -1,11 +1,11 @@
-import type { Request, Response } from 'express';
+import type { Response } from 'express';
 import { orderRequestBody } from '../../contracts/order-api';
 import { orderBatchBody, orderResultsBody } from '../../contracts/order-batch';
 import { accountOf, holderOf } from '../authentication';
 import type { AppDeps } from '../dependencies';
 import { operation } from '../operation';
 import { parseValue } from '../parse-request';
-import { ProblemError, retryAfterHeader, send, type JsonResponse } from '../responses';
+import { retryAfterHeader, send, type JsonResponse } from '../responses';
 import { answerOrder, requestOf } from './order-answers';
 import { EXAMPLE_REQUEST, SUBMIT_ANSWERS } from './order-routes';
 
@@ -23,7 +23,6 @@ export const BATCH_OPERATIONS = {
     summary: 'Submit up to 100 orders',
     description:
       'Each result is what `POST /v1/orders` would answer to the order, and an order that is refused stops no other. Send the orders whose result has a `Retry-After` again, alone or with others, until none has one. Each order counts as a request for the limits per second.',
-    checkHeaders: refuseKey,
     body: {
       schema: orderBatchBody,
       example: { orders: [EXAMPLE_REQUEST] },
@@ -46,13 +45,6 @@ export const BATCH_OPERATIONS = {
     },
   }),
 };
-
-/** The key of a whole batch would have no effect, and its sender would rely on it. */
-function refuseKey({ headers }: Request): void {
-  if (headers['idempotency-key'] === undefined) return;
-  const detail = 'leave out the Idempotency-Key header: each order of a batch has its own clientOrderId';
-  throw new ProblemError('IDEMPOTENCY_KEY_MISMATCH', detail);
-}
 
 /** Answers all orders at the same time. Those that are new wait for their account's turn. */
 function answerOrders(

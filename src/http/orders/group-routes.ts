@@ -112,6 +112,7 @@ export const GROUP_OPERATIONS = {
   submitOrderGroup: operation({
     route: 'POST /v1/order-groups',
     retry: 'id',
+    idMember: 'groupId',
     permission: 'trade',
     summary: 'Submit a bracket or a TWAP',
     description:
@@ -183,6 +184,7 @@ export const OPERATOR_GROUP_OPERATIONS = {
   submitOrderGroupAsOperator: operation({
     route: 'POST /v1/operator/order-groups',
     retry: 'id',
+    idMember: 'groupId',
     permission: 'operate',
     summary: 'Submit a bracket or a TWAP for an account',
     description: 'Works as `POST /v1/order-groups`. The reason is recorded in the audit log.',

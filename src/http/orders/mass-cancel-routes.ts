@@ -40,6 +40,7 @@ export const MASS_CANCEL_OPERATIONS = {
   cancelOwnOrders: operation({
     route: 'POST /v1/cancel-all',
     retry: 'id',
+    idMember: 'cancelId',
     permission: 'cancel',
     summary: 'Ask the venues to cancel all open orders, or those of a symbol or a side',
     description:
@@ -88,6 +89,7 @@ export const OPERATOR_MASS_CANCEL_OPERATIONS = {
   cancelAll: operation({
     route: 'POST /v1/operator/cancel-all',
     retry: 'key',
+    restricts: () => true,
     permission: 'operate',
     summary: 'Cancel all open orders, or those of an account, a symbol or a venue',
     description:

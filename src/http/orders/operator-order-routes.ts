@@ -44,7 +44,6 @@ import { LIVE_STATUSES } from '../../domain/order';
 import { authorOf, senderOf } from '../authentication';
 import { operation, OPERATOR_ACTION } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
-import { requireSameKey } from '../parse-request';
 import { notCancellable, ProblemError, send } from '../responses';
 import { cancelOrder, forCancels } from './cancel-order';
 import { answerOrder, requestOf } from './order-answers';
@@ -82,6 +81,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
   submitOrderAsOperator: operation({
     route: 'POST /v1/operator/orders',
     retry: 'id',
+    idMember: 'clientOrderId',
     permission: 'operate',
     summary: 'Submit an order for an account',
     description:
@@ -91,8 +91,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
       example: { accountId: 'acme', ...EXAMPLE_REQUEST, ...EXAMPLE_REASON },
     },
     ...SUBMIT_ANSWERS,
-    async respond(deps, { body: { reason, ...order }, request, response }) {
-      requireSameKey(request, order);
+    async respond(deps, { body: { reason, ...order }, response }) {
       const answer = await sendOrderAsOperator(deps.pool, order, authorOf(response, reason), () =>
         answerOrder(deps, order, requestOf(response)),
       );
@@ -205,6 +204,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
   replaceOrderAsOperator: operation({
     route: 'POST /v1/operator/orders/{accountId}/{clientOrderId}/replace',
     retry: 'id',
+    idMember: 'replaceId',
     permission: 'operate',
     summary: 'Ask the venue to replace an order',
     description:

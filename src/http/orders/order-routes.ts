@@ -21,7 +21,6 @@ import type { OperatorDeps } from '../dependencies';
 import { ANSWER_HEADERS, PENDING_HEADERS } from '../openapi-responses';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
-import { requireSameKey } from '../parse-request';
 import { notCancellable, send } from '../responses';
 import { cancelOrder, forCancels } from './cancel-order';
 import { answerOrder, requestOf } from './order-answers';
@@ -117,19 +116,14 @@ export const ORDER_OPERATIONS = {
   submitOrder: operation({
     route: 'POST /v1/orders',
     retry: 'id',
+    idMember: 'clientOrderId',
     permission: 'trade',
     summary: 'Submit an order',
     description:
       'It is safe to send the same request again: the order is accepted only once, and each retry gets the first answer, even if the order has been filled since. `GET /v1/orders/{clientOrderId}` returns the current status. A different order with the same `clientOrderId` is refused. `limitPrice` is required if `type` is `limit` and not allowed otherwise. An order with a `stopPrice` waits for that price before it becomes the market or limit order that `type` says. `expireAt` is required if `timeInForce` is `gtd` and not allowed otherwise.',
-    headers: z.object({
-      'Idempotency-Key': clientOrderIdField
-        .optional()
-        .meta({ description: 'Optional. It must equal `clientOrderId`' }),
-    }),
     body: { schema: orderRequestBody, example: EXAMPLE_REQUEST },
     ...SUBMIT_ANSWERS,
-    async respond(deps, { body, request, response }) {
-      requireSameKey(request, body);
+    async respond(deps, { body, response }) {
       send(
         response,
         await answerOrder(deps, { accountId: accountOf(response), ...body }, requestOf(response)),
@@ -204,6 +198,7 @@ export const ORDER_OPERATIONS = {
   replaceOrder: operation({
     route: 'POST /v1/orders/{clientOrderId}/replace',
     retry: 'id',
+    idMember: 'replaceId',
     permission: 'trade',
     summary: 'Ask the venue to replace an order',
     description:

@@ -68,6 +68,7 @@ export const ADJUSTMENT_OPERATIONS = {
   proposeAdjustment: operation({
     route: 'POST /v1/operator/adjustments',
     retry: 'id',
+    idMember: 'id',
     permission: 'operate',
     summary: 'Propose to change a position without a trade',
     description:

@@ -56,6 +56,7 @@ export const CLOSE_OPERATIONS = {
   closePosition: operation({
     route: 'POST /v1/positions/{symbol}/close',
     retry: 'id',
+    idMember: 'closeId',
     permission: 'trade',
     summary: 'Close a position, or a part of it',
     description:
@@ -74,6 +75,7 @@ export const OPERATOR_CLOSE_OPERATIONS = {
   closePositionAsOperator: operation({
     route: 'POST /v1/operator/positions/{accountId}/{symbol}/close',
     retry: 'id',
+    idMember: 'closeId',
     permission: 'operate',
     summary: 'Close a position of any account',
     description: 'Works as `POST /v1/positions/{symbol}/close`. The reason is recorded in the audit log.',

@@ -10,8 +10,10 @@ import {
   changeTradingRule,
   findLastRuleChange,
   findRestriction,
+  findRule,
   listTradingRules,
 } from '../../db/trading/trading-rules';
+import { onlyRestricts } from '../../domain/retries';
 import { operatorOf, requirePermission } from '../authentication';
 import { setNotes } from '../notes';
 import { operation } from '../operation';
@@ -88,6 +90,7 @@ export const TRADING_OPERATIONS = {
   changeTradingRule: operation({
     route: 'PATCH /v1/operator/trading-rules',
     retry: 'key',
+    restricts: ({ pool }, { body }) => onlyRestricts(body, async () => (await findRule(pool, body))?.state),
     permission: 'operate',
     summary: 'Change limits, or halt and resume trading',
     description:

@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { venueBody, venueChangeBody, venueField, venuesBody } from '../../contracts/venues';
 import { noteMassCancels } from '../../db/orders/mass-cancels';
-import { changeVenue, listVenues } from '../../db/venues/venues';
+import { changeVenue, findVenueTerms, listVenues } from '../../db/venues/venues';
+import { onlyRestricts } from '../../domain/retries';
 import { operatorOf } from '../authentication';
 import { setNotes } from '../notes';
 import { operation } from '../operation';
@@ -30,6 +31,8 @@ export const VENUE_OPERATIONS = {
   changeVenue: operation({
     route: 'PATCH /v1/operator/venues/{venue}',
     retry: 'key',
+    restricts: ({ pool }, { params, body }) =>
+      onlyRestricts(body, async () => (await findVenueTerms(pool, params.venue))?.state),
     permission: 'operate',
     summary: 'Halt, restrict or resume a venue',
     description:

@@ -18,7 +18,12 @@ export async function storePerson(
   const cookies = new Map<string, string>();
   const send = async (url: URL, request: RequestInit = {}): Promise<Response> => {
     const cookie = [...cookies.values()].join('; ');
-    const headers = { cookie, 'x-tekil-console': '1', 'content-type': 'application/json' };
+    const headers = {
+      cookie,
+      'x-tekil-console': '1',
+      'content-type': 'application/json',
+      'idempotency-key': 'name',
+    };
     const response = await fetch(url, {
       ...request,
       headers,

@@ -8,6 +8,7 @@ import { readRunningSystem, type RunningSystem } from '../../../src/dev/running-
 import { createKafka } from '../../../src/kafka/client';
 import { venueTopics } from '../../../src/kafka/topics';
 import { silentLogger } from '../../../src/platform/logger';
+import { newKeyFor } from '../../support/idempotency-keys';
 import { temporalClient } from '../../support/temporal-client';
 import { waitFor } from '../../support/wait-for';
 import { SECOND, type Venue } from '../installations';
@@ -178,7 +179,12 @@ export class RunningRelease {
   async #send([key, method, path, body, headers]: Request): Promise<RecordedRequest> {
     const response = await fetch(`${this.system.apiUrl}${path}`, {
       method,
-      headers: { authorization: `Bearer ${this.keys[key]}`, 'content-type': 'application/json', ...headers },
+      headers: {
+        authorization: `Bearer ${this.keys[key]}`,
+        'content-type': 'application/json',
+        ...newKeyFor(method, path),
+        ...headers,
+      },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
       signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     });
