@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { isTimeZone } from '../domain/time-zone';
-import { onOff, positiveInt } from './fields';
+import { positiveInt } from './fields';
 
 /** The deadlines of orders, and the workers that keep them. */
 export const orderSettings = {
@@ -31,8 +31,6 @@ export const orderSettings = {
     .refine(({ timeZone }) => isTimeZone(timeZone), 'must have an IANA time zone, e.g. America/New_York'),
   /** Time after the end of the trading day until the venue is asked about `day` orders that are still live. */
   TRADING_DAY_MARGIN_MS: positiveInt.default(300_000),
-  /** `on`: whatever an operator does that endangers accounts needs `allowCloseOut`. order-worker stores it for the API and all commands. */
-  STRICT_CLOSE_OUT_GUARD: onOff.default(false),
   /** Number of signals after which an order's workflow continues as new, unless it has 500 events before. */
   ORDER_MAX_SIGNALS_PER_RUN: positiveInt.max(9_000).default(400),
   /** Time after which Temporal gives the work of a killed worker to another one. */

@@ -8,7 +8,7 @@ import { importInstruments } from '../../src/db/trading/instruments';
 import { applyRuleChange } from '../../src/db/trading/trading-rules';
 import { inTransaction } from '../../src/db/transaction';
 import { readLastKnown } from '../../src/db/valuation/price-views';
-import { judge, storeGuardSetting } from '../../src/db/valuation/guard';
+import { judge } from '../../src/db/valuation/guard';
 import { nextDay } from '../../src/domain/trading-day';
 import { anInstrument, PROFIT } from '../money/funded-account';
 import { Client } from '../nights/broker';
@@ -27,7 +27,6 @@ beforeAll(async () => {
   await publishAtOnce(desk.api.pool);
 });
 beforeEach(async () => {
-  await storeGuardSetting(desk.api.pool, false);
   await desk.api.pool.query(`update venues set state = 'ACTIVE'`);
   market = await Market.open(desk.api.pool);
 });
@@ -39,7 +38,7 @@ const runDry = (way: string, fields: Fields) =>
 const daysAgo = (days: number) => nextDay(todayOf(SAMPLING), -days);
 const noting = (text: string) => ({ refusal: undefined, notes: expect.stringContaining(text) as string });
 
-/** Tries a change as a dry run, then under the strict setting, and makes it with a consent. Returns its notes. */
+/** Tries a change as a dry run, then without a consent, and makes it with one. Returns its notes. */
 async function expectGuarded(
   way: string,
   fields: Fields,
@@ -48,12 +47,9 @@ async function expectGuarded(
 ): Promise<string> {
   const { pool } = desk.api;
   const tables = await hashTables(pool);
-  expect(await runDry(way, fields)).toEqual(noting(accountId));
-  await storeGuardSetting(pool, true);
+  expect(await runDry(way, { ...fields, allowCloseOut: true })).toEqual(noting(accountId));
   expect((await run(way, fields)).refusal).toContain(`would ${effect} ${accountId}`);
-  await storeGuardSetting(pool, false);
   expect(await hashTables(pool)).toEqual(tables);
-  await storeGuardSetting(pool, true);
   const outcome = await run(way, { ...fields, allowCloseOut: true });
   expect(outcome).toEqual(noting(accountId));
   return outcome.notes;
@@ -175,7 +171,6 @@ describe('what a venue has reported is noted, and never refused:', () => {
   async function aBuyer() {
     const account = await market.accountA();
     const { accountId, clientOrderId } = (await account.accepted({ quantity: '1000' })).request;
-    await storeGuardSetting(market.pool, true);
     return { account, accountId, clientOrderId };
   }
 
@@ -210,9 +205,9 @@ test('a halt does not wait while a correction is judged', async () => {
   const { accountId } = await market.accountA();
   const correction = { accountId, transferId: 't', kind: 'CORRECTION', currency: 'USD', amount: '-1' };
   const { judged } = await inTransaction(pool, async (connection) => {
-    await connection.query(`lock table close_out_guard; set local lock_timeout = '2s'`);
+    await connection.query(`lock table margin_prices; set local lock_timeout = '2s'`);
     const running = runDry('transferMoney', correction);
-    const text = `select from pg_locks where relation = 'close_out_guard'::regclass and not granted`;
+    const text = `select from pg_locks where relation = 'margin_prices'::regclass and not granted`;
     await waitFor('the guard', async () => (await connection.query(text)).rowCount === 1);
     await applyRuleChange(connection, { state: 'HALTED', reason: 'a test' }, 'ann');
     return { judged: running };
@@ -231,12 +226,12 @@ test('a slow check stops early, unless it can refuse or is a dry run', async () 
     return Promise.resolve([]);
   };
   const comparison = { before: () => Promise.resolve([]), after: { prices, findDue }, pageSize: 1 };
-  const check = (once: Once) => once.run(pool, (connection) => judge(connection, ids, {}, comparison));
+  const check = (once: Once, allowCloseOut = true) =>
+    once.run(pool, (connection) => judge(connection, ids, { allowCloseOut }, comparison));
   try {
     expect(String(await check(new Once()))).toContain('no time to check 1 more');
     expect(String(await dryRun(check))).toContain(ids.join(', '));
-    await storeGuardSetting(pool, true);
-    await expect(check(new Once())).rejects.toThrow(ids.join(', '));
+    await expect(check(new Once(), false)).rejects.toThrow(ids.join(', '));
   } finally {
     clock.mockRestore();
   }
@@ -300,8 +295,11 @@ test('an account that cannot be valued is named, and prevents no resume', async 
       price,
     ]);
   await setPrice('9e131070');
-  const outcome = await run('changeTradingRule', { symbol: 'EURUSD', state: 'ACTIVE' });
+  const resume = { symbol: 'EURUSD', state: 'ACTIVE' };
+  const { refusal } = await run('changeTradingRule', resume);
+  const outcome = await run('changeTradingRule', { ...resume, allowCloseOut: true });
   await setPrice('1.1');
+  expect(refusal).toBe(`allowCloseOut is needed, because this would close out ${accountId}`);
   expect(outcome).toEqual(noting(`a close-out is due for ${accountId}.`));
   expect(outcome).toEqual(noting(`${broken.accountId} is UNKNOWN without a valuation`));
 });

@@ -195,7 +195,7 @@ describe('a claim', () => {
       await market.hold({ EURUSD });
       await desk.confirmCancel('profit');
       expect([await desk.round(), await desk.claims()]).toEqual([[], []]);
-      await account.setRule({ state: 'ACTIVE' });
+      await account.setRule({ state: 'ACTIVE', allowCloseOut: true });
       await market.hold({ EURUSD: '1.04' });
       expect([await desk.round(), await desk.evidence()]).toMatchObject([[WHOLE], { cancelled }]);
     },

@@ -214,16 +214,11 @@ test('after a restore, a closing order is not placed again, and an order keeps t
   expect(long.sells()).toEqual([`${FIRST} 200000`]);
 });
 
-test('order-worker stores its settings, and a jump beyond the largest one pages and sells nothing', async () => {
+test('a jump beyond the largest one pages and sells nothing', async () => {
   const account = await setupLong();
   await worker.stop();
   worker = await system.start('order-worker', {
     MARGIN_MAX_JUMP_PERCENT: '1',
-    STRICT_CLOSE_OUT_GUARD: 'on',
-  });
-  await waitFor('the setting', async () => {
-    const { rowCount } = await system.database.pool.query('select from close_out_guard where is_strict');
-    return rowCount === 1;
   });
   await awaitSamples(3);
   quote(1.07);

@@ -295,9 +295,12 @@ describe('an import', () => {
     expect(await account.balances()).toEqual({ USD: '6900' });
   });
 
-  test('that removes the rate of a held symbol warns', async () => {
+  test('that removes the rate of a held symbol needs a consent', async () => {
     const { accountId } = await aHolder('7000');
-    expect((await importLines([BOTH, `${ES},,`])).notes).toContain(
+    expect((await importLines([BOTH, `${ES},,`])).refusal).toContain(
+      `make the equity of ${accountId} unknown`,
+    );
+    expect((await importLines([BOTH, `${ES},,`], { allowCloseOut: true })).notes).toContain(
       `the margin level of ${accountId} is UNKNOWN without the margin rate of ES`,
     );
   });

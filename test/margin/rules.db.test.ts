@@ -295,6 +295,7 @@ describe('a note', () => {
       accountId,
       currency: 'USD',
       amount,
+      allowCloseOut: true,
       reason: 'a test',
     } as const;
     await transferMoney(desk.api.pool, request, 'ann', 1, { onNotes: (more) => notes.push(...more) });

@@ -50,7 +50,9 @@ describe('a sample', () => {
       TESTER,
     );
     await (await FundedAccount.open(market.pool)).trade('ACME', '1', '100');
-    await (await market.account('1', { margin: 'SEK' })).transfer('DEPOSIT', '1', { currency: 'CHF' });
+    await (
+      await market.account('1', { margin: 'SEK', allowCloseOut: true })
+    ).transfer('DEPOSIT', '1', { currency: 'CHF' });
     expect((await listValuedSymbols(market.pool)).join(' ')).toBe(
       'ACME ES EURUSD GBPUSD UK100 USDCHF USDJPY USDSEK',
     );

@@ -22,7 +22,7 @@ export async function setState(
   scope: Partial<TradingRuleChange>,
   state: 'HALTED' | 'ACTIVE',
 ): Promise<void> {
-  await changeTradingRule(pool, { ...scope, state, reason: 'a test' }, 'ann');
+  await changeTradingRule(pool, { ...scope, state, allowCloseOut: true, reason: 'a test' }, 'ann');
 }
 
 /** Moves all samples into the past or, with a negative number, into the future. */

@@ -76,7 +76,9 @@ describe('an account is valued', () => {
     await market.accountA();
     await account.transfer('DEPOSIT', '5', { currency: 'CHF' });
     await judgeLevels(pool);
-    await importInstruments(pool, [anInstrument('CHFUSD', { ...PROFIT, baseCurrency: 'CHF' })], TESTER);
+    await importInstruments(pool, [anInstrument('CHFUSD', { ...PROFIT, baseCurrency: 'CHF' })], TESTER, {
+      allowCloseOut: true,
+    });
     expect(await due()).toEqual([account.accountId]);
   });
 

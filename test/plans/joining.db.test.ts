@@ -1,4 +1,3 @@
-import { storeGuardSetting } from '../../src/db/valuation/guard';
 import { FundedAccount, openMarket } from '../money/funded-account';
 import { aClient, desk, pool, refusalOf, succeed } from './plan-desk';
 
@@ -36,11 +35,12 @@ test.each(['trading set', 'api-key create', 'plan default'])(
     await account.accepted({ quantity: '9000000', type: 'limit', limitPrice: '1' });
     await account.setRule({ plan: null });
     const join = { plan: 'pro', ...(way === 'plan default' ? { existing: 'pro' } : { accountId }) };
-    await storeGuardSetting(pool, true);
     const refusal = await refusalOf(way, join);
-    await storeGuardSetting(pool, false);
     expect(refusal).toMatch(new RegExp(`would cancel open orders of .*${accountId}`));
-    expect(await succeed(way, join)).toContain('Tekil cancels open orders of');
+    const consenting = way === 'api-key create' ? 'trading set' : way;
+    expect(await succeed(consenting, { ...join, allowCloseOut: true })).toContain(
+      'Tekil cancels open orders of',
+    );
   },
 );
 
@@ -48,7 +48,10 @@ test("joining names a debt that the plan's currency cannot value", async () => {
   const debtor = await FundedAccount.open(pool);
   const { accountId } = debtor;
   await debtor.report('-15', { currency: 'CHF' });
-  expect(await succeed('trading set', { accountId, plan: 'pro' })).toContain(
+  expect(await refusalOf('trading set', { accountId, plan: 'pro' })).toContain(
+    `make the equity of ${accountId} unknown`,
+  );
+  expect(await succeed('trading set', { accountId, plan: 'pro', allowCloseOut: true })).toContain(
     `the equity of ${accountId} is unknown`,
   );
 });
@@ -101,7 +104,7 @@ test.each([
   const account = await FundedAccount.open(pool);
   await account.setRule({ plan: 'unchecked' });
   await account.trade(symbol, '-10', '1');
-  await account.setRule({ plan });
+  await account.setRule({ plan, allowCloseOut: true });
   account.quoteAt(100);
   expect(await account.refused({ symbol, quantity: '11' })).toMatchObject({ allowedQuantity: '10' });
   const closings = await Promise.allSettled(

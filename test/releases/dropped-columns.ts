@@ -2,4 +2,7 @@
  * The columns that a migration has dropped or emptied, as `table.column`. Each says where its values went, or why nothing needs
  * them. Every other column must keep all the values that a release has stored in it.
  */
-export const DROPPED_COLUMNS: Readonly<Record<string, string>> = {};
+export const DROPPED_COLUMNS: Readonly<Record<string, string>> = {
+  'close_out_guard.is_only_row': 'The table held only the copy of a setting.',
+  'close_out_guard.is_strict': 'It was a copy of a setting. The guard is always strict.',
+};

@@ -40,4 +40,9 @@ export const EXCEPTIONS: readonly Exception[] = [
     what: 'it is now required',
     reason: "A retry without a key could undo another operator's change.",
   })),
+  {
+    place: 'settings the environment STRICT_CLOSE_OUT_GUARD',
+    what: 'it is gone',
+    reason: 'The guard is always strict, so a typo closes nobody out.',
+  },
 ];

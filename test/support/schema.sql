@@ -167,14 +167,6 @@ create table close_out_claims (
 comment on table close_out_claims is 'Positions that are being closed out. Their closing side takes no order that could rest';
 comment on column close_out_claims.cancelled is 'The orders that were cancelled since, for the audit entry of the closing order';
 
-create table close_out_guard (
-  is_only_row boolean not null default true,
-  is_strict boolean not null,
-  constraint close_out_guard_pkey PRIMARY KEY (is_only_row),
-  constraint close_out_guard_is_only_row_check CHECK (is_only_row)
-);
-comment on table close_out_guard is 'STRICT_CLOSE_OUT_GUARD of order-worker, which stores it again after a restore';
-
 create table close_out_watches (
   order_id bigint not null,
   account_id text not null,

@@ -67,7 +67,7 @@ export async function changeRouting(
   for (let count = 0; !isFinishing(); count += 1) {
     const [venue, state] = STATES[count % STATES.length]!.split(' ');
     await change('trading-rules', { venues: LISTS[count % LISTS.length]!.split(',') });
-    await change(`venues/${venue}`, { state });
+    await change(`venues/${venue}`, { state, allowCloseOut: true });
     await sleep(state === 'ACTIVE' ? 2 * PAUSE_MS : PAUSE_MS / 2);
   }
 }

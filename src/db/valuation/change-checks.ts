@@ -13,11 +13,9 @@ import { certain, readLastKnown, withPrices } from './price-views';
  * prices. So neither a closed gate nor a price that moves meanwhile decides. Call these without the exclusive lock of the rules.
  */
 
-const refusing = ({ allowCloseOut, state }: Consent & Pick<TradingRuleChange, 'state'>) => ({
-  allowCloseOut,
-  refusesCloseOut: true,
-  halts: state === 'HALTED',
-});
+type Request = Consent & Pick<TradingRuleChange, 'state'>;
+
+const policyOf = ({ allowCloseOut, state }: Request) => ({ allowCloseOut, halts: state === 'HALTED' });
 
 export function valuing(connection: PoolClient, assumed: Assumed): Comparison['before'] {
   return async (accountIds) => (await valuePages(connection, accountIds, assumed)).troubled;
@@ -53,7 +51,7 @@ export async function judgeRule(pool: Pool, change: TradingRuleChange, draft: ob
       accountId === undefined
         ? await listTouched(connection, symbol === undefined ? null : [symbol])
         : [accountId];
-    return judge(connection, accounts, refusing(change), {
+    return judge(connection, accounts, policyOf(change), {
       before: valuing(connection, { prices }),
       after: { prices, draft },
     });
@@ -69,7 +67,7 @@ export async function judgeAccounts(
   database: Database,
   changes: ReadonlyMap<string, object>,
   assume?: (connection: PoolClient) => Promise<void>,
-  consent: Consent = {},
+  consent: Request = {},
 ): Promise<string[]> {
   if (changes.size === 0) return [];
   return atomically(database, async (connection) => {
@@ -85,7 +83,7 @@ export async function judgeAccounts(
       before: valuingWithout(connection, { prices }, { undo, redo }),
       after: { prices, changes },
     };
-    const notes = await judge(connection, [...changes.keys()], refusing(consent), comparison);
+    const notes = await judge(connection, [...changes.keys()], policyOf(consent), comparison);
     await undo();
     return notes;
   });
@@ -103,7 +101,7 @@ export function judgePrice(
     const pair = (await readSymbols(connection)).get(symbol)?.pair;
     const accounts = await listTouched(connection, [symbol], [pair]);
     const text = `select from trading_rules where account_id = '' and symbol = $1::text and state = 'HALTED'`;
-    return judge(connection, accounts, refusing(change), {
+    return judge(connection, accounts, change, {
       // A doubtful price closes nobody out, so even its confirmation is a change.
       before: valuing(connection, {
         prices: withPrices(prices, own?.isDoubtful === true ? { [symbol]: own } : {}),
@@ -143,7 +141,7 @@ export async function withoutCloseOuts<T>(
   const redo = async (): Promise<void> => {
     result = await withoutDeferring(connection, change);
   };
-  const notes = await judge(connection, accounts, refusing(options), {
+  const notes = await judge(connection, accounts, options, {
     before: valuingWithout(connection, assumed, { undo, redo }),
     after: assumed,
   });

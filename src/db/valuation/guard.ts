@@ -2,7 +2,7 @@ import type { PriceSnapshot } from '../../domain/margin/valuation';
 import { isInDryRun } from '../dry-run';
 import { isDataException } from '../errors';
 import { FieldRefusedError } from '../known-names';
-import { firstRow, type PoolClient, type Queryable } from '../pool';
+import type { PoolClient } from '../pool';
 import { atomically } from '../transaction';
 import { listTroubled, PAGE_SIZE, type Assumed, type Troubled } from './dangers';
 import type { PriceViews } from './price-views';
@@ -21,9 +21,7 @@ export interface Consent {
 }
 
 interface Policy extends Consent {
-  /** True if a close-out is refused also without the strict setting. */
-  readonly refusesCloseOut?: boolean;
-  /** True for a change that includes a halt, to which the strict setting doesn't apply. */
+  /** True if new terms come with a halt. Only a close-out refuses them, because it can't be undone. A halt alone isn't judged. */
   readonly halts?: boolean;
 }
 
@@ -59,21 +57,9 @@ const UNKNOWN: Danger = {
   effect: (names, { missing }) => `make the equity of ${names} unknown, without ${missing}`,
 };
 
-/** Commands and the API read the setting here, so that no shell can forget it. It writes nothing if that is unchanged. */
-export async function storeGuardSetting(queryable: Queryable, isStrict: boolean): Promise<void> {
-  await queryable.query({
-    text: `
-      insert into close_out_guard (is_strict) select $1::boolean except select is_strict from close_out_guard
-      on conflict on constraint close_out_guard_pkey do update set is_strict = excluded.is_strict`,
-    values: [isStrict],
-  });
-}
-
-async function findRefused(queryable: Queryable, policy: Policy): Promise<Danger[]> {
-  if (policy.allowCloseOut === true) return [];
-  const strict = await firstRow(queryable, { text: 'select from close_out_guard where is_strict' });
-  if (strict !== undefined && policy.halts !== true) return [CLOSE_OUT, CANCELS, UNKNOWN];
-  return policy.refusesCloseOut === true ? [CLOSE_OUT] : [];
+function refusedBy({ allowCloseOut, halts }: Policy): Danger[] {
+  if (allowCloseOut === true) return [];
+  return halts === true ? [CLOSE_OUT] : [CLOSE_OUT, CANCELS, UNKNOWN];
 }
 
 /** Returns notes. @throws {FieldRefusedError} */
@@ -84,7 +70,7 @@ export async function judge(
   { before, after, releases, pageSize = PAGE_SIZE }: Comparison,
 ): Promise<string[]> {
   if (accounts.length === 0) return [];
-  const refused = await findRefused(connection, policy);
+  const refused = refusedBy(policy);
   const untilMs = refused.length > 0 || isInDryRun() ? Infinity : performance.now() + MAX_NOTING_MS;
   const { troubled, left } = await valuePages(connection, accounts, after, { pageSize, untilMs });
   const dangers = [CLOSE_OUT, CANCELS, ...refused];

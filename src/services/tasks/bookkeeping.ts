@@ -4,7 +4,6 @@ import { discardNoticesOfLateFills } from '../../db/executions/late-fills';
 import { numberMoneyEntries } from '../../db/money/money-events';
 import { copyNextBatch, retryFailedMembers } from '../../db/plans/members';
 import { storeDayEnd } from '../../db/trading-days';
-import { storeGuardSetting } from '../../db/valuation/guard';
 import { purgePlan, retentionReader } from '../shared/maintenance';
 import { defineTask } from './task';
 
@@ -47,10 +46,7 @@ export const settings = defineTask({
   work: 'store the settings that commands and the API follow',
   pauseMs: 10_000,
   alert: 'ticket',
-  run: async ({ pool, config }) => {
-    await storeDayEnd(pool, config.TRADING_DAY_END);
-    await storeGuardSetting(pool, config.STRICT_CLOSE_OUT_GUARD);
-  },
+  run: ({ pool, config }) => storeDayEnd(pool, config.TRADING_DAY_END),
 });
 
 /** Its pause is longer than an alert would wait. Each cleanup checks the window again before it deletes anything. */
