@@ -149,7 +149,7 @@ export function addTermOptions(set: Command): Command {
     .addOption(
       new Option(
         '--close-out <switch>',
-        'close positions while the equity is below the maintenance margin',
+        'close positions while the equity is below the maintenance margin. New margin turns it on',
       ).choices(['on', 'off']),
     )
     .option(

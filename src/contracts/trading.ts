@@ -267,7 +267,9 @@ export const tradingRuleChangeBody = z
     margin: currencyField.nullable().exactOptional().meta({
       description: 'Excludes `funds`. Null also removes `closeOut`, `marginPrice` and `marginCheck`.',
     }),
-    closeOut: z.boolean({ error: 'must be true or false' }).exactOptional(),
+    closeOut: z.boolean({ error: 'must be true or false' }).exactOptional().meta({
+      description: 'Left out: true if this change turns `margin` on, and otherwise unchanged.',
+    }),
     marginPrice: choiceField(['higher']).nullable().exactOptional(),
     marginRate: rateField.nullable().exactOptional(),
     marginCheck: choiceField(['strict']).nullable().exactOptional(),

@@ -39,6 +39,15 @@ function eachTerm(valueOf: (name: keyof AccountTerms) => unknown): AccountTerms 
   return { ...NO_TERMS, ...Object.fromEntries(TERM_NAMES.map((name) => [name, valueOf(name)])) };
 }
 
+/** A change that turns margin on also turns the close-out on, unless it says otherwise. */
+export function withCloseOut<T extends Partial<Pick<AccountTerms, 'margin' | 'closeOut'>>>(
+  change: T,
+  current: object | undefined,
+): T {
+  const turnsMarginOn = change.margin != null && termsIn(current).margin === null;
+  return turnsMarginOn ? { ...change, closeOut: change.closeOut ?? true } : change;
+}
+
 export function joinedTerms({ stopWithdrawals: own }: AccountTerms, plan: AccountTerms): AccountTerms {
   return { ...plan, stopWithdrawals: own === 'always' ? own : (plan.stopWithdrawals ?? own) };
 }

@@ -7,6 +7,7 @@ import type * as Keys from '../../src/db/operators/api-keys';
 import { inTransaction } from '../../src/db/transaction';
 import { repeat, type Repetition } from '../../src/platform/repeat';
 import { SYMBOL } from '../support/system';
+import { giveUncheckedTerms } from '../support/unchecked';
 import { waitFor } from '../support/wait-for';
 
 /** An order is prompt if it is answered and filled within this time. */
@@ -78,6 +79,7 @@ export async function createClients(
   await inTransaction(pool, async (connection) => {
     for (const account of [ACCOUNT, ...Array.from({ length: groups }, (_, index) => `group-${index}`)]) {
       const { key: apiKey } = await createApiKey(connection, account);
+      await giveUncheckedTerms(connection, account);
       clients.push({ account, tekil: new Tekil({ url, apiKey, timeoutMs }) });
     }
   });

@@ -37,7 +37,7 @@ async function sample(price: string, isComplete = true): Promise<void> {
 async function aTrader(deposit: string, quantity: string, symbol = SYMBOL) {
   const account = await FundedAccount.open(system.database.pool);
   await account.transfer('DEPOSIT', deposit);
-  await account.setRule({ margin: 'USD' });
+  await account.setRule({ margin: 'USD', closeOut: false });
   const { order } = await account.trade(symbol, quantity, '1.1', { executedAt: new Date().toISOString() });
   return { account, id: account.accountId, orderId: order.request.clientOrderId };
 }

@@ -35,8 +35,10 @@ const CASES: Readonly<Record<string, readonly [Terms, Terms, Terms]>> = {
 
 test('a restore brings back margin and what makes a close-out less likely, and the rest of a rule waits', async () => {
   const setAll = async (step: 0 | 1): Promise<void> => {
-    for (const [accountId, terms] of Object.entries(CASES))
-      await changeTradingRule(pool, { accountId, ...terms[step], reason: 'a test' }, 'ann');
+    for (const [accountId, terms] of Object.entries(CASES)) {
+      const usual = terms[step].margin == null ? {} : { closeOut: false };
+      await changeTradingRule(pool, { accountId, ...usual, ...terms[step], reason: 'a test' }, 'ann');
+    }
   };
   const read = async () =>
     Object.fromEntries(

@@ -6,10 +6,11 @@ import { applyPlanEdit, listPlans } from '../../src/db/plans/plans';
 import { listTradingRules } from '../../src/db/trading/trading-rules';
 import { inTransaction } from '../../src/db/transaction';
 import { termsIn } from '../../src/domain/plans';
+import type { MarginAccount } from '../margin/market';
 import { registerAll } from '../operators/desk';
 import { TESTER } from '../support/author';
 import { runTekil } from '../support/run-tekil';
-import { aClient, desk, pool, refusalOf, ruleOf, succeed } from './plan-desk';
+import { aClient, desk, market, pool, refusalOf, ruleOf, succeed } from './plan-desk';
 
 test("a plan's margin rate is a floor that no rule undercuts, and a higher rate reaches every plan", async () => {
   const [retail, pro] = [await aClient('retail', '10000'), await aClient('pro', '10000')];
@@ -184,4 +185,41 @@ test('plans need a key that may move money', async () => {
       status: 403,
     });
   }
+});
+
+test.each([
+  ['plan set', 'trading set'],
+  ['setPlan', 'changeTradingRule'],
+])(
+  'with %s and %s, margin comes with the close-out, unless that is refused or stored',
+  async (ofPlan, ofRule) => {
+    const closesOut = async (account: MarginAccount) => (await ruleOf(account))?.closeOut === true;
+    const off = { closeOut: ofPlan === 'setPlan' ? false : 'off' };
+    await succeed(ofPlan, { plan: 'plain', margin: 'USD' });
+    await succeed(ofPlan, { plan: 'by-hand', margin: 'USD', ...off });
+    await succeed(ofPlan, { plan: 'by-hand', margin: 'USD' });
+    expect([await closesOut(await aClient('plain')), await closesOut(await aClient('by-hand'))]).toEqual([
+      true,
+      false,
+    ]);
+    for (const plan of [undefined, 'unchecked']) {
+      const [plain, byHand] = [await aClient(plan), await aClient(plan)];
+      await succeed(ofRule, { accountId: plain.accountId, margin: 'USD' });
+      await succeed(ofRule, { accountId: byHand.accountId, margin: 'USD', ...off });
+      await succeed(ofRule, { accountId: byHand.accountId, margin: 'EUR' });
+      expect([await closesOut(plain), await closesOut(byHand)]).toEqual([true, false]);
+    }
+  },
+);
+
+test('a client whose plan says only margin is closed out while it has equity', async () => {
+  await succeed('plan set', { plan: 'plain', margin: 'USD', minMarginRate: '4%' });
+  const account = await aClient('plain', '10000');
+  await account.trade('EURUSD', '200000', '1.1');
+  for (const EURUSD of ['1.09', '1.08', '1.07', '1.065']) await market.hold({ EURUSD });
+  await market.hold({}, 8);
+  await market.closeOut();
+  expect(await account.list('select side from orders where account_id = $1 and closes_out')).toEqual([
+    'sell',
+  ]);
 });

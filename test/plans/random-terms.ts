@@ -34,7 +34,7 @@ interface Account {
 export class RandomTerms {
   readonly #pool: Pool;
   readonly #random: () => number;
-  readonly #plans = { fx: termsIn(KINDS.fx), shares: termsIn(KINDS.shares) };
+  readonly #plans = { fx: termsIn({ ...KINDS.fx, closeOut: true }), shares: termsIn(KINDS.shares) };
   readonly #accounts: Account[];
   readonly #steps: string[] = [];
 

@@ -115,7 +115,7 @@ test.each([
 ])(
   'lost changes of a plan and of its accounts end as they did, with the %s applied first and the entries of %s',
   async (first, version) => {
-    await changePlan({ margin: 'USD', marginPrice: 'higher', minMarginRate: '0.2' });
+    await changePlan({ margin: 'USD', closeOut: false, marginPrice: 'higher', minMarginRate: '0.2' });
     await setDefaultPlan(pool, { plan: 'retail', reason }, by);
     for (const id of ['follows', 'exempt', 'early', 'late']) await changeRule(id, { plan: 'retail' });
     let last = await readAll();

@@ -7,6 +7,7 @@ import {
   sourcesAfter,
   termsIn,
   UNCHECKED,
+  withCloseOut,
   type AccountTerms,
   type Membership,
   type Sources,
@@ -36,7 +37,10 @@ export async function requirePlan(
   throw new UnknownNameError(field, `must be one of the plans: ${plans.map(({ name }) => name).join(', ')}`);
 }
 
-/** Adds the terms of the plan that a change joins. Its own members count instead of them. @throws {FieldRefusedError} */
+/**
+ * Adds the terms of the plan that a change joins, or the close-out of its own new margin. Its own members count instead of them.
+ * @throws {FieldRefusedError}
+ */
 export async function withPlanTerms(
   queryable: Queryable,
   change: TradingRuleChange,
@@ -46,12 +50,12 @@ export async function withPlanTerms(
   if (change.plan === undefined && given.length === 0) return change;
   const current = await findCurrent();
   const { plan } = { ...current, ...change };
-  if (plan == null) return change;
+  if (plan == null) return withCloseOut(change, current);
   const { terms, isBinding } = await requirePlan(queryable, plan);
   const other = given.find((name) => change[name] !== terms[name]);
   if (other === undefined)
     return change.plan === undefined ? change : { ...joinedTerms(termsIn(current), terms), ...change };
-  if (!isBinding && change.plan === undefined) return { ...change, plan: null };
+  if (!isBinding && change.plan === undefined) return { ...withCloseOut(change, current), plan: null };
   throw new FieldRefusedError(
     other,
     `is ${terms[other] ?? 'not set'} in the plan ${plan}; choose another plan, or none, in the same change`,

@@ -189,5 +189,3 @@ export async function joinWithKey(
     notes.unshift(`${accountId} has left the plan ${current.plan} for ${plan}`);
   return chosen === undefined ? [`${accountId} has joined the default plan ${plan}`, ...notes] : notes;
 }
-
-export const noteMissingDefault = noteWithoutTerms;

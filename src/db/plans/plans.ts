@@ -2,7 +2,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { DEFAULT_DECIMALS } from '../../contracts/commissions';
 import { termChanges, type Plan, type PlanChange } from '../../contracts/plans';
 import { assert } from '../../domain/assert';
-import { FIXED_TERMS, followPlan, termsIn, UNCHECKED, type AccountTerms } from '../../domain/plans';
+import {
+  FIXED_TERMS,
+  followPlan,
+  termsIn,
+  UNCHECKED,
+  withCloseOut,
+  type AccountTerms,
+} from '../../domain/plans';
 import { recordAction, type Author } from '../audit-log';
 import { FieldRefusedError, findMisspelt, noteUnknownSymbols, type Noted } from '../known-names';
 import { Once } from '../once';
@@ -100,7 +107,7 @@ export async function setPlan(
 
 /** Returns the terms after a change. @throws {FieldRefusedError} */
 function checkedTerms(current: Plan | undefined, edit: PlanEdit): AccountTerms {
-  const terms = termsIn({ ...current, ...edit });
+  const terms = termsIn({ ...current, ...withCloseOut(edit, current) });
   for (const name of FIXED_TERMS) {
     if (current !== undefined && terms[name] !== (current[name] ?? null))
       throw new FieldRefusedError(

@@ -10,7 +10,7 @@ import { accountIdField } from '../../contracts/fields';
 import { awaitPublication } from '../../db/operators/account-state';
 import { AccountNotEmptyError, closeAccount, reopenAccount } from '../../db/operators/close-account';
 import { openAccount, OperatorsOnlyError } from '../../db/operators/open-account';
-import { noteMissingDefault } from '../../db/plans/default-plan';
+import { noteWithoutTerms } from '../../db/plans/default-plan';
 import { findDayEnd } from '../../db/trading-days';
 import { authorOf, holderOf, isBackend, requirePermission } from '../authentication';
 import { requireClient } from '../backend-keys';
@@ -63,7 +63,7 @@ export const ACCOUNT_STATE_OPERATIONS = {
         sendPending(response, opening.accountId);
         return;
       }
-      if (opening.existing === true) setNotes(response, await noteMissingDefault(pool, opening.accountId));
+      if (opening.existing === true) setNotes(response, await noteWithoutTerms(pool, opening.accountId));
       sendJson(response, 201, outcome.account, outcome.replayed ? { 'Idempotency-Replayed': 'true' } : {});
     },
   }),

@@ -42,8 +42,10 @@ export function dayEndingAfter(atMs: number): TradingDay {
 /** Creates the plans with their accounts and rates, and chooses a day that ends near the middle of a run of this length. */
 export async function setUpNight(pool: Pool, lengthMs: number): Promise<TradingDay> {
   await tracePostings(pool);
-  await setPlan(pool, { plan: RETAIL.name, margin: 'USD', convert: RETAIL.feePercent, reason }, by);
-  await setPlan(pool, { plan: PROFESSIONAL.name, margin: 'USD', reason }, by);
+  // The night's checker knows only the trades that it has asked for.
+  const terms = { margin: 'USD', closeOut: false, reason };
+  await setPlan(pool, { ...terms, plan: RETAIL.name, convert: RETAIL.feePercent }, by);
+  await setPlan(pool, { ...terms, plan: PROFESSIONAL.name }, by);
   for (const { name: plan } of [RETAIL, PROFESSIONAL])
     await setSchedule(pool, { plan, perUnit: SCHEDULES.plan.perUnit, currency: 'USD', reason }, by);
   await setDefaultPlan(pool, { plan: RETAIL.name, reason }, by);
