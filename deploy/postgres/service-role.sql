@@ -31,7 +31,7 @@ grant delete on processed_events, idempotency_keys, duplicates, parked_execution
   protection_gaps, open_brackets, corrected_accounts,
   fill_blocks, console_sessions, instrument_names, instruments, currency_pairs, holidays, account_limits, venues to tekil_service;
 grant delete on task_failures to tekil_service;
-grant delete on order_checks, cancelled_orders to tekil_service;
+grant delete on order_checks, cancelled_orders, impossible_fills to tekil_service;
 grant delete on person_sessions to tekil_service;
 revoke insert, update on pgmigrations from tekil_service;
 revoke update on audit_log, money_entries, transfers, charges from tekil_service;

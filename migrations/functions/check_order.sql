@@ -28,6 +28,7 @@ declare
   cost numeric := order_cost(traded_side, limit_price, new_price, quote_price);
   shortage jsonb;
   allowed numeric;
+  doubt text := impossible_fill_of(account);
 begin
   perform pg_advisory_xact_lock_shared(hashtextextended('trading rules', 2));
   rule := combined_rule(account, traded, unit_value, quotes);
@@ -67,6 +68,14 @@ begin
       account, counted, traded_side, new_quantity, cost, replaced_order, filled, closable, terms, is_reduce_only,
       awaited_price(traded_side, limit_price, case when limit_price is null then new_price else stop_price end, quote_price),
       quote_price, spread);
+  end if;
+  -- Neither a fill nor its correction takes the account's lock, so the doubt is read before and after the money.
+  doubt := coalesce(doubt, impossible_fill_of(account));
+  if doubt is not null and rule.state = 'ACTIVE'
+    and (replaced_order is null or keeps_closing(account, replaced_order, new_quantity - filled) is not true)
+  then
+    rule.state := 'REDUCE_ONLY';
+    rule.state_reason := doubt;
   end if;
 
   -- Most orders are within all limits. These comparisons take a tenth of the time of the query below, which finds the limit that is

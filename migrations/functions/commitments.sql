@@ -6,7 +6,8 @@
 -- - fills that an ended order has announced;
 -- - fills that wait for a decision, which belong to no order yet.
 -- `symbol` is the one in which the fills will count. `cost` is the highest price that the account may pay, negative if it is paid, and
--- null for a market order whose quote was lost in a restore. `commission` is what that of an order can still grow by.
+-- null for a market order whose quote was lost in a restore, or a waiting fill at zero, which stands for a missing price.
+-- `commission` is what that of an order can still grow by.
 -- For a fill from before a split, `quantity` and `cost` are in today's units. Their product is exact once it is rounded to 36 places.
 -- PostgreSQL calculates only the columns that a caller uses.
 create or replace function commitments(account text)
@@ -49,7 +50,7 @@ language sql stable as $body$
     union all
     select null, client_order_id, false, fill ->> 'symbol', fill ->> 'side',
            (select s.venue from venue_sources s where s.source = waiting.source),
-           (fill ->> 'quantity')::numeric, (fill ->> 'price')::numeric, null, null, null, null, null,
+           (fill ->> 'quantity')::numeric, nullif((fill ->> 'price')::numeric, 0), null, null, null, null, null,
            counted_quantity(account, client_order_id, fill ->> 'symbol', (fill ->> 'quantity')::numeric,
                             (fill ->> 'executedAt')::timestamptz, (fill ->> 'executedAt')::timestamptz)
     from (

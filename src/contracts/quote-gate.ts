@@ -22,6 +22,7 @@ export const gateVerdict = z
     lost: z.string(),
     bid: z.number().nullable(),
     ask: z.number().nullable(),
+    allowsZero: z.boolean().optional(),
     decidedAt: z.string(),
   })
   .meta({ id: 'GateVerdict' }) satisfies z.ZodType<GateVerdict>;

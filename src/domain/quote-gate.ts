@@ -39,6 +39,8 @@ export interface GateVerdict {
   readonly lost: string;
   readonly bid: number | null;
   readonly ask: number | null;
+  /** Present only for a symbol whose price can be zero. The order's fills may then have that price. */
+  readonly allowsZero?: boolean | undefined;
   /** RFC 3339. */
   readonly decidedAt: string;
 }
@@ -92,6 +94,7 @@ export function judgeSymbol(judged: JudgedFeed, symbol: string, now: Now): GateV
     lastSequence: quote === undefined ? null : quote.sequence.toString(),
     bid: quote?.bid ?? null,
     ask: quote?.ask ?? null,
+    ...(judged.thresholds.zeroPriced?.has(symbol) === true && { allowsZero: true }),
     lost: state.lost.toString(),
     decidedAt: new Date(now.wallMs).toISOString(),
   };

@@ -38,6 +38,7 @@ async function setup(orders: number) {
   const account = await FundedAccount.open(pool);
   const { accountId } = account;
   await setSchedule(pool, { accountId, perUnit: '0.5', reason: 'price list' }, 'ann');
+  account.quoteAt(10);
   const fills: Execution[] = [];
   while (fills.length < orders)
     fills.push(

@@ -43,7 +43,7 @@ class Story {
     let [quantity, price] = [0, 0];
     for (const type of ['FILL', ...fate] as const) {
       [quantity, price] =
-        type === 'BUST' ? [0, 0] : [Math.abs(closing ?? this.#upTo(9)), 5 * this.#upTo(4_000)];
+        type === 'BUST' ? [0, 0] : [Math.abs(closing ?? this.#upTo(9)), 25_000 + 5 * this.#upTo(20_000)];
       const execution = anExecutionOf(order, type, {
         executedAt: `2026-03-14T09:00:0${executions.length}Z`,
         ...(type === 'BUST' ? {} : { quantity: String(quantity), price: textOf(price) }),

@@ -512,6 +512,21 @@ comment on column idempotency_keys.request_id is 'Id of the first HTTP request; 
 comment on column idempotency_keys.answer is 'json instead of jsonb, because it keeps the text byte for byte';
 comment on column idempotency_keys.received_at is 'When the first request was received, by the database clock';
 
+create table impossible_fills (
+  source text not null,
+  execution_id text not null,
+  price numeric not null,
+  account_id text not null,
+  client_order_id text not null,
+  found_at timestamp with time zone not null default now(),
+  accepted_at timestamp with time zone,
+  constraint impossible_fills_pkey PRIMARY KEY (source, execution_id, price)
+);
+CREATE INDEX impossible_fills_open ON public.impossible_fills USING btree (account_id, client_order_id) WHERE (accepted_at IS NULL);
+CREATE TRIGGER impossible_fills_mark_margin AFTER INSERT OR DELETE OR UPDATE ON public.impossible_fills FOR EACH ROW EXECUTE FUNCTION mark_margin_account();
+comment on table impossible_fills is 'Fills that count at a price which they cannot have had. A bust or correction deletes the row';
+comment on column impossible_fills.accepted_at is 'When an operator or the quote feed has confirmed the price';
+
 create table installation_pin (
   only_row boolean not null default true,
   pin jsonb,
@@ -1087,6 +1102,8 @@ create table order_replacements (
   stop_price numeric,
   sent_stop_price numeric,
   quote_price numeric,
+  earlier_limit_price numeric,
+  earlier_stop_price numeric,
   constraint order_replacements_pkey PRIMARY KEY (account_id, client_order_id, replace_id),
   constraint order_replacements_attempt UNIQUE (account_id, client_order_id, attempt),
   constraint order_replacements_order FOREIGN KEY (account_id, client_order_id) REFERENCES orders(account_id, client_order_id),
@@ -1110,6 +1127,8 @@ comment on column order_replacements.sent_limit_price is 'The limit price in the
 comment on column order_replacements.stop_price is 'The requested stop price, or null to keep it';
 comment on column order_replacements.sent_stop_price is 'The stop price in the REPLACE command';
 comment on column order_replacements.quote_price is 'The price at which a market order would have traded when the order was last checked';
+comment on column order_replacements.earlier_limit_price is 'The limit of the order when the venue confirmed the replacement';
+comment on column order_replacements.earlier_stop_price is 'The stop price of the order at that time';
 
 create table orders (
   id bigint not null generated always as identity,

@@ -19,6 +19,7 @@ import type { BookedFills, OrderBatch } from '../positions/book-fills';
 import { findConflicts, venueOfSource } from './contradictions';
 import { hasCopiedFill } from './copies';
 import type { ClaimedExecutions } from './dedup';
+import { judgeFillPrices } from './impossible-fills';
 import { insertQuarantined, type RefusedExecution } from './quarantine';
 
 /** The result for one execution of a batch. */
@@ -133,7 +134,7 @@ async function withLookups(
   return {
     ...order,
     amended: hasTotal ? await findAmendedFills(connection, order) : undefined,
-    attention: withReasons(order.attention, ...reasons),
+    attention: withReasons(await judgeFillPrices(connection, order, executions, booked), ...reasons),
   };
 }
 

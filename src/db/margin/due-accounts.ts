@@ -136,7 +136,8 @@ const VALUE_PAGE = `
       'symbols', a.symbols || case when a.symbols = '{}' or v.equity is null or ${HAS_UNCONVERTED_BALANCE} then array[''] end,
       'marks', array(select id::text from margin_marks m where m.account_id = a.account_id limit ${MAX_MARKS_OF_ACCOUNT}),
       'before', json_build_object('level', coalesce(l.level, 'OK'), 'isNegative', l.is_negative is true, 'slack', l.slack::text),
-      'areBooksComplete', is_complete, 'isFlat', v.is_flat, 'atPrice', ${figuresOf('v')}, 'narrowBest', ${figuresOf('n')},
+      'areBooksComplete', is_complete and impossible_fill_of(a.account_id) is null,
+      'isFlat', v.is_flat, 'atPrice', ${figuresOf('v')}, 'narrowBest', ${figuresOf('n')},
       'closable', ${figuresOf('c')}, 'doubts', array(select doubts ->> s from unnest(a.symbols) s where doubts ? s order by s),
       'best', ${figuresOf('b')}, 'cover', coalesce(${coverOf('v')}, ${coverOf('b')})::text))
     from accounts a

@@ -29,6 +29,7 @@ const IS_HALTED_ANEW = `exists (
 const BRAKE = `case
   when not ${ARE_BOOKS_COMPLETE} then 'the database is not checked or recovered yet'
   when exists (select from lost_actions where state = 'waiting') then 'a lost action waits for an operator'
+  when impossible_fill_of($1::text) is not null then impossible_fill_of($1::text)
   when not exists (select from held) then case when ${isHalted(`''`)} then 'trading is halted' end
   else (select 'trading in ' || min(symbol) || ' is halted' from held p where case when is_halted then
           source is distinct from 'operator' or ${isHalted(`''`)}

@@ -19,7 +19,7 @@ export async function lockAccounts(connection: PoolClient, accountIds: readonly 
 }
 
 export interface PayableFunds extends Funds {
-  /** What is available, as far as the account's margin allows to pay it out. */
+  /** What is available, as far as the account's margin allows to pay it out. Nothing, beside a fill with an impossible price. */
   readonly payable: string;
   /** What prevents the valuation of a margin account. Then `payable` is only what the account covers without it. */
   readonly missing: string | null;
@@ -33,7 +33,8 @@ export async function findFunds(
 ): Promise<PayableFunds> {
   const row = await firstRow<PayableFunds>(queryable, {
     text: `
-      select ${FUNDS_COLUMNS}, trim_scale(least(f.balance - f.reserved, w.covered))::text as "payable", w.missing as "missing"
+      select ${FUNDS_COLUMNS}, w.missing as "missing", trim_scale(least(
+               f.balance - f.reserved, w.covered, case when impossible_fill_of($1::text) is not null then 0 end))::text as "payable"
       from (select coalesce(sum(balance), 0) as balance, coalesce(sum(reserved), 0) as reserved
             from funds($1::text, null) where currency = $2::text) f
       left join withdrawable($1::text, $2::text) w on true`,

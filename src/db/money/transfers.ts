@@ -4,6 +4,7 @@ import type { TransferBody, TransferDecision, TransferRequest } from '../../cont
 import { decimal, decimalText, type Decimal } from '../../domain/decimal';
 import { PAYOUT_KINDS } from '../../domain/money';
 import { recordAction } from '../audit-log';
+import { findImpossibleFill } from '../executions/impossible-fills';
 import { requireAccount, UnknownNameError } from '../known-names';
 import { LOCKS, shared } from '../locks';
 import { Once } from '../once';
@@ -159,6 +160,8 @@ async function judge(
 
 /** Says why no money may leave an account now. Undefined if its trading rule allows it. */
 export async function findStop(queryable: Queryable, accountId: string): Promise<string | undefined> {
+  const doubt = await findImpossibleFill(queryable, accountId);
+  if (doubt !== undefined) return `withdrawals are stopped while ${doubt}`;
   const rule = await firstRow<{ stop: string; debts: string | null }>(queryable, {
     text: `
       select stop_withdrawals as "stop",

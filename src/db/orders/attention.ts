@@ -9,6 +9,12 @@ import type { Execution } from '../../domain/execution';
 import { isOld } from '../../domain/old-reports';
 import type { OrderKey } from '../../domain/order';
 import { recordAction, subjectOfOrder, type Author } from '../audit-log';
+import {
+  acceptFillPrices,
+  attentionWithFills,
+  listImpossibleFills,
+  type PricedFill,
+} from '../executions/impossible-fills';
 import { allRows, firstRow, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { allReasons, lockOrder, type LockedOrder } from './order-updates';
@@ -25,17 +31,27 @@ export async function findAttention(queryable: Queryable, key: OrderKey): Promis
   return row?.attention ?? [];
 }
 
-/** Removes one reason for attention, because an operator has seen it. The others stay. */
+/**
+ * Removes one reason for attention, because an operator has seen it. The others stay. Seeing an impossible price lets it count.
+ * @param seenFills after a restore: the fills that had one then. A later fill keeps the reason.
+ */
 export function markOrderSeen(
   database: Database,
   { accountId, clientOrderId }: OrderKey,
   seen: string | null,
   author: Author,
+  seenFills?: readonly PricedFill[],
 ): Promise<void> {
   const key = { accountId, clientOrderId };
   return atomically(database, async (connection) => {
     const attention = (await lockOrder(connection, key))?.attention ?? [];
-    const left = seen === null ? attention : withoutReason(attention, seen);
+    const isPrice = seen === REASONS.impossible_price;
+    const fills = isPrice ? (seenFills ?? (await listImpossibleFills(connection, key))) : undefined;
+    let left = seen === null ? attention : withoutReason(attention, seen);
+    if (fills !== undefined) {
+      await acceptFillPrices(connection, key, fills);
+      left = attentionWithFills(attention, await listImpossibleFills(connection, key));
+    }
     if (left.length < attention.length) await storeAttention(connection, key, left);
     await recordAction(connection, {
       ...author,
@@ -43,7 +59,7 @@ export function markOrderSeen(
       subject: subjectOfOrder(key),
       before: { attention },
       after: { attention: left },
-      input: { ...key, attention: seen },
+      input: { ...key, attention: seen, fills },
     });
   });
 }

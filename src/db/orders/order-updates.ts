@@ -1,5 +1,6 @@
 import { assert } from '../../domain/assert';
 import { decimal, decimalText } from '../../domain/decimal';
+import type { QuoteEvidence } from '../../domain/fill-prices';
 import { missingQuantity, statesTrades } from '../../domain/missing-fills';
 import type { OrderKey, Side } from '../../domain/order';
 import type { Role } from '../../domain/order-groups/group';
@@ -17,6 +18,10 @@ export interface LockedOrder extends OrderKey, OrderProgress {
   readonly symbol: string;
   readonly side: Side;
   readonly venue: string;
+  /** The quote with which it was accepted. Null if it needed none, or a restore has lost it. */
+  readonly quote: QuoteEvidence | null;
+  /** Only without a quote: the stored price of its symbol, if there is one. */
+  readonly storedPrice: string | null;
   /** Null unless a group has placed it. */
   readonly role: Role | null;
   readonly closeOut: boolean;
@@ -69,6 +74,10 @@ export async function lockOrders(connection: PoolClient, keys: readonly OrderKey
              coalesce(venue, '${MAIN_VENUE}') as "venue", has_provisional_fills as "hasProvisionalFills", group_role as "role",
              closes_out as "closeOut", id::text as "id", (extract(epoch from accepted_at) * 1000)::float8 as "acceptedAtMs",
              commission is not null as "hasCommission",
+             case when quote_evidence ->> 'verdict' = 'open' then json_build_object(
+               'bid', quote_evidence -> 'bid', 'ask', quote_evidence -> 'ask', 'allowsZero', quote_evidence ? 'allowsZero') end as "quote",
+             case when quote_evidence ->> 'verdict' is distinct from 'open'
+               then (select price::text from stored_price(locked.symbol)) end as "storedPrice",
              array(select to_json(s) from venue_sources s where s.venue <> '${MAIN_VENUE}') as "furtherSources"
       from (select * from unnest($1::text[], $2::text[]) as k (account, client_order) order by account, client_order) sorted,
            lateral (select * from orders where account_id = account and client_order_id = client_order for update) locked`,

@@ -43,20 +43,23 @@ export async function applyReplacementAnswers(
 
 const ANSWERS: ReadonlySet<string> = new Set(['REPLACED', 'REPLACE_REJECTED', 'STATUS']);
 
+/** It keeps the order's prices, because a fill at those may still arrive. */
 async function confirm(
   connection: PoolClient,
-  { accountId, clientOrderId }: OrderKey,
+  { accountId, clientOrderId, limitPrice, stopPrice: earlierStop }: LockedOrder,
   { attempt }: Execution,
 ): Promise<ConfirmedTerms | undefined> {
   const row = await firstRow<Omit<ConfirmedTerms, 'stopPrice'> & { readonly stopPrice: string | null }>(
     connection,
     {
       text: `
-      update order_replacements set status = 'REPLACED', reason = null, updated_at = clock_timestamp()
+      update order_replacements set status = 'REPLACED', reason = null, updated_at = clock_timestamp(),
+        earlier_limit_price = case when status = 'REPLACED' then earlier_limit_price else $4::numeric end,
+        earlier_stop_price = case when status = 'REPLACED' then earlier_stop_price else $5::numeric end
       where account_id = $1::text and client_order_id = $2::text and attempt = $3::integer
       returning attempt as "attempt", trim_scale(sent_quantity)::text as "quantity",
                 trim_scale(sent_limit_price)::text as "limitPrice", trim_scale(sent_stop_price)::text as "stopPrice"`,
-      values: [accountId, clientOrderId, attempt],
+      values: [accountId, clientOrderId, attempt, limitPrice, earlierStop],
     },
   );
   if (row === undefined) return undefined;

@@ -64,6 +64,8 @@ export interface BookedFills {
   readonly outsideWindow: ReadonlySet<Execution>;
   /** The new fills that another source may have reported, too. */
   readonly possibleCopies: ReadonlySet<Execution>;
+  /** The fills that may count with another quantity or price than was reported, or than before. */
+  readonly amended: readonly FillRow[];
 }
 
 /** A fill that has amendments, from this batch or from earlier ones. */
@@ -79,6 +81,7 @@ const NOTHING: BookedFills = {
   positions: new Map(),
   outsideWindow: new Set(),
   possibleCopies: new Set(),
+  amended: [],
 };
 
 /**
@@ -126,6 +129,7 @@ export async function bookFills(
     ),
     outsideWindow,
     possibleCopies: new Set(trading.flatMap((batch) => possibleCopiesOf(batch, placed))),
+    amended: [...amended.values()].map(({ reported }) => reported),
   };
 }
 

@@ -11,6 +11,7 @@ import { bookExecutionsWithin } from '../executions/apply-executions';
 import { decide, type ReadPayload } from '../executions/operator-decisions';
 import { listApiKeys } from '../operators/api-keys';
 import { operatorOfKey } from '../four-eyes';
+import type { PricedFill } from '../executions/impossible-fills';
 import { markOrderSeen } from '../orders/attention';
 import { withdrawMassCancel } from '../orders/order-actions';
 import { firstRow, type PoolClient } from '../pool';
@@ -64,8 +65,8 @@ const REPLAYS = new Map<string, Replay>(
       bookExecutions(context, { key, executions: [execution] }),
     'mark order as seen': (
       { connection, author }: Context,
-      input: OrderKey & { readonly attention: string | null },
-    ) => markOrderSeen(connection, input, input.attention, author),
+      input: OrderKey & { readonly attention: string | null; readonly fills?: readonly PricedFill[] },
+    ) => markOrderSeen(connection, input, input.attention, author, input.fills),
     'change names of symbols': ({ connection, author }: Context, input: object) =>
       changeInstrumentNames(connection, input, author),
   }),

@@ -4,6 +4,7 @@ import { dedupWindow, lateFills, moneyEvents, planChanges, settings } from './bo
 import { cancelledOrders } from './cancelled-orders';
 import { cancelFollowUps, cancels, expiries, massCancels } from './cancels';
 import { operatorActions, orderEvents } from './event-publisher';
+import { fillPrices } from './fill-prices';
 import { groupCommands } from './group-commands';
 import { groupWorkflows } from './group-workflows';
 import { marginLevels, marginPrices } from './margin';
@@ -47,6 +48,7 @@ export const TASKS = {
   booking_heartbeats: bookingHeartbeats,
   settings,
   late_fills: lateFills,
+  fill_prices: fillPrices,
   order_checks: orderChecks,
   venue_backlogs: venueBacklogs,
   venue_health: venueHealth,
