@@ -89,7 +89,7 @@ function submit(kind: SubmissionKind, input: unknown, carried?: Progress): Promi
     for (let rounds = 0; rounds < MAX_ROUNDS; rounds += 1) {
       isWoken = false;
       const round = await (progress.accepted
-        ? follow(progress, progress.accepted)
+        ? follow(progress, progress.accepted, input)
         : place(progress, kind, input));
       const details = describe(round, progress);
       setCurrentDetails(details);
@@ -124,18 +124,21 @@ async function place(progress: Progress, kind: SubmissionKind, input: unknown): 
   if (awaited === undefined) return { outcome: 'done', result };
   progress.accepted = { result, awaited };
   progress.pauses = 0;
-  return follow(progress, progress.accepted);
+  return follow(progress, progress.accepted, input);
 }
 
 async function follow(
   progress: Progress,
   { result, awaited }: NonNullable<Progress['accepted']>,
+  input: unknown,
 ): Promise<Round> {
   const { isCancelled } = progress;
   const found: FollowResult & FoundCancel = await followSubmission({
     awaited,
     caller: caller(),
     isCancelled,
+    // It is valid, because it was accepted.
+    cancelsExits: (input as { readonly cancels?: string }).cancels === 'group',
   }).catch((error: unknown) => postponedBy(causeOf(error)));
   if (found.isCancelled) noteCancel(progress);
   if (found.outcome !== 'ended') return found;

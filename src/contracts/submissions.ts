@@ -28,7 +28,7 @@ export const submitGroupInput = groupRequestBody.safeExtend({
   ...SUBMISSION_FIELDS,
   cancels: choiceField(['group', 'entry']).exactOptional().meta({
     description:
-      'What cancelling the workflow cancels, with `waitUntil: "ended"`. `group`, the default: all its orders, also the exits. `entry`: only what opens a position; the result comes when that has ended, and the exits stay.',
+      'What cancelling the workflow cancels, with `waitUntil: "ended"`. `entry`, the default: only what opens a position; the result comes when that has ended, and the exits stay. `group`: all its orders, also the exits.',
   }),
 });
 
@@ -111,10 +111,12 @@ export type PlaceResult =
 
 /** The argument of the activity `followSubmission`. */
 export interface FollowCommand {
-  readonly awaited: OrderKey | (GroupKey & { readonly cancels?: 'entry' });
+  readonly awaited: OrderKey | GroupKey;
   readonly caller: Caller;
   /** True if it is to be cancelled. */
   readonly isCancelled: boolean;
+  /** True if the input asks for a cancel of the whole group. */
+  readonly cancelsExits?: boolean;
 }
 
 export type FollowResult =

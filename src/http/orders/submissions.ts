@@ -71,7 +71,7 @@ async function place(deps: Deps, command: PlaceCommand): Promise<PlaceResult> {
   return {
     outcome: 'answered',
     result,
-    awaited: { accountId, ...id, ...(cancels === 'entry' ? { cancels } : {}) },
+    awaited: { accountId, ...id },
   };
 }
 
@@ -135,11 +135,14 @@ function placeGroup(
   return withinLimits(deps, group, 'other', () => answerGroup(deps, group, { sentBy, notAfterMs }));
 }
 
-async function follow(deps: Deps, { awaited, caller, isCancelled }: FollowCommand): Promise<FollowResult> {
+async function follow(
+  deps: Deps,
+  { awaited, caller, isCancelled, cancelsExits = false }: FollowCommand,
+): Promise<FollowResult> {
   const cancelledBy = isCancelled ? senderOf(caller) : undefined;
   const look = (parts: OperatorDeps): Promise<FollowResult> =>
     'groupId' in awaited
-      ? followGroup(parts, awaited, cancelledBy)
+      ? followGroup(parts, awaited, cancelsExits, cancelledBy)
       : followOrder(parts, awaited, cancelledBy);
   return isCancelled ? withinLimits(deps, awaited, 'cancel', () => look(forCancels(deps))) : look(deps);
 }
@@ -155,13 +158,15 @@ async function followOrder(deps: OperatorDeps, key: OrderKey, cancelledBy?: Send
 
 async function followGroup(
   deps: OperatorDeps,
-  { cancels: part, ...key }: Extract<FollowCommand['awaited'], GroupKey>,
+  { accountId, groupId }: GroupKey,
+  cancelsExits: boolean,
   cancelledBy?: Sender,
 ): Promise<FollowResult> {
+  const key = { accountId, groupId };
   const group = await requireGroup(deps, key);
   const { status } = group;
   // A group without exits has nothing to keep.
-  if (cancelledBy !== undefined && part === 'entry' && (group.stopLoss ?? group.takeProfit) !== undefined)
+  if (cancelledBy !== undefined && !cancelsExits && (group.stopLoss ?? group.takeProfit) !== undefined)
     return followEntry(deps, group, cancelledBy);
   const cancels = cancelledBy !== undefined && (isLive(status) || status === 'CANCELLED');
   const isUnconfirmed = cancels && (await answerCancel(deps, key, cancelledBy)).status === 202;
