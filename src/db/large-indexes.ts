@@ -6,6 +6,7 @@ import type { Indexes } from '../platform/concurrent-indexes';
  */
 export const LARGE_INDEXES: Indexes = {
   order_events_waiting: 'order_events (coalesce(inserted_at, recorded_at)) where number is null',
+  order_replacements_adding_risk: 'order_replacements (created_at) where adds_risk',
   position_closes_unsettled: `position_closes (account_id, symbol) where status = 'OPEN' or is_overdue and not is_settled`,
   position_closes_with_stops: `position_closes (accepted_at) where stop_venues <> '{}'`,
   position_closes_not_done: `position_closes (account_id, symbol, accepted_at) where status in ('OPEN', 'INCOMPLETE')`,

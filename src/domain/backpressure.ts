@@ -2,8 +2,8 @@
 
 /** Booking is late from this delay on. Closes allow twice as much, so new risk stops first. */
 export const LATE_AFTER_MS = 2_500;
-/** The longest delay that a running fill-bridge reports. It is below `MAX_BACKLOG_WAIT_MS`, after which a heartbeat counts no more. */
-export const MAX_DELAY_MS = 240_000;
+/** A heartbeat that has advanced this far beyond a waiting execution shows that other reports have passed it. */
+export const PASSED_AFTER_MS = 240_000;
 /** An execution is recorded when it has waited in its workflow for at least this time, and at most twice as long. */
 export const NOTICED_AFTER_MS = 1_000;
 /** One that waits for longer while others are booked is stuck, and left to the repairs. */
@@ -15,7 +15,7 @@ export type OrderCounts = ReadonlyMap<string, number>;
 export interface LateOrders {
   /** The limit. Counts beyond it may be too low. */
   readonly maxOrders: number;
-  /** The open orders that were accepted since their venue's reports are booked late. Undefined if no venue's are. */
+  /** The open orders that were accepted or enlarged since their venue's reports are booked late. Undefined if no venue's are. */
   readonly atVenues: OrderCounts | undefined;
   /** The orders whose own fills are late, or any report if they have never rested. */
   readonly ofAccounts: OrderCounts;
@@ -42,4 +42,8 @@ export function judgeBackpressure(
   const total = [...waiting.values()].reduce((sum, count) => sum + Math.min(count, share), 0);
   const full = [...waiting, ...ofAccounts].flatMap(([id, count]) => (count >= share ? [id] : []));
   return { refusesAll: total >= maxOrders, accountIds: [...new Set(full)] };
+}
+
+export function refusesAccount({ refusesAll, accountIds }: Backpressure, accountId: string): boolean {
+  return refusesAll || accountIds.includes(accountId);
 }

@@ -1,4 +1,5 @@
 import {
+  alignHeartbeats,
   areReportsBooked,
   areWorkersBusy,
   recordHeartbeat,
@@ -93,10 +94,35 @@ test.each([
   expect(await delaySeconds('silent')).toBe(delay);
 });
 
-test('a running fill-bridge keeps a long delay from lapsing', async () => {
-  await connection.query(`update booking_heartbeats set beat_at = now() - interval '1 hour'`);
-  await recordHeartbeat(connection, 'silent', Infinity);
-  expect(await delaySeconds('silent')).toBe(240);
+describe('the heartbeat stands still for an hour', () => {
+  beforeEach(() => connection.query(`update booking_heartbeats set beat_at = now() - interval '1 hour'`));
+
+  test('while reports stay unread', async () => {
+    await recordHeartbeat(connection, 'silent', Infinity);
+    expect(await delaySeconds('silent')).toBe(3_600);
+  });
+
+  test('while no workflow books them', async () => {
+    await connection.query(`update fills set booked_at = now() - interval '2 hours'`);
+    await letWait(MIN_LATE_ACCOUNTS, 3_599);
+    await recordHeartbeat(connection, 'silent');
+    expect(await delaySeconds('silent')).toBe(3_600);
+  });
+});
+
+test('executions that other fills have passed long ago delay nothing in a quiet hour', async () => {
+  await connection.query(`update fills set booked_at = now() - interval '1 hour'`);
+  await letWait(MIN_LATE_ACCOUNTS, 7_200);
+  await recordHeartbeat(connection, 'silent');
+  expect(await delaySeconds('silent')).toBe(0);
+});
+
+test('bootstrap begins the heartbeat of a new venue, keeps an old one, and removes that of a retired venue', async () => {
+  await connection.query(`insert into venues (name) values ('new');
+    insert into booking_heartbeats values ('main', now() - interval '1 hour')`);
+  await alignHeartbeats(connection);
+  const delays = [await delaySeconds('new'), await delaySeconds('main'), await delaySeconds('silent')];
+  expect(delays).toEqual([0, 3_600, undefined]);
 });
 
 test('a fill-bridge that has just started does not set the heartbeat back', async () => {

@@ -278,6 +278,7 @@ testWithBrowser('the header says while new orders are refused because fills are 
   const { pool } = system.database;
   const { open, page } = await desk();
   const { accountId } = (await anAcceptedOrder(pool)).request;
+  await pool.query(`insert into venues (name) values ('late')`);
   await pool.query(`insert into booking_heartbeats values ('late', now() - interval '10 s')`);
   for (let order = 0; order < 50; order += 1) await anAcceptedOrder(pool, { accountId });
   await pool.query(`update orders set venue = 'late', routed_by = 'request' where account_id = $1`, [
@@ -290,7 +291,9 @@ testWithBrowser('the header says while new orders are refused because fills are 
     `update orders set venue = null, routed_by = null, status = 'CANCELLED' where account_id = $1`,
     [accountId],
   );
-  await pool.query(`delete from booking_heartbeats where venue = 'late'`);
+  await pool.query(
+    `delete from booking_heartbeats where venue = 'late'; delete from venues where name = 'late'`,
+  );
   await light.waitFor({ state: 'detached' });
 });
 

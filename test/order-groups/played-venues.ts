@@ -54,7 +54,7 @@ beforeEach(() => {
 afterAll(() => api.stop());
 
 /** An account with two venues. The test plays the venues and the group's workflow. */
-export async function setup() {
+export async function setup(maxOrdersWhileBehind = 100) {
   const { pool } = api;
   const account = await aRoutedAccount(pool);
   account.quote = quoteAt(100);
@@ -66,7 +66,10 @@ export async function setup() {
       body: JSON.stringify(body),
     });
   const advance = (groupId = 'g') =>
-    advanceGroup({ pool: api.deps.pool, askGate, rules: DEADLINE_RULES }, { accountId, groupId });
+    advanceGroup(
+      { pool: api.deps.pool, askGate, rules: DEADLINE_RULES, maxOrdersWhileBehind },
+      { accountId, groupId },
+    );
   const read = async (groupId = 'g') => (await client.get(`/v1/order-groups/${groupId}`)).json as GroupBody;
   const report = async (clientOrderId: string, type: ExecutionType, change: Partial<Execution> = {}) => {
     const order = (await findOrder(pool, { accountId, clientOrderId }))!;

@@ -224,7 +224,7 @@ describe('many open orders stop nobody', () => {
   test.each<[string, (client: HttpClient) => Promise<unknown>]>([
     ['at a slow venue', () => setHeartbeat(-60)],
     ['without any heartbeat', () => Promise.resolve()],
-    ['after the last fill-bridge was removed', () => setHeartbeat(301)],
+    ['long after another venue was retired', () => setHeartbeat(86_400, 'retired')],
     ['just after another venue was retired', () => setHeartbeat(10, 'retired')],
     ['beside a stuck execution', (client) => letExecutionsWait(client, 1, 10)],
     [
@@ -248,4 +248,98 @@ describe('many open orders stop nobody', () => {
     await setHeartbeat(10);
     expect(await countAccepted(await api.client(), SHARE)).toBe(SHARE);
   });
+});
+
+describe.each([301, 86_400])('after fills have not been booked for %d s', (seconds) => {
+  beforeEach(() => api.pool.query(`update orders set accepted_at = now() - interval '2 days'`));
+
+  test('the limit still holds, also for a bracket', async () => {
+    const { client, submit } = await openAccount();
+    await setHeartbeat(seconds);
+    expect(await countAccepted(client, LIMIT)).toBe(SHARE);
+    expect((await submit(BRACKET)).status).toBe(503);
+  });
+
+  test('an account whose own fills wait is still refused', async () => {
+    const client = await api.client();
+    await letExecutionsWait(client, SHARE, seconds);
+    expect(await countAccepted(client, 1)).toBe(0);
+  });
+});
+
+test.each([10, 600])('orders that end do not hide those that have waited for %d s', async (seconds) => {
+  await setHeartbeat(seconds);
+  await fillBacklog();
+  const { accountId } = await api.client();
+  for (let order = 0; order < 10 * LIMIT; order += 1)
+    await anAcceptedOrder(api.pool, { accountId, symbol: 'ACME' });
+  await api.pool.query(`update orders set status = 'CANCELLED' where account_id = $1`, [accountId]);
+  expect(await state()).toBe('refused: fills are booked late');
+});
+
+describe('a replacement while fills are booked late', () => {
+  /** An account with resting orders from before the delay. */
+  async function setup(terms: object = {}) {
+    const world = await openAccount();
+    await world.hold(1_000);
+    const ids: string[] = [];
+    while (ids.length <= SHARE) {
+      const order = anOrder({ ...ORDER, quantity: '10', ...terms });
+      expect((await world.client.submit(order)).status).toBe(201);
+      ids.push(order.clientOrderId);
+    }
+    await api.pool.query(`update orders set accepted_at = now() - interval '1 day'`);
+    await setHeartbeat(10);
+    const replace = async (id: string | undefined, change: object) =>
+      (await world.post(`/v1/orders/${id}/replace`, { replaceId: 'r', ...change })).status;
+    return { ...world, ids, replace };
+  }
+
+  test.each([{ quantity: '20' }, { limitPrice: '101' }])('counts like a new order: %j', async (change) => {
+    const { client, ids, replace } = await setup();
+    const statuses: number[] = [];
+    for (const id of ids) statuses.push(await replace(id, change));
+    expect(statuses).toEqual([202, 202, 202, 503]);
+    expect(await countAccepted(client, 1)).toBe(0);
+    expect([await replace(ids[0], change), await replace(ids[SHARE], { quantity: '5' })]).toEqual([202, 202]);
+  });
+
+  test('is refused for an operator, too', async () => {
+    const { accountId, ids } = await setup();
+    await fillBacklog();
+    const operator = await api.client('desk', 'operator');
+    const answer = await operator.call('POST', `/v1/operator/orders/${accountId}/${ids[0]}/replace`, {
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ replaceId: 'r', quantity: '20', reason: 'a test' }),
+    });
+    expect(answer).toMatchObject({ status: 503, json: { code: 'OVERLOADED' } });
+  });
+
+  test('passes if its order still only closes the position', async () => {
+    const { ids, replace } = await setup({
+      side: 'sell',
+      type: 'market',
+      limitPrice: undefined,
+      stopPrice: '95',
+    });
+    await fillBacklog();
+    expect(await replace(ids[0], { stopPrice: '96' })).toBe(202);
+    expect(await replace(ids[1], { quantity: '2000' })).toBe(503);
+  });
+});
+
+test.each([
+  [{}, []],
+  [{ side: 'sell', twap: { ...TWAP.twap, reduceOnly: true } }, ['t:slice:2 10']],
+])('at the limit, the TWAP %j has the next slices %j', async (change, slices) => {
+  const { submit, hold, report, pass, settle } = await openAccount(LIMIT);
+  await hold(1_000);
+  await submit({ ...TWAP, ...change });
+  await report('t:slice:1', 'FILL');
+  await pass(60);
+  await setHeartbeat(10);
+  await fillBacklog();
+  expect(await settle('t')).toEqual(slices);
+  await setHeartbeat(0);
+  expect(await settle('t')).toEqual(['t:slice:2 10']);
 });

@@ -1,15 +1,17 @@
 import { randomUUID } from 'node:crypto';
 import type { GroupRound } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
+import { judgeBackpressure, refusesAccount } from '../../domain/backpressure';
 import { deadlinesOf, type DeadlineRules } from '../../domain/deadlines';
 import { decimal } from '../../domain/decimal';
 import { isOpen, OWN_REPLACEMENT, type Child } from '../../domain/order-groups/children';
-import { isExit, type GroupKey } from '../../domain/order-groups/group';
+import { isExit, type GroupKey, type GroupRequest } from '../../domain/order-groups/group';
 import { planGroup } from '../../domain/order-groups/plan';
 import { earliest, type Placement, type Plan, type Step } from '../../domain/order-groups/situation';
 import { findBooksState } from '../books';
 import { isClaimed } from './claims';
 import { recordCancels } from '../orders/cancels';
+import { findLateOrders } from '../orders/late-orders';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { storeGroupReplacement } from '../orders/replacements';
 import type { Pool, PoolClient } from '../pool';
@@ -33,28 +35,30 @@ export interface GroupParts {
   readonly pool: Pool;
   readonly askGate: AskGate;
   readonly rules: DeadlineRules;
+  /** The limit of the backpressure, for later slices. A first order has passed it at its admission. */
+  readonly maxOrdersWhileBehind?: number;
 }
 
 /** A transaction in which a group plans. */
-export interface Planning {
+export interface Planning extends Pick<GroupParts, 'maxOrdersWhileBehind'> {
   readonly connection: PoolClient;
   readonly rules: DeadlineRules;
   readonly verdictOf: VerdictOf;
 }
 
 /** Plans a group whose row in `group_wakes` was taken, and stores the steps with their commands in one transaction. */
-export function advanceDueGroup({ pool, askGate, rules }: GroupParts, key: GroupKey): Promise<void> {
-  return withQuotes(pool, askGate, async (connection, verdictOf) => {
+export function advanceDueGroup(parts: GroupParts, key: GroupKey): Promise<void> {
+  return withQuotes(parts.pool, parts.askGate, async (connection, verdictOf) => {
     const [group, books] = await together([lockGroup(connection, key), findBooksState(connection)]);
     // A restored database may lack a child, and the group would place it again.
     if (group !== undefined && books === 'complete')
-      await planLockedGroup({ connection, rules, verdictOf }, group, 'task');
+      await planLockedGroup({ ...parts, connection, verdictOf }, group, 'task');
   });
 }
 
 /** Does the same for the group's workflow, and returns what that shows. It is safe to repeat, and its result may be lost. */
-export function advanceGroup({ pool, askGate, rules }: GroupParts, key: GroupKey): Promise<GroupRound> {
-  return withQuotes(pool, askGate, async (connection, verdictOf) => {
+export function advanceGroup(parts: GroupParts, key: GroupKey): Promise<GroupRound> {
+  return withQuotes(parts.pool, parts.askGate, async (connection, verdictOf) => {
     const group = await lockGroup(connection, key);
     if (group === undefined)
       return { deliveries: [], details: 'The database does not have this group.', isOver: true };
@@ -66,18 +70,18 @@ export function advanceGroup({ pool, askGate, rules }: GroupParts, key: GroupKey
         isOver: false,
       };
     }
-    const planning = { connection, rules, verdictOf };
+    const planning = { ...parts, connection, verdictOf };
     const { plan, situation, strays } = await planLockedGroup(planning, group, 'workflow');
     return {
       ...roundOf(group, plan, situation.nowMs),
-      deliveries: await deliveriesOf(connection, group, strays, rules),
+      deliveries: await deliveriesOf(connection, group, strays, parts.rules),
     };
   });
 }
 
 /** A plan that follows stored steps has none of its own, unless an execution has come in between. */
 const MAX_PLANS = 4;
-/** A slice that is due waits this long for a gate that hasn't answered, and an exit for the end of a close-out. */
+/** A slice that is due waits this long for a gate that hasn't answered or for late fills, and an exit for the end of a close-out. */
 const GATE_PAUSE_MS = 1_000;
 
 interface Planned {
@@ -191,7 +195,7 @@ async function lockChildren(connection: PoolClient, { request, children }: Store
   });
 }
 
-/** Adds the replacements and status requests to `commands`. Returns false if a slice has to wait for the gate, or an exit for a close-out. */
+/** Adds the replacements and status requests to `commands`. Returns false if a slice has to wait, or an exit for a close-out. */
 async function storeSteps(
   planning: Planning,
   group: GroupRow,
@@ -246,11 +250,12 @@ async function storeRequest(
 }
 
 async function place(
-  { connection, rules, verdictOf }: Planning,
+  planning: Planning,
   { request, acceptedAt }: GroupRow,
   situation: StoredSituation,
   placement: Placement,
 ): Promise<boolean> {
+  const { connection, rules, verdictOf } = planning;
   const lastId = situation.children.findLast(({ role }) => role === placement.role)?.clientOrderId;
   const parent = { link: { request, acceptedAt }, rules, nowMs: situation.nowMs, lastId };
   if (isExit(placement.role)) {
@@ -258,9 +263,18 @@ async function place(
     return true;
   }
   const verdict = verdictOf(request.symbol);
-  if (verdict === undefined) return false;
+  if (verdict === undefined || (await isHeldBack(planning, request))) return false;
   await placeSlice(connection, parent, placement, checkedDecision(verdict, verdictOf), situation);
   return true;
+}
+
+/** True while late fills would refuse a new order in the place of the slice. */
+async function isHeldBack(
+  { connection, maxOrdersWhileBehind }: Planning,
+  { accountId, twap }: GroupRequest,
+): Promise<boolean> {
+  if (maxOrdersWhileBehind === undefined || twap?.reduceOnly === true) return false;
+  return refusesAccount(judgeBackpressure(await findLateOrders(connection, maxOrdersWhileBehind)), accountId);
 }
 
 function isUnanswered(child: Child): boolean {

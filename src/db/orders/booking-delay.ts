@@ -1,5 +1,5 @@
-import { MAX_BACKLOG_WAIT_MS, MIN_LATE_ACCOUNTS } from '../../domain/backlog';
-import { LATE_AFTER_MS, MAX_DELAY_MS, NOTICED_AFTER_MS, STUCK_AFTER_MS } from '../../domain/backpressure';
+import { MIN_LATE_ACCOUNTS } from '../../domain/backlog';
+import { LATE_AFTER_MS, NOTICED_AFTER_MS, PASSED_AFTER_MS, STUCK_AFTER_MS } from '../../domain/backpressure';
 
 /**
  * The SQL that says how late reports are booked. `booking_heartbeats` has the time up to which those of a venue are, and
@@ -8,15 +8,15 @@ import { LATE_AFTER_MS, MAX_DELAY_MS, NOTICED_AFTER_MS, STUCK_AFTER_MS } from '.
 
 const ago = (milliseconds: number): string => `now() - interval '${milliseconds} ms'`;
 
-/** The venues whose reports are booked late. A heartbeat that has stopped for good is of a retired venue or fill-bridge. */
+/** The venues whose reports are booked late, for however long. The heartbeat of a retired venue doesn't count. */
 export const LATE_VENUES = `
-  select venue, beat_at as since from booking_heartbeats where beat_at between ${ago(MAX_BACKLOG_WAIT_MS)} and ${ago(LATE_AFTER_MS)}`;
+  select venue, beat_at as since from booking_heartbeats join venues on name = venue where beat_at <= ${ago(LATE_AFTER_MS)}`;
 
-/** True for a waiting execution that can count for a delay. */
+/** True for a waiting execution that isn't known to be stuck. */
 export const isNoticed = (execution: string): string =>
-  `${execution}.noticed_at between ${ago(MAX_DELAY_MS)} and now()`;
+  `${execution}.noticed_at between (select least(min(beat_at), now()) from booking_heartbeats) - interval '${PASSED_AFTER_MS} ms' and now()`;
 export const isLateExecution = (execution: string): string =>
-  `${execution}.noticed_at between ${ago(MAX_DELAY_MS)} and ${ago(LATE_AFTER_MS - NOTICED_AFTER_MS)}`;
+  `${execution}.noticed_at <= ${ago(LATE_AFTER_MS - NOTICED_AFTER_MS)}`;
 const IS_RECENT = `noticed_at between ${ago(STUCK_AFTER_MS)} and now()`;
 
 /** Since when the executions in a condition wait for many accounts. It has no row unless they do. */

@@ -2,7 +2,6 @@ import type { GivenUpCommand, ReplaceOrderCommand } from '../../contracts/order-
 import { assert } from '../../domain/assert';
 import { decimal, decimalText } from '../../domain/decimal';
 import {
-  isTerminal,
   type OrderKey,
   type OrderTerms,
   type ReplacementStatus,
@@ -11,15 +10,14 @@ import {
 import { withReport } from '../../domain/order-progress';
 import { checkedPrices, type Quote } from '../../domain/price';
 import { quoteOf, type GateVerdict } from '../../domain/quote-gate';
-import { type BrokenRule, type OtherQuotes, type UnquotedValue } from '../../domain/trading-rules';
+import { type OtherQuotes, type UnquotedValue } from '../../domain/trading-rules';
+import { findBooksState } from '../books';
 import { withNamedParameters } from '../named-parameters';
 import { firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
-import { findCountedExit } from './counted-exit';
 import { findRequestedQuantity } from './earlier-orders';
 import { lockOrder, updateOrder, type LockedOrder, type OrderEvent } from './order-updates';
-import { isSale } from './close-link';
-import { explainRefusal, withClosedHours } from './explain-refusal';
+import { addsRisk, judgeReplacement, refusalOf } from './replacement-checks';
 
 /** A request to replace an order. Decimals are canonical text; null keeps the value as it is. */
 export interface ReplacementRow {
@@ -59,8 +57,8 @@ export async function findReplacement(
 /**
  * Stores a request to replace an order, or the reason why it is refused. If the `replaceId` exists, nothing is written.
  * @param gate the present verdict on the symbol; undefined if the quote gate doesn't answer
- * @returns `busy` if the venue hasn't answered an earlier replacement yet, `UNQUOTED` if a quote is needed and missing, and
- * undefined if there is no such order
+ * @returns `busy` if the venue hasn't answered an earlier replacement yet or the database may have lost a halt, `UNQUOTED` if a quote
+ * is needed and missing, and undefined if there is no such order
  */
 export async function storeReplacement(
   pool: Pool,
@@ -75,15 +73,18 @@ export async function storeReplacement(
     if (order === undefined) return undefined;
     const earlier = await findReplacement(connection, key, request.replaceId);
     if (earlier !== undefined) return earlier;
-    const refusal = await judge(connection, order, request, gate, otherQuotes);
+    const isRisky = await addsRisk(connection, order, request);
+    if (isRisky && (await findBooksState(connection)) !== 'complete') return 'busy';
+    const receivedAt = isRisky ? sentBy?.receivedAt : undefined;
+    const refusal = await judgeReplacement(connection, order, request, { gate, otherQuotes, receivedAt });
     if (typeof refusal === 'object') return refusal;
     if (refusal === undefined && (await hasPending(connection, key))) return 'busy';
-    const row = await insertReplacement(connection, order, request, refusal, quoteOf(gate));
-    const { attempt } = row;
-    await updateOrder(connection, order, withRequest(order, row), [
-      requestEvent({ ...request, ...sentBy, ...(refusal === undefined ? { attempt } : { reason: refusal }) }),
-      ...(row.status === 'UNSENT' ? [{ type: 'REPLACE_UNSENT', detail: { attempt } }] : []),
-    ]);
+    const row = await insertReplacement(connection, order, request, {
+      refusal,
+      quote: quoteOf(gate),
+      isRisky,
+    });
+    await updateOrder(connection, order, withRequest(order, row), eventsOf({ ...request, ...sentBy }, row));
     return row;
   });
 }
@@ -99,7 +100,7 @@ export async function storeGroupReplacement(
 ): Promise<number | null> {
   if (refusalOf(order, request) !== undefined || order.requestedQuantity !== null || order.isCancelPending)
     return null;
-  const row = await insertReplacement(connection, order, request, undefined, undefined);
+  const row = await insertReplacement(connection, order, request, { isRisky: false });
   const { attempt } = row;
   await updateOrder(connection, order, withRequest(order, row), [requestEvent({ ...request, attempt })]);
   return attempt;
@@ -111,6 +112,13 @@ export interface RequestedReplacement extends ReplaceRequest {
   readonly attempt?: number | null;
   /** Why it was refused. */
   readonly reason?: string;
+}
+
+function eventsOf(request: ReplaceRequest, { attempt, status, reason }: ReplacementRow): OrderEvent[] {
+  return [
+    requestEvent({ ...request, ...(reason === null ? { attempt } : { reason }) }),
+    ...(status === 'UNSENT' ? [{ type: 'REPLACE_UNSENT', detail: { attempt } }] : []),
+  ];
 }
 
 function requestEvent(detail: RequestedReplacement): OrderEvent {
@@ -169,110 +177,6 @@ function withRequest(order: LockedOrder, { status, sentQuantity }: ReplacementRo
   return { ...order, requestedQuantity: decimal(sentQuantity) };
 }
 
-/** Finds out why the order can't be replaced like this. */
-async function judge(
-  connection: PoolClient,
-  order: LockedOrder,
-  request: ReplaceRequest,
-  gate: GateVerdict | undefined,
-  otherQuotes: OtherQuotes,
-): Promise<string | UnquotedValue | undefined> {
-  const refusal = (await plannerRefusalOf(connection, order, request)) ?? refusalOf(order, request);
-  if (refusal !== undefined || onlyReduces(order, request)) return refusal;
-  if (gate === undefined) return { code: 'UNQUOTED', symbol: order.symbol };
-  const quote = quoteOf(gate);
-  if (quote === undefined)
-    return withClosedHours(connection, order.symbol, gate.reason ?? 'the quote gate is closed');
-  const broken = await findBrokenRule(connection, order, request, quote, otherQuotes);
-  return broken === null || broken.code === 'UNQUOTED'
-    ? (broken ?? undefined)
-    : explainRefusal(connection, order, broken);
-}
-
-async function plannerRefusalOf(
-  connection: PoolClient,
-  order: LockedOrder,
-  { quantity }: ReplaceRequest,
-): Promise<string | undefined> {
-  const { role, closeOut } = order;
-  if (await isSale(connection, order)) return 'its close decides the terms of this order';
-  if (closeOut) return 'the close-out decides the terms of this order';
-  return role === null || quantity === undefined ? undefined : 'its group decides the quantity of this order';
-}
-
-function refusalOf(order: LockedOrder, request: ReplaceRequest): string | undefined {
-  const { status, cumulativeQuantity } = order;
-  const { quantity } = request;
-  if (isTerminal(status)) return `the order is ${status}`;
-  const missing = PRICES.find((name) => request[name] !== undefined && order[name] === null);
-  if (missing !== undefined) return `the order has no ${missing}`;
-  return quantity !== undefined && cumulativeQuantity.gt(quantity)
-    ? `${cumulativeQuantity.toFixed()} is filled already, and quantity must not be less`
-    : undefined;
-}
-
-const PRICES = ['limitPrice', 'stopPrice'] as const;
-
-/** True for a replacement that only cancels a part of the order. */
-function onlyReduces(order: LockedOrder, request: ReplaceRequest): boolean {
-  const keepsPrices = PRICES.every((name) => (request[name] ?? order[name]) === order[name]);
-  return keepsPrices && order.quantity.gte(request.quantity ?? '0');
-}
-
-const CHECK_REPLACEMENT = withNamedParameters({
-  text: `
-    select coalesce(
-             case when @stopPrice::numeric is not null
-               then check_stop_order(@symbol::text, @orderType::text, @stopPrice::numeric) end,
-             check_order(@accountId::text, @symbol::text, @side::text, @quantity::numeric, @price::numeric, @quotePrice::numeric,
-                         @unitValue::numeric, @replacedId::text, @filledQuantity::numeric, @otherQuotes::jsonb,
-                         closable_beside_brackets(@accountId::text, @symbol::text, @side::text, route, @replacedId::text,
-                                                  @filledQuantity::numeric),
-                         is_limit => @orderType::text = 'limit',
-                         terms => (select commission from orders
-                                   where account_id = @accountId::text and client_order_id = @clientOrderId::text),
-                         stop_price => @stopPrice::numeric, spread => @spread::numeric),
-             route -> 'refusal') as "brokenRule"
-    from route_order(@accountId::text, @symbol::text, @side::text, @quantity::numeric, @stopPrice::numeric is not null,
-                     @venue::text, @replacedId::text, @filledQuantity::numeric) as route`,
-});
-
-/** Checks the order with its new terms like a new one. */
-async function findBrokenRule(
-  connection: PoolClient,
-  order: LockedOrder,
-  request: ReplaceRequest,
-  quote: Quote,
-  otherQuotes: OtherQuotes,
-): Promise<BrokenRule | UnquotedValue | null> {
-  const limitPrice = request.limitPrice ?? order.limitPrice;
-  const stopPrice = request.stopPrice ?? order.stopPrice;
-  const { price, quotePrice, unitValue, spread } = checkedPrices(
-    order.side,
-    { limitPrice, stopPrice },
-    quote,
-  );
-  const statement = CHECK_REPLACEMENT({
-    accountId: order.accountId,
-    clientOrderId: order.clientOrderId,
-    symbol: order.symbol,
-    side: order.side,
-    venue: order.venue,
-    orderType: limitPrice === null ? 'market' : 'limit',
-    quantity: request.quantity ?? order.quantity.toFixed(),
-    filledQuantity: order.cumulativeQuantity.toFixed(),
-    replacedId: order.role === 'takeProfit' ? await findCountedExit(connection, order) : order.clientOrderId,
-    price,
-    stopPrice,
-    quotePrice,
-    unitValue,
-    spread,
-    otherQuotes: JSON.stringify(otherQuotes),
-  });
-  const row = await firstRow<{ brokenRule: BrokenRule | UnquotedValue | null }>(connection, statement);
-  return row?.brokenRule ?? null;
-}
-
 async function hasPending(connection: PoolClient, key: OrderKey): Promise<boolean> {
   const row = await firstRow(connection, {
     text: `
@@ -292,24 +196,30 @@ const INSERT_REPLACEMENT = withNamedParameters({
   text: `
     insert into order_replacements
       (account_id, client_order_id, replace_id, quantity, limit_price, stop_price, status, reason, attempt,
-       sent_quantity, sent_limit_price, sent_stop_price, quote_price)
+       sent_quantity, sent_limit_price, sent_stop_price, adds_risk, quote_price)
     select @accountId::text, @clientOrderId::text, @replaceId::text, @quantity::numeric, @limitPrice::numeric, @stopPrice::numeric,
            @status::text, @refusal::text,
            case when @refusal::text is null then coalesce(max(attempt), 0) + 1 end,
            case when @refusal::text is null then coalesce(@quantity::numeric, @presentQuantity::numeric) end,
            case when @refusal::text is null then coalesce(@limitPrice::numeric, @presentLimitPrice::numeric) end,
            case when @refusal::text is null then coalesce(@stopPrice::numeric, @presentStopPrice::numeric) end,
+           @isRisky::boolean and @status::text = 'PENDING',
            coalesce(@quotePrice::numeric, (array_agg(quote_price order by attempt desc) filter (where status = 'REPLACED'))[1])
     from order_replacements where account_id = @accountId::text and client_order_id = @clientOrderId::text
     returning ${COLUMNS}`,
 });
 
+interface Decision {
+  readonly refusal?: string | undefined;
+  readonly quote?: Quote | undefined;
+  readonly isRisky: boolean;
+}
+
 async function insertReplacement(
   connection: PoolClient,
   order: LockedOrder,
   { replaceId, quantity, limitPrice, stopPrice }: ReplaceRequest,
-  refusal: string | undefined,
-  quote: Quote | undefined,
+  { refusal, quote, isRisky }: Decision,
 ): Promise<ReplacementRow> {
   const statement = INSERT_REPLACEMENT({
     accountId: order.accountId,
@@ -320,6 +230,7 @@ async function insertReplacement(
     stopPrice,
     status: refusal === undefined ? acceptedStatus(order) : 'REFUSED',
     refusal,
+    isRisky,
     presentQuantity: decimalText(order.quantity),
     presentLimitPrice: order.limitPrice,
     presentStopPrice: order.stopPrice,

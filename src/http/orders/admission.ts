@@ -1,9 +1,9 @@
-import { judgeBackpressure, type LateOrders } from '../../domain/backpressure';
+import { judgeBackpressure, refusesAccount, type LateOrders } from '../../domain/backpressure';
 import { ProblemError, retryAfterHeader } from '../responses';
 import type { OrderQueue, QueueKey } from './order-queue';
 import type { SharedReads } from './shared-reads';
 
-/** Admission control for new orders and groups. Nothing that it refuses has been started. */
+/** Admission control for new orders, groups, and replacements that add risk. Nothing that it refuses has been started. */
 
 export interface AdmissionDeps {
   readonly reads: SharedReads;
@@ -49,8 +49,7 @@ export async function takeTurn(
 
 function isHeldBack(orderQueue: OrderQueue, key: QueueKey, late: LateOrders | undefined): boolean {
   if (late === undefined || orderQueue.has(key)) return false;
-  const { refusesAll, accountIds } = judgeBackpressure(late, orderQueue.countByAccount());
-  return refusesAll || accountIds.includes(key.accountId);
+  return refusesAccount(judgeBackpressure(late, orderQueue.countByAccount()), key.accountId);
 }
 
 /** Another process may be working on an earlier request with the same key, so the answer speaks only of this one. */

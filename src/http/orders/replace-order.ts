@@ -1,11 +1,13 @@
 import { replaceAnswer, type Replacement } from '../../contracts/order-api';
 import type { Sender } from '../../contracts/order-messages';
 import { findOrder, type OrderRow } from '../../db/orders/orders';
+import { addsRisk } from '../../db/orders/replacement-checks';
 import { findReplacement, storeReplacement, type ReplacementRow } from '../../db/orders/replacements';
 import { isTerminal, orderWorkflowId, type OrderKey, type ReplaceRequest } from '../../domain/order';
 import { requestStep } from '../../platform/tracing';
 import type { OrderDeps } from '../dependencies';
 import { ProblemError } from '../responses';
+import { overloaded, takeTurn } from './admission';
 import { areBooksComplete } from './checked-books';
 import { ordersMissing } from './order-answers';
 
@@ -52,22 +54,41 @@ async function answerReplacement(
 
 /** Returns the stored request, or undefined if it could not be stored now. */
 async function submitReplacement(
-  { pool, workflows, answerDeadlineMs }: OrderDeps,
+  deps: OrderDeps,
   order: OrderRow,
   replacement: ReplaceRequest,
   sentBy: Sender,
 ): Promise<ReplacementRow | undefined> {
+  const { pool, workflows, answerDeadlineMs } = deps;
   const { accountId, clientOrderId, status } = order;
   const earlier = await findReplacement(pool, order, replacement.replaceId);
   if (earlier !== undefined) return earlier;
   if (!(await areBooksComplete(pool, answerDeadlineMs))) throw ordersMissing();
   const result = isTerminal(status)
     ? 'closed'
-    : await workflows.requestReplacement(order, replacement, sentBy);
+    : await admit(deps, order, replacement, () => workflows.requestReplacement(order, replacement, sentBy));
   if (result === 'requested') return findReplacement(pool, order, replacement.replaceId);
   // The order has ended, and the refusal is stored.
   const stored = await storeReplacement(pool, { accountId, clientOrderId, sentBy, ...replacement });
   return typeof stored === 'object' && 'replaceId' in stored ? stored : undefined;
+}
+
+/** Runs `work` in a turn of the queue of new orders, if the replacement adds risk. @throws {ProblemError} OVERLOADED */
+async function admit<T>(
+  deps: OrderDeps,
+  order: OrderRow,
+  replacement: ReplaceRequest,
+  work: () => Promise<T>,
+): Promise<T> {
+  if (!(await addsRisk(deps.pool, order, replacement))) return work();
+  const key = { accountId: order.accountId, clientOrderId: order.clientOrderId };
+  const overload = await takeTurn(deps, key, { reducesRisk: false, wasInQueue: false, mayBeLate: true });
+  if (overload !== undefined) throw overloaded(overload);
+  try {
+    return await work();
+  } finally {
+    deps.orderQueue.end(key);
+  }
 }
 
 /** Why a replacement was not stored: the venue has to answer an earlier one first, or there is no quote to check it with. */

@@ -1,4 +1,5 @@
 import type { Config, TemporalConfig } from '../../config/config';
+import { alignHeartbeats } from '../../db/executions/booking-heartbeats';
 import { migrate } from '../../db/migrations';
 import { createPool } from '../../db/pool';
 import type { DedupLayout } from '../../db/retention/dedup-layout';
@@ -6,6 +7,7 @@ import { registerVenues } from '../../db/venues/register-venues';
 import { ensureTopics } from '../../kafka/topics';
 import type { Logger } from '../../platform/logger';
 import { pollUntil } from '../../platform/repeat';
+import { withDatabase } from '../../platform/stored-pin';
 import { applySchedules, maintenanceTaskQueue, type AppliedSchedule } from '../../temporal/schedules';
 import { ensureSearchAttributes } from '../../temporal/search-attributes';
 import { guardCommand } from './installation-pin';
@@ -26,6 +28,7 @@ export async function bootstrap(config: Config, logger: Logger, dedupLayout?: De
   await ensureSearchAttributes(temporal);
   await ensureTopics(topics, logger);
   await ensureVenues(config, logger);
+  await withDatabase(config.DATABASE_URL, alignHeartbeats);
   // Last, because a scheduled cleanup can start at once and needs the tables and topics.
   await ensureSchedules(config, logger);
 }

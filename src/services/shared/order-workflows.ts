@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 import type { GroupDependencies } from '../../../activities';
-import type { TemporalConfig } from '../../config/config';
+import type { Config, TemporalConfig } from '../../config/config';
 import { findResumableOrder } from '../../db/orders/resumable-orders';
 import type { Pool } from '../../db/pool';
 import { overdueLimits } from '../../domain/overdue';
@@ -76,7 +76,7 @@ export function connectRepairs(config: TemporalConfig, temporal: Client, pool: P
 }
 
 export function connectGroupActivities(
-  config: TemporalConfig,
+  config: TemporalConfig & Pick<Config, 'API_MAX_ORDERS_WHILE_BEHIND'>,
   temporal: Client,
   pool: Pool,
   given: Pick<GroupDependencies, 'askGate' | 'publishMeanwhile'>,
@@ -88,6 +88,7 @@ export function connectGroupActivities(
     pool,
     ...given,
     rules: settings,
+    maxOrdersWhileBehind: config.API_MAX_ORDERS_WHILE_BEHIND,
     orderRuns: { workflowTaskTimeoutMs, sendWindowMs, answerTimeoutMs, maxSignalsPerRun },
     requestReplacement: (key, request) => workflows.requestReplacement(key, request, undefined),
   };

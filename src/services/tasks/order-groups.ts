@@ -45,6 +45,7 @@ const planningOf = perLifecycle((parts: SendingParts): GroupParts => ({
   pool: poolOf(parts, 'groups'),
   askGate: createGateClient(gateOf(parts)).askGate,
   rules: orderWorkflowSettings(parts.config),
+  maxOrdersWhileBehind: parts.config.API_MAX_ORDERS_WHILE_BEHIND,
 }));
 
 /** Returns a function that publishes both outboxes, and leaves a failure to their tasks. */
