@@ -1104,6 +1104,7 @@ create table order_replacements (
   quote_price numeric,
   earlier_limit_price numeric,
   earlier_stop_price numeric,
+  adds_risk boolean not null default false,
   constraint order_replacements_pkey PRIMARY KEY (account_id, client_order_id, replace_id),
   constraint order_replacements_attempt UNIQUE (account_id, client_order_id, attempt),
   constraint order_replacements_order FOREIGN KEY (account_id, client_order_id) REFERENCES orders(account_id, client_order_id),
@@ -1115,6 +1116,7 @@ create table order_replacements (
   constraint order_replacements_sent_quantity_check CHECK ((sent_quantity > (0)::numeric)),
   constraint order_replacements_status_check CHECK ((status = ANY (ARRAY['REFUSED'::text, 'PENDING'::text, 'REPLACED'::text, 'REJECTED'::text, 'UNSENT'::text, 'UNANSWERED'::text])))
 );
+CREATE INDEX order_replacements_adding_risk ON public.order_replacements USING btree (created_at) WHERE adds_risk;
 CREATE INDEX order_replacements_pending_idx ON public.order_replacements USING btree (created_at) WHERE (status = 'PENDING'::text);
 comment on table order_replacements is 'Requests to replace an order. The first answer follows from the columns that never change, so every retry gets the same';
 comment on column order_replacements.attempt is 'The attempt of the REPLACE command; null if Tekil refused the request';
@@ -1129,6 +1131,7 @@ comment on column order_replacements.sent_stop_price is 'The stop price in the R
 comment on column order_replacements.quote_price is 'The price at which a market order would have traded when the order was last checked';
 comment on column order_replacements.earlier_limit_price is 'The limit of the order when the venue confirmed the replacement';
 comment on column order_replacements.earlier_stop_price is 'The stop price of the order at that time';
+comment on column order_replacements.adds_risk is 'True if it counts like a new order while fills are booked late';
 
 create table orders (
   id bigint not null generated always as identity,
