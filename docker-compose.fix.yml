@@ -57,7 +57,7 @@ services:
       - -ec
       - |
         node dist/src/cli/main.js bootstrap
-        echo 'To get a key: docker compose --project-name tekil-fix exec order-api node dist/src/cli/main.js api-key create --account NAME'
+        echo 'To get a key: docker compose --project-name tekil-fix exec order-api node dist/src/cli/main.js api-key create --account NAME --plan PLAN'
 
   # Only you know which rate of status requests your venue allows: docs/order-checks.md.
   order-worker:
