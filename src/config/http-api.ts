@@ -21,10 +21,6 @@ export const apiSettings = {
     .regex(/^([0-9a-fA-F.:/]+(,[0-9a-fA-F.:/]+)*)?$/, 'must be addresses or networks separated by commas')
     .default('')
     .transform((text) => (text === '' ? [] : text.split(','))),
-  /** `on`: approving an adjustment or an adoption that moves money needs a key with `--funds`, in order-api and the console. */
-  API_ADJUSTMENTS_NEED_FUNDS: onOff.default(false),
-  /** `on`: changing a margin term of a trading rule needs a key with `--funds`, in order-api and the console. */
-  API_MARGIN_NEEDS_FUNDS: onOff.default(false),
   /** Maximum number of requests with one API key within a second; others get 429 RATE_LIMITED. */
   API_KEY_REQUESTS_PER_SECOND: positiveInt.default(100),
   /** The same for one account with all its keys; `tekil api-key limit` sets another limit for an account. */

@@ -30,20 +30,18 @@ export interface Action extends Author {
   readonly after?: object | undefined;
   /** What is needed to apply it again after a restore, which serial ids don't survive. It is published: no secrets. */
   readonly input?: object;
-  /** True for a four-eyes approval with two API keys of one account. */
-  readonly sameAccount?: boolean;
 }
 
 /** Writes an audit entry. Call it once in the transaction of the change, after the locks are taken. */
 export async function recordAction(
   queryable: Queryable,
-  { id, action, subject, reason, by, before, after, input = {}, sameAccount = false }: Action,
+  { id, action, subject, reason, by, before, after, input = {} }: Action,
 ): Promise<void> {
   await queryable.query({
     text: `
-      insert into audit_log (action, subject, reason, done_by, old_value, new_value, input, same_account, id)
-      values ($1::text, $2::text, $3::text, $4::text, $5::jsonb, $6::jsonb, $7::jsonb, $8::boolean, coalesce($9::uuid, gen_random_uuid()))`,
-    values: [action, subject, reason, by, before, after, input, sameAccount, id],
+      insert into audit_log (action, subject, reason, done_by, old_value, new_value, input, id)
+      values ($1::text, $2::text, $3::text, $4::text, $5::jsonb, $6::jsonb, $7::jsonb, coalesce($8::uuid, gen_random_uuid()))`,
+    values: [action, subject, reason, by, before, after, input, id],
   });
 }
 

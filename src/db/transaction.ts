@@ -41,10 +41,6 @@ export function whenCommitted(queryable: Queryable, announce: () => void): void 
   else waiting.push(announce);
 }
 
-export function hasDeferred<T>(connection: PoolClient, step: LastStep<T>): boolean {
-  return deferred.get(connection)?.some((each) => each.step === step) === true;
-}
-
 /** Runs `work`, and then at once what it has deferred, so that the transaction can read its whole effect. */
 export async function withoutDeferring<T>(connection: PoolClient, work: () => Promise<T>): Promise<T> {
   const { length } = deferred.get(connection) ?? [];

@@ -21,6 +21,8 @@ const CANCELS = /\/cancel(-all)?$/;
 /** RFC 9110: the name of the scheme is case-insensitive. */
 const BEARER = /^bearer +(\S+)$/i;
 
+const USE_FUNDS_KEY = 'use an API key that was created with "tekil api-key create --funds"';
+
 interface Holder extends KeyHolder {
   /** Somebody who has signed on. Their right to move money is suspended while the provider doesn't confirm it. */
   readonly person?: { readonly name: string; readonly areFundsSuspended: boolean };
@@ -111,12 +113,7 @@ export function requirePermission(response: Response, permission: Permission): v
   if (permission === 'funds' ? mayMoveMoney : PERMISSIONS_OF[scope].includes(permission)) return;
   if (person !== undefined)
     throw new ProblemError('NOT_PERMITTED', explainToPerson(permission, person.areFundsSuspended));
-  if (permission === 'funds') {
-    throw new ProblemError(
-      'NOT_PERMITTED',
-      'use an API key that was created with "tekil api-key create --funds"',
-    );
-  }
+  if (permission === 'funds') throw new ProblemError('NOT_PERMITTED', USE_FUNDS_KEY);
   if (permission === 'observe') {
     const detail = 'use an API key that was created with "tekil api-key create --operator"';
     throw new ProblemError('OPERATOR_ONLY', detail);
@@ -133,9 +130,15 @@ function explainToPerson(lacking: Permission, areFundsSuspended: boolean): strin
     : 'you are in no group of OIDC_FUNDS_GROUPS';
 }
 
-/** Returns true if the key may approve an adjustment or an adoption that moves money. */
-export function mayApproveMoney(response: Response, needsFunds: boolean): boolean {
-  return !needsFunds || holderOf(response).mayMoveMoney;
+/** For a request that needs `--funds` only because of some of its members. @throws {ProblemError} */
+export function requireFundsFor(response: Response, members: readonly string[]): void {
+  const { mayMoveMoney, person } = holderOf(response);
+  if (mayMoveMoney || members.length === 0) return;
+  const remedy = person === undefined ? USE_FUNDS_KEY : explainToPerson('funds', person.areFundsSuspended);
+  throw new ProblemError(
+    'NOT_PERMITTED',
+    `this ${members.join(', ')} needs the right to move money; ${remedy}`,
+  );
 }
 
 /** The address of the client. Behind a trusted proxy, Express reads it from `X-Forwarded-For`. */

@@ -44,10 +44,6 @@ export interface OrderDeps extends SubmitOrderDeps {
 export interface OperatorDeps extends OrderDeps {
   readonly executions: ExecutionDelivery;
   readonly eventStreams: EventStreams;
-  /** True if only a key with `--funds` may approve what moves money. */
-  readonly adjustmentsNeedFunds: boolean;
-  /** True if only such a key may change the margin terms of a rule. */
-  readonly marginNeedsFunds: boolean;
   /** The heading of clients' statements. */
   readonly firmName?: string | undefined;
   /** Parses the payload of an execution that was set aside. */

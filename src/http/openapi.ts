@@ -8,6 +8,7 @@ import {
 import { problemBody, type ErrorCode } from '../contracts/error-codes';
 import { clientOrderIdField } from '../contracts/fields';
 import { API } from './api';
+import { fundsNeedOf } from './funds-rule';
 import { NOTES_HEADER } from './notes';
 import { forGenerators } from './openapi-generators';
 import { problems, REPLAYED, REQUEST_ID } from './openapi-responses';
@@ -23,6 +24,9 @@ key and the \`clientOrderId\` identify the order. A retry gets the first answer,
 
 Every other change is safe to retry, too. Its \`x-retry\` says why: it has its own \`id\`, a repeat is \`harmless\`, or it needs
 a \`key\` in the header \`Idempotency-Key\`. A request with its own id may have a key, too, which is then refused with any other id.
+
+Whatever raises what an account can spend or withdraw needs a key that was created with \`--funds\`. The \`x-funds\` of an
+operator's change says if it does: \`always\`, \`sometimes\` or \`never\`.
 
 A backend's key may call the operations whose \`x-backend\` is one of its rights. With \`trade\`, it names its client in the
 header \`Tekil-Account\`.
@@ -86,7 +90,13 @@ function describePaths(): ZodOpenApiPathsObject {
       Object.entries<Operation<never>>(each),
     )) {
       const item = (paths[operation.path] ??= {});
-      item[operation.method] = { operationId, tags: [tag], ...describeOperation(withKey(operation)) };
+      const funds = fundsNeedOf(operationId, operation);
+      item[operation.method] = {
+        operationId,
+        tags: [tag],
+        ...(funds && { 'x-funds': funds }),
+        ...describeOperation(withKey(operation)),
+      };
     }
   }
   return paths;

@@ -3,6 +3,7 @@ import { withCaller } from '../platform/tracing';
 import { holderOf, isBackend, requirePermission } from './authentication';
 import { requireRight } from './backend-keys';
 import type { ApiDeps } from './dependencies';
+import { fundsNeedOf } from './funds-rule';
 import { noteNamesInUrl } from './notes';
 import { backendRightOf, OPERATOR_PREFIX, type Operation, type Operations } from './operation';
 import { refusingUnknownNames } from './parse-request';
@@ -17,8 +18,9 @@ export function addRoutes<Deps extends ApiDeps>(
   const operations = subjects.flatMap((subject) => Object.values(subject));
   const answerError = errorAnswers(deps.logger);
   app.use(OPERATOR_PREFIX, guardOperatorPaths(operations));
-  for (const operation of operations) {
+  for (const [id, operation] of subjects.flatMap((subject) => Object.entries(subject))) {
     const { method, path, permission, body, answer, run } = operation;
+    const needsFunds = fundsNeedOf(id, operation) === 'always';
     const route = app.route(patternOf(path));
     // Express would answer HEAD with the whole stream.
     if (answer.isStream === true) route.head(refuseMethod(operations, path));
@@ -31,6 +33,7 @@ export function addRoutes<Deps extends ApiDeps>(
         requireRight(holderOf(response), backendRightOf(operation));
       } else {
         requirePermission(response, permission);
+        if (needsFunds) requirePermission(response, 'funds');
         if (path.startsWith(OPERATOR_PREFIX)) await noteNamesInUrl(deps.pool, request, response);
       }
       const exchange = { request, response, answerError };

@@ -4,7 +4,6 @@ import { judgePrice } from '../../src/db/valuation/change-checks';
 import { transferMoney } from '../../src/db/money/transfers';
 import { applyRuleChange } from '../../src/db/trading/trading-rules';
 import { registerAll } from '../operators/desk';
-import { startHttpApi } from '../support/http-api';
 import { runTekil } from '../support/run-tekil';
 import { aHolder, desk, HEAD, importLines, ruleOf, run, watchValuations } from './rules-desk';
 
@@ -302,38 +301,6 @@ describe('a note', () => {
     expect(notes).toEqual(Array(count).fill(expect.stringContaining('a close-out is due')));
   });
 });
-
-test.each([true, false])(
-  'with API_MARGIN_NEEDS_FUNDS %s, a halt needs no --funds, and margin terms do accordingly',
-  async (marginNeedsFunds) => {
-    const api = await startHttpApi({ marginNeedsFunds });
-    try {
-      const [plain, funded] = [
-        await api.client('desk', 'operator'),
-        await api.client('desk', 'operator', { mayMoveMoney: true }),
-      ];
-      const statusOf = async (client: typeof plain, change: object) => {
-        const body = JSON.stringify({ accountId: 'desk', reason: 'a test', ...change });
-        return (
-          await client.call('PATCH', '/v1/operator/trading-rules', {
-            headers: { 'content-type': 'application/json' },
-            body,
-          })
-        ).status;
-      };
-      for (const [name, value] of [
-        ...Object.entries(MARGIN),
-        ...Object.entries({ closeOut: false, margin: null }),
-      ]) {
-        expect(await statusOf(plain, { [name]: value })).toBe(marginNeedsFunds ? 403 : 200);
-        expect(await statusOf(funded, { [name]: value })).toBe(200);
-      }
-      expect(await statusOf(plain, { state: 'HALTED', maxPosition: '1' })).toBe(200);
-    } finally {
-      await api.stop();
-    }
-  },
-);
 
 test('with very many margin accounts, their stored levels order the list', async () => {
   const { pool } = desk.api;

@@ -197,10 +197,10 @@ test('an amount of a statement is not adopted for an unknown account', async () 
   await expect(adoptByTwo((await recheck(source))[0]!)).rejects.toThrow('must be an existing account');
 });
 
-describe('with API_ADJUSTMENTS_NEED_FUNDS', () => {
+describe('over the API', () => {
   let api: HttpApi;
   beforeAll(async () => {
-    api = await startHttpApi({ adjustmentsNeedFunds: true }, { ...database, drop: () => Promise.resolve() });
+    api = await startHttpApi({}, { ...database, drop: () => Promise.resolve() });
   });
   afterAll(() => api.stop());
 
@@ -212,21 +212,31 @@ describe('with API_ADJUSTMENTS_NEED_FUNDS', () => {
     });
   }
 
-  test('only a key with --funds books an adjustment that posts money', async () => {
+  test('only a key with --funds books an adjustment', async () => {
     const requests = [
       aRequest({ quantity: '1', price: '0' }),
       aRequest({ quantity: '-1', price: '1000000' }),
     ];
     for (const request of requests) await proposeAdjustment(database.pool, request, 'ann');
     const [free = '', paid = ''] = requests.map(({ id }) => `adjustments/${id}/book`);
-    expect((await post(free, false)).status).toBe(200);
+    expect((await post(free, false)).json).toMatchObject({ code: 'NOT_PERMITTED' });
+    expect((await post(free, true)).status).toBe(200);
     expect((await post(paid, false)).json).toMatchObject({ code: 'NOT_PERMITTED' });
     expect([await held('ACME'), await account.balances()]).toEqual(['1', {}]);
     await post(paid, true);
     expect(await account.balances()).toEqual({ USD: '1000000' });
   });
 
-  test('only such a key approves an adoption that does', async () => {
+  test('shares that are transferred in need such a key, although they post no money', async () => {
+    const request = aRequest({ kind: 'TRANSFER', quantity: '1000', price: '100' });
+    await proposeAdjustment(database.pool, request, 'ann');
+    expect((await post(`adjustments/${request.id}/book`, false)).json).toMatchObject({
+      code: 'NOT_PERMITTED',
+    });
+    expect((await post(`adjustments/${request.id}/discard`, false)).status).toBe(200);
+  });
+
+  test('only such a key approves an adoption', async () => {
     const { accountId } = account;
     const cash = { accountId, kind: 'DIVIDEND', amount: '5', occurredAt: noonOf(1) } as const;
     await importLines(source, [{ cash }], { format: { compareMoney: true, currency: 'USD' } });

@@ -2,7 +2,7 @@ import { listActions } from '../../src/db/audit-log';
 import { refuseMisspeltNames } from '../../src/db/known-names';
 import { migrate } from '../../src/db/migrations';
 import { createApiKey, limitAccount, rotateApiKey } from '../../src/db/operators/api-keys';
-import { compareOperators, operatorOfKey } from '../../src/db/four-eyes';
+import { isSamePerson, operatorOfKey } from '../../src/db/four-eyes';
 import type { Pool } from '../../src/db/pool';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import { decideDifference } from '../../src/db/reconciliation/differences';
@@ -72,34 +72,23 @@ describe('four-eyes approval', () => {
       expect(await listActions(pool, 1)).toMatchObject([{ reason: 'checked', sameAccount: false }]);
     });
 
-    test('works with two separate keys of one account, and is marked', async () => {
+    test('takes two separate keys of one account for one person', async () => {
       const approve = await propose(await aKey('ann'));
-      expect(await approve(await aKey('ann'))).toBe(true);
-      expect(await listActions(pool, 2)).toMatchObject([{ sameAccount: true }, { sameAccount: false }]);
+      expect([await approve(await aKey('ann')), await approve(await aKey('Ann'))]).toEqual([false, false]);
     });
   });
 
-  test('marks a name on the command line that is the account or the name of the proposer', async () => {
+  test('takes a name on the command line for the account of that name, in either case', async () => {
     for (const proposer of [operatorOfKey(await aKey('ann')), 'ann']) {
-      expect(await compareOperators(pool, proposer, 'Ann ')).toEqual({
-        samePerson: false,
-        sameAccount: true,
-      });
-      expect(await compareOperators(pool, proposer, 'bob')).toEqual({
-        samePerson: false,
-        sameAccount: false,
-      });
+      expect(await isSamePerson(pool, proposer, 'Ann ')).toBe(true);
+      expect(await isSamePerson(pool, proposer, 'bob')).toBe(false);
     }
   });
 
-  test.each([
-    ['a', 'b', true],
-    ['c', 'd', true],
-    ['a', 'e', false],
-    ['b', 'd', false],
-  ])('knows the rotations of earlier versions: %s and %s', async (one, other, samePerson) => {
-    const pair = await compareOperators(pool, operatorOfKey(one.repeat(16)), operatorOfKey(other.repeat(16)));
-    expect(pair).toEqual({ samePerson, sameAccount: true });
+  test.each(['b', 'e'])('takes the keys a and %s of an earlier version for one person', async (other) => {
+    expect(await isSamePerson(pool, operatorOfKey('a'.repeat(16)), operatorOfKey(other.repeat(16)))).toBe(
+      true,
+    );
   });
 });
 

@@ -45,4 +45,14 @@ export const EXCEPTIONS: readonly Exception[] = [
     what: 'it is gone',
     reason: 'The guard is always strict, so a typo closes nobody out.',
   },
+  {
+    place: 'settings the environment API_ADJUSTMENTS_NEED_FUNDS',
+    what: 'it is gone',
+    reason: 'Whatever raises what an account can spend or withdraw always needs --funds.',
+  },
+  {
+    place: 'settings the environment API_MARGIN_NEEDS_FUNDS',
+    what: 'it is gone',
+    reason: 'Whatever raises what an account can spend or withdraw always needs --funds.',
+  },
 ];

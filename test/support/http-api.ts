@@ -117,8 +117,6 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     eventStreams: new EventStreams(pool, logger, metrics),
     quoteStreams: new QuoteStreams((symbols) => deps.quotesOf(symbols), metrics),
     trustedProxies: [],
-    adjustmentsNeedFunds: false,
-    marginNeedsFunds: false,
     metrics,
     logger,
     ...DEADLINE_RULES,

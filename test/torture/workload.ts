@@ -159,7 +159,10 @@ export async function startWorkload(
   };
 
   const clients = await Promise.all(Array.from({ length: ACCOUNTS }, () => openUnchecked(system)));
-  const operators = [await system.client('ann', 'operator'), await system.client('bob', 'operator')] as const;
+  const operators = [
+    await system.client('ann', 'operator'),
+    await system.client('bob', 'operator', { mayMoveMoney: true }),
+  ] as const;
   const accountIds = clients.map(({ accountId }) => accountId);
   const bank = await setUpMoney(system, accountIds[0]!);
   const payments: Payment[] = [];

@@ -11,14 +11,13 @@ import {
   type Noted,
 } from '../known-names';
 import { lockMovements } from '../money/movement-locks';
-import { compareOperators } from '../four-eyes';
+import { isSamePerson } from '../four-eyes';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { AdjustmentRefusedError, bookAdjustment, type Terms } from './book-adjustment';
 import { alignTerms } from './change-terms';
 import { listFeesInKind, listLaterFeesInKind, type DuePosition } from './fees-in-kind';
 import { listAwaitedSplits, listSymbolsAt } from './renamings';
-import { postsMoney } from './settle-position';
 import { listFurtherHolders } from './venue-positions';
 
 interface AdjustmentRow extends Omit<AdjustmentBody, keyof Terms | 'source' | 'at'> {
@@ -151,12 +150,7 @@ export interface AdjustmentDecision {
   readonly isBooked: boolean;
   readonly reason: string;
   readonly by: string;
-  /** False: it is refused if it would post money. */
-  readonly mayMoveMoney?: boolean;
 }
-
-export const NEEDS_FUNDS =
-  'this moves money, so it needs an API key that was created with "tekil api-key create --operator --funds"';
 
 /** Books or discards an adjustment. A repeated decision changes nothing. @throws {AdjustmentRefusedError} */
 export function decideAdjustment(database: Database, decision: AdjustmentDecision): Promise<AdjustmentBody> {
@@ -164,8 +158,6 @@ export function decideAdjustment(database: Database, decision: AdjustmentDecisio
   return atomically(database, async (connection) => {
     if (isBooked) await prepareBooking(connection, decision);
     const { adjustment, change } = await carryOut(connection, decision);
-    if (decision.mayMoveMoney === false && postsMoney(connection))
-      throw new AdjustmentRefusedError('forbidden', NEEDS_FUNDS);
     const action = isBooked ? 'book adjustment' : 'discard adjustment';
     if (change !== undefined)
       await recordAction(connection, { action, ...about(adjustment), by, reason, ...change });
@@ -240,7 +232,7 @@ export async function bookAgreedAdjustment(
 interface Decided {
   readonly adjustment: AdjustmentBody;
   /** Undefined for a repeated decision. */
-  readonly change?: Pick<Action, 'before' | 'after' | 'sameAccount'>;
+  readonly change?: Pick<Action, 'before' | 'after'>;
 }
 
 async function carryOut(connection: PoolClient, decision: AdjustmentDecision): Promise<Decided> {
@@ -267,8 +259,8 @@ async function book(
   adjustment: AdjustmentBody,
   decision: AdjustmentDecision,
 ): Promise<Decided> {
-  const { samePerson, sameAccount } = await compareOperators(connection, adjustment.proposedBy, decision.by);
-  if (samePerson)
+  const { proposedBy } = adjustment;
+  if (proposedBy !== TEKIL && (await isSamePerson(connection, proposedBy, decision.by)))
     throw new AdjustmentRefusedError('impossible', 'somebody else has to book what you have proposed');
   await requireCompleteBooks(connection);
   await refuseUnknownAccount(connection, adjustment);
@@ -278,7 +270,7 @@ async function book(
   const booked = await recordDecision(connection, decision, effectiveAt);
   // They find the old symbol now, as if they were booked after its change.
   for (const split of splits) Object.assign(after, (await bookAdjustment(connection, split)).after);
-  return { adjustment: booked, change: { before, after, sameAccount } };
+  return { adjustment: booked, change: { before, after } };
 }
 
 /** A renaming moves no money, so the position must be worth the same afterwards. @throws {AdjustmentRefusedError} */

@@ -25,7 +25,7 @@ const SMALLEST_QUANTITY: FixedPoint = 1n;
 /** What an operator wants is refused. Nothing was changed, and the message is meant for the operator. */
 export class AdjustmentRefusedError extends Error {
   override readonly name = 'AdjustmentRefusedError';
-  readonly kind: 'unknown' | 'different' | 'impossible' | 'forbidden';
+  readonly kind: 'unknown' | 'different' | 'impossible';
 
   constructor(kind: AdjustmentRefusedError['kind'], message: string) {
     super(message);

@@ -14,7 +14,7 @@ import {
 import { allRows, type PoolClient, type Queryable } from '../pool';
 import { lockPosition, type LockedPosition, type PositionKey } from './positions';
 import { findLastCheckpoint, readSteps } from './recompute-position';
-import { deferToCommit, hasDeferred } from '../transaction';
+import { deferToCommit } from '../transaction';
 import { postEntries } from '../money/entries';
 
 /** Maximum fills in memory at a time. */
@@ -95,11 +95,6 @@ export function postForPosition(
   for (const [currency, amount] of Object.entries(amounts)) {
     deferToCommit(connection, postEntries, { accountId, symbol, currency, amount, ...cause });
   }
-}
-
-/** Returns true if this transaction has changed the money of a position. */
-export function postsMoney(connection: PoolClient): boolean {
-  return hasDeferred(connection, postEntries);
 }
 
 /** Calculates from all fills and adjustments of a position what should have been posted for it. */

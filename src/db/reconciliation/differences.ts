@@ -12,10 +12,9 @@ import { isContentId } from '../../domain/content-matching';
 import { keepEarlierEntry, recordAction, type Action, type Author } from '../audit-log';
 import { requireCompleteBooks } from '../books';
 import { lockMovements } from '../money/movement-locks';
-import { compareOperators } from '../four-eyes';
+import { isSamePerson } from '../four-eyes';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
-import { NEEDS_FUNDS, refuseUnknownAccount } from '../positions/adjustments';
-import { postsMoney } from '../positions/settle-position';
+import { refuseUnknownAccount } from '../positions/adjustments';
 import { atomically, type Database } from '../transaction';
 import { AdjustmentRefusedError } from '../positions/book-adjustment';
 import { adoptMoney } from './adopt-money';
@@ -32,6 +31,8 @@ const COLUMNS = `
 
 export const isOpenDifference = (difference: string): string =>
   `(${difference}.settled_at is null and ${difference}.decision ->> 'decision' is distinct from 'accept')`;
+const NEEDS_FUNDS =
+  'approving an adoption needs the right to move money: an API key with --funds, or one of OIDC_FUNDS_GROUPS';
 const ID = /^\d{1,18}$/;
 
 interface DifferenceSubjects {
@@ -115,7 +116,7 @@ export interface DifferenceCommand extends Pick<ProposalBody, 'kind' | 'price'> 
   readonly order?: OrderKey | undefined;
   /** Confirms that the trade is another one than that of this source, which is booked already. */
   readonly alsoBookedAs?: string | undefined;
-  /** False: the approval is refused for a trade or an amount, and for a position if it would post money. */
+  /** False: an adoption can be proposed, but not approved. */
   readonly mayMoveMoney?: boolean;
 }
 
@@ -150,9 +151,8 @@ export async function decideDifference(
     // A repeat changes something only if it names the order.
     if (step !== undefined || found !== locked) {
       const entry = entryOf(locked, difference, { ...trade, ...(await adopt(connection, difference)) });
-      await recordAction(connection, { ...entry, by, reason, sameAccount: step?.sameAccount === true });
+      await recordAction(connection, { ...entry, by, reason });
     }
-    if (command.mayMoveMoney === false) refuseMovedMoney(connection, locked, difference);
     return { difference, ...trade };
   });
 }
@@ -171,13 +171,6 @@ async function dropFailedAdoption(
     values: [found.id],
   });
   return { ...found, decision: null };
-}
-
-/** @throws {DifferenceRefusedError} if an adoption was approved just now and moves money */
-function refuseMovedMoney(connection: PoolClient, before: DifferenceBody, after: DifferenceBody): void {
-  if (before.decision !== null || after.decision?.decision !== 'adopt') return;
-  if (after.kind !== 'POSITION' || postsMoney(connection))
-    throw new DifferenceRefusedError('forbidden', NEEDS_FUNDS);
 }
 
 /** A provisional fill settles its difference at once, so its workflow may not know of it yet. */
@@ -317,10 +310,8 @@ function isProposed(proposal: ProposalBody, { decision, kind, price }: Differenc
   );
 }
 
-interface Step {
-  readonly column: 'proposal' | 'decision';
-  readonly sameAccount?: boolean;
-}
+/** The column that a step fills. */
+type Step = 'proposal' | 'decision';
 
 /** The first operator proposes, another one consents. Whoever wants something else makes a new proposal. A repeat is no step. */
 async function findStep(
@@ -329,16 +320,18 @@ async function findStep(
   command: DifferenceCommand,
 ): Promise<Step | undefined> {
   if (decision !== null) return undefined;
-  if (proposal === null || !isProposed(proposal, command)) return { column: 'proposal' };
-  const { samePerson, sameAccount } = await compareOperators(queryable, proposal.by, command.by);
-  return samePerson ? undefined : { column: 'decision', sameAccount };
+  if (proposal === null || !isProposed(proposal, command)) return 'proposal';
+  if (await isSamePerson(queryable, proposal.by, command.by)) return undefined;
+  if (command.decision === 'adopt' && command.mayMoveMoney === false)
+    throw new DifferenceRefusedError('forbidden', NEEDS_FUNDS);
+  return 'decision';
 }
 
 async function storeStep(
   connection: PoolClient,
   { id, proposal }: DifferenceBody,
   { decision, reason, by, kind, price }: DifferenceCommand,
-  { column }: Step,
+  column: Step,
 ): Promise<DifferenceBody> {
   if (column === 'proposal' && proposal !== null) {
     const action = `propose to ${proposal.decision} difference` as const;

@@ -6,6 +6,7 @@ import {
 } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
 import { noteLiftedState } from '../../domain/lifted-states';
+import { findLoosened } from '../../domain/loosened-rule';
 import { followsPlan, membershipOf, TERM_NAMES, termsIn } from '../../domain/plans';
 import { findRivals, type RuleMember } from '../../domain/rule-precedence';
 import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
@@ -126,13 +127,20 @@ export async function changeTradingRule(
   changedBy: string,
   findQuoted?: FindQuotedSymbols,
   once = new Once(),
+  permit?: Permit,
 ): Promise<ChangedTradingRule> {
   // Whatever takes time happens before or after the lock that holds up orders.
   const { rule, change, notes } = await once.runSteps(pool, {
     isUrgent: request.state === 'HALTED',
-    prepare: () => judgeRequest(pool, request, findQuoted),
+    async prepare() {
+      permit?.(await listNeedingFunds(pool, request));
+      return judgeRequest(pool, request, findQuoted);
+    },
     change: async (connection, judged) => {
       const ofNights = request.state === 'HALTED' ? await doubtNightsByHalt(connection, request) : [];
+      await connection.query(`select ${exclusive(LOCKS.rules)}`);
+      // Somebody may have made the rule stricter in the meantime.
+      permit?.(await listNeedingFunds(connection, request));
       const applied = await applyWithPlan(connection, request, changedBy);
       return { ...judged, rule: applied, notes: [...judged.notes, ...ofNights] };
     },
@@ -147,6 +155,19 @@ export async function changeTradingRule(
   const otherRules: ChangedTradingRule['otherRules'] = [];
   for (const member of membersOf(change)) otherRules.push(...(await listRivals(pool, rule, member)));
   return { ...rule, otherRules: otherRules.slice(0, MAX_OTHER_RULES), notes };
+}
+
+/** Gets the members of a change that need the right to move money, and throws if the operator lacks it. */
+type Permit = (members: readonly string[]) => void;
+
+async function listNeedingFunds(queryable: Queryable, change: TradingRuleChange): Promise<string[]> {
+  const { accountId = '', symbol = '' } = change;
+  const loosened = findLoosened(
+    change,
+    await listTradingRules(queryable, { accountIds: [accountId], symbol }),
+  );
+  // A stricter term only restricts as long as it closes nobody out.
+  return change.allowCloseOut === true && concernsMargin(change) ? [...loosened, 'allowCloseOut'] : loosened;
 }
 
 async function judgeRequest(

@@ -9,7 +9,7 @@ import {
 import { setPair } from '../../db/valuation/currency-pairs';
 import { listPrices, setPrice } from '../../db/valuation/operator-prices';
 import { findDayEnd } from '../../db/trading-days';
-import { operatorOf, requirePermission } from '../authentication';
+import { operatorOf } from '../authentication';
 import { noting } from '../notes';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
@@ -63,7 +63,6 @@ export const PRICE_OPERATIONS = {
     },
     answer: ONE_PRICE,
     async handle({ pool, tradingDayEnd }, { body, response, once }) {
-      requirePermission(response, 'funds');
       return noting(
         response,
         await once.run(pool, async (connection) =>
@@ -87,7 +86,6 @@ export const PRICE_OPERATIONS = {
     body: { schema: pairRequestBody, example: { symbol: 'GBPUSD', reason: 'the future expires' } },
     answer: ONE_PRICE,
     async handle({ pool }, { body, response, once }) {
-      requirePermission(response, 'funds');
       return noting(
         response,
         await once.run(pool, (connection) => setPair(connection, body, operatorOf(response))),

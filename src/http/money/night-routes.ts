@@ -15,7 +15,7 @@ import { listSwapRates } from '../../db/nights/swap-rates';
 import type { Queryable } from '../../db/pool';
 import { findDayEnd } from '../../db/trading-days';
 import type { TradingDayEnd } from '../../domain/deadlines';
-import { operatorOf, requirePermission } from '../authentication';
+import { operatorOf } from '../authentication';
 import { noting, setNotes } from '../notes';
 import { operation } from '../operation';
 import { parseValue } from '../parse-request';
@@ -56,7 +56,6 @@ export const NIGHT_OPERATIONS = {
     answer: { description: 'The rates of the request', schema: swapRatesBody },
     errors: ['ORDERS_MISSING'],
     async handle({ pool, tradingDayEnd }, { body, response, once }) {
-      requirePermission(response, 'funds');
       return noting(
         response,
         await once.run(pool, async (connection) =>
@@ -86,8 +85,7 @@ export const NIGHT_OPERATIONS = {
     description: `${NEEDS_FUNDS} Safe to repeat. What it can't book within a few seconds is left to the schedule.`,
     body: { schema: nightRunBody, example: { accountId: 'acme' } },
     answer: { description: 'What still waits', schema: nightStateBody },
-    async handle({ pool, tradingDayEnd }, { body, response }) {
-      requirePermission(response, 'funds');
+    async handle({ pool, tradingDayEnd }, { body }) {
       const untilMs = performance.now() + RUN_MS;
       const goesOn = (): boolean => performance.now() < untilMs;
       const { entries, ...state } = await runNight(
@@ -121,7 +119,6 @@ export const NIGHT_OPERATIONS = {
     answer: { schema: nightBody },
     errors: ['ORDERS_MISSING'],
     async handle({ pool, tradingDayEnd }, { params, body, response, once }) {
-      requirePermission(response, 'funds');
       const { day } = parseValue(nightPath, params);
       const notes = await once.run(pool, async (connection) =>
         setJudgedPrices(

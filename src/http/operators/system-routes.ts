@@ -2,7 +2,7 @@ import { fixSessionListBody, lostActionDecisionBody, recoveryBody } from '../../
 import { decideLostAction } from '../../db/recovery/decide-lost-action';
 import { LostActionRefusedError } from '../../db/recovery/lost-actions';
 import { findRecovery, markRecoverySeen } from '../../db/recovery/recovery-runs';
-import { operatorOf } from '../authentication';
+import { operatorOf, requirePermission } from '../authentication';
 import { operation, OPERATOR_ACTION } from '../operation';
 import { ProblemError } from '../responses';
 
@@ -41,7 +41,7 @@ export const SYSTEM_OPERATIONS = {
     idMember: 'number',
     permission: 'operate',
     summary: 'Apply an action again that a restore has lost, or dismiss it',
-    description: 'Sending the same decision again changes nothing.',
+    description: 'Applying needs an API key with `--funds`. Sending the same decision again changes nothing.',
     body: {
       schema: lostActionDecisionBody,
       example: { number: 3, decision: 'apply', reason: 'restore of 14 March' },
@@ -49,6 +49,7 @@ export const SYSTEM_OPERATIONS = {
     answer: { schema: recoveryBody },
     errors: ['DECISION_IMPOSSIBLE'],
     async handle(deps, { body, response }) {
+      if (body.decision === 'apply') requirePermission(response, 'funds');
       await decideLostAction(deps.pool, { ...body, by: operatorOf(response) }, deps).catch(
         (error: unknown) => {
           throw error instanceof LostActionRefusedError

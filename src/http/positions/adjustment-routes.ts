@@ -12,7 +12,7 @@ import { listAdjustments, proposeAdjustment } from '../../db/positions/adjustmen
 import { AdjustmentRefusedError } from '../../db/positions/book-adjustment';
 import { decideJudgedAdjustment } from '../../db/positions/judge-adjustment';
 import { canonicalTimestamp } from '../../domain/timestamp';
-import { mayApproveMoney, operatorOf } from '../authentication';
+import { operatorOf } from '../authentication';
 import type { ApiDeps, OperatorDeps } from '../dependencies';
 import { noting } from '../notes';
 import { operation, OPERATOR_ACTION, type Operation } from '../operation';
@@ -95,15 +95,11 @@ function decisionOf(name: 'book' | 'discard', summary: string): Operation<ApiDep
     ...(name === 'book' && { query: consentQuery }),
     answer: { schema: adjustmentBody },
     errors: ['ADJUSTMENT_NOT_FOUND', 'DECISION_IMPOSSIBLE', 'ORDERS_MISSING'],
-    async handle(
-      { pool, adjustmentsNeedFunds },
-      { params: { adjustmentId: id }, query, body: { reason }, response, once },
-    ) {
+    async handle({ pool }, { params: { adjustmentId: id }, query, body: { reason }, response, once }) {
       const decision = { id, isBooked: name === 'book', reason, by: operatorOf(response) };
-      const mayMoveMoney = mayApproveMoney(response, adjustmentsNeedFunds);
       const allowCloseOut = decision.isBooked && query.allowCloseOut === 'true';
       const decided = once.run(pool, (connection) =>
-        decideJudgedAdjustment(connection, { ...decision, mayMoveMoney, allowCloseOut }),
+        decideJudgedAdjustment(connection, { ...decision, allowCloseOut }),
       );
       return noting(response, await refusing(decided));
     },
@@ -122,7 +118,6 @@ async function refusing<T>(work: Promise<T>): Promise<T> {
   } catch (error) {
     if (!(error instanceof AdjustmentRefusedError)) throw error;
     if (error.kind === 'different') throw invalidRequest([{ field: 'id', message: error.message }]);
-    if (error.kind === 'forbidden') throw new ProblemError('NOT_PERMITTED', error.message, { cause: error });
     const code = error.kind === 'unknown' ? 'ADJUSTMENT_NOT_FOUND' : 'DECISION_IMPOSSIBLE';
     throw new ProblemError(code, error.message, { cause: error });
   }

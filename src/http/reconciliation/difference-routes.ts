@@ -22,7 +22,7 @@ import {
 } from '../../db/reconciliation/differences';
 import type { ExecutionBatch } from '../../domain/execution';
 import { orderWorkflowId } from '../../domain/order';
-import { mayApproveMoney, operatorOf } from '../authentication';
+import { holderOf, operatorOf } from '../authentication';
 import type { ApiDeps, OperatorDeps } from '../dependencies';
 import { addNotes, noting } from '../notes';
 import { operation, type Operation } from '../operation';
@@ -119,20 +119,17 @@ function decisionOfOne(decision: DifferenceDecision, summary: string): Operation
     permission: 'operate',
     summary,
     description:
-      'The first request is a proposal. It is carried out when a second operator, with another API key, sends the same decision. Repeating a request changes nothing.',
+      'The first request is a proposal. It is carried out when a second operator, with a key of another account, sends the same decision. To approve an adoption, that key needs `--funds`. Repeating a request changes nothing.',
     params: z.object({ differenceId: z.string().meta({ description: 'The `id` of the difference' }) }),
     body: { schema: differenceDecisionBody, example: EXAMPLE_REASON },
     answer: { description: 'The difference', schema: differenceBody, example: EXAMPLE_DIFFERENCE },
     errors: ['DIFFERENCE_NOT_FOUND', 'DECISION_IMPOSSIBLE', 'ORDERS_MISSING', 'TEMPORAL_UNAVAILABLE'],
-    async handle(
-      { pool, executions, adjustmentsNeedFunds },
-      { params: { differenceId: id }, body: command, response, once },
-    ) {
+    async handle({ pool, executions }, { params: { differenceId: id }, body: command, response, once }) {
       try {
         const { difference, adopted, notes } = await decideOnce(pool, once, {
           ...{ ...command, id, decision },
           by: operatorOf(response),
-          mayMoveMoney: mayApproveMoney(response, adjustmentsNeedFunds),
+          mayMoveMoney: holderOf(response).mayMoveMoney,
         });
         // If this fails, the decision is stored already, and a retry delivers the execution again.
         if (adopted !== undefined) await executions.deliver(adopted);
@@ -172,7 +169,7 @@ function decisionOfMany(decision: DifferenceDecision, summary: string): Operatio
         decision,
         reason,
         by: operatorOf(response),
-        mayMoveMoney: mayApproveMoney(response, deps.adjustmentsNeedFunds),
+        mayMoveMoney: holderOf(response).mayMoveMoney,
       };
       const result = await once.runSteps(deps.pool, {
         prepare: () => decideEach(deps, ids, command, once),

@@ -6,7 +6,7 @@ import {
   listInstrumentsWithTerms,
   listUnlistedSymbols,
 } from '../../db/trading/instruments';
-import { authorOf, requirePermission } from '../authentication';
+import { authorOf } from '../authentication';
 import { setNotes } from '../notes';
 import { operation } from '../operation';
 import { ProblemError } from '../responses';
@@ -36,7 +36,6 @@ export const INSTRUMENT_OPERATIONS = {
     answer: { description: 'All instruments', schema: instrumentListBody },
     errors: ['DECISION_IMPOSSIBLE'],
     async handle({ pool }, { body: { reason, allowCloseOut, ...instrument }, response, once }) {
-      requirePermission(response, 'funds');
       const notes = await once
         .run(pool, (connection) =>
           importInstruments(connection, [instrument], authorOf(response, reason), {

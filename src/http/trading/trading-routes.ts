@@ -1,6 +1,5 @@
 import {
   changedRuleBody,
-  concernsMargin,
   tradingRuleChangeBody,
   tradingRuleQuery,
   tradingRulesBody,
@@ -14,7 +13,7 @@ import {
   listTradingRules,
 } from '../../db/trading/trading-rules';
 import { onlyRestricts } from '../../domain/retries';
-import { operatorOf, requirePermission } from '../authentication';
+import { operatorOf, requireFundsFor } from '../authentication';
 import { setNotes } from '../notes';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
@@ -94,16 +93,24 @@ export const TRADING_OPERATIONS = {
     permission: 'operate',
     summary: 'Change limits, or halt and resume trading',
     description:
-      'Concerns everything, or only the account and symbol in the request. Every order that is accepted after the answer has been checked against the new rule. Open orders stay open. With `API_MARGIN_NEEDS_FUNDS=on`, the members for margin need an API key with `--funds`.',
+      'Concerns everything, or only the account and symbol in the request. Every order that is accepted after the answer has been checked against the new rule. Open orders stay open. Loosening a limit or a term needs an API key with `--funds`, and so does `allowCloseOut` with a margin term. A state never does.',
     body: { schema: tradingRuleChangeBody, example: EXAMPLE_CHANGE },
     answer: { description: 'The rule', schema: changedRuleBody, example: EXAMPLE_ANSWER },
     errors: ['ORDERS_MISSING'],
-    async handle({ pool, readQuotes, marginNeedsFunds }, { body: change, response, once }) {
-      if (change.plan !== undefined || (marginNeedsFunds && concernsMargin(change)))
-        requirePermission(response, 'funds');
+    async handle({ pool, readQuotes }, { body: change, response, once }) {
       const findQuotedSymbols = async (filter: string): Promise<string[]> =>
         (await readQuotes(filter)).symbols.map(({ symbol }) => symbol);
-      const changed = await changeTradingRule(pool, change, operatorOf(response), findQuotedSymbols, once);
+      const permit = (members: readonly string[]): void => {
+        requireFundsFor(response, members);
+      };
+      const changed = await changeTradingRule(
+        pool,
+        change,
+        operatorOf(response),
+        findQuotedSymbols,
+        once,
+        permit,
+      );
       setNotes(response, changed.notes);
       return changed;
     },

@@ -35,15 +35,9 @@ export function connectOperatorParts(
 ): Connected {
   const journals = openJournals(lifecycle, config, pool, logger);
   const queue = orderWorkflowSettings(config);
-  if (config.API_ADJUSTMENTS_NEED_FUNDS && !config.API_MARGIN_NEEDS_FUNDS)
-    logger.warn(
-      'an operator without --funds can still close out accounts or remove their margin; set API_MARGIN_NEEDS_FUNDS=on',
-    );
   return {
     executions: connectExecutionDelivery(config, temporal, pool),
     readPayload,
-    adjustmentsNeedFunds: config.API_ADJUSTMENTS_NEED_FUNDS,
-    marginNeedsFunds: config.API_MARGIN_NEEDS_FUNDS,
     firmName: config.FIRM_NAME,
     cancelPool: poolOf({ lifecycle, config, logger }, 'cancel requests'),
     publishCancels: () => Promise.resolve(),
