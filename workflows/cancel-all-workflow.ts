@@ -1,4 +1,4 @@
-import { proxyActivities, setCurrentDetails, sleep } from '@temporalio/workflow';
+import { proxyActivities, setCurrentDetails, sleep, workflowInfo } from '@temporalio/workflow';
 import type { MaintenanceActivities } from '../activities';
 import type { CancelAllRequest, CancelRound } from '../src/contracts/trading';
 
@@ -13,15 +13,16 @@ const MAX_ROUNDS = 200;
 const MAX_PAUSE_MS = 30_000;
 
 /**
- * Cancels all open orders of an account, a symbol or everything, until none is left. Orders that the venue doesn't cancel
+ * Cancels the orders of an account, a symbol or everything that were open at its start, until none is left. Orders that the venue doesn't cancel
  * are asked again. The result says how many are still open if the workflow gives up.
  *
  * Only releases up to 0.4.0 start it. Later ones store the request in PostgreSQL: `src/db/orders/mass-cancels.ts`.
  */
 export async function cancelAllWorkflow(request: CancelAllRequest): Promise<CancelRound> {
+  const scope = { acceptedBefore: workflowInfo().startTime.toISOString(), ...request };
   let requested = 0;
   for (let round = 1; ; round += 1) {
-    const result = await cancelOpenOrders(request);
+    const result = await cancelOpenOrders(scope);
     requested += result.requested;
     const { openOrders } = result;
     setCurrentDetails(`open orders: **${openOrders}**, requested cancels: ${requested}`);

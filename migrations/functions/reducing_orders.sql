@@ -1,6 +1,6 @@
 -- The open orders of an account that together can only reduce its positions, in sum and at their venues. Fills that are on their way
--- count first. Then each order is taken, the oldest first, if enough is left for it. The exits of groups are always taken: a group keeps
--- them within its position, although one is larger for a moment after a fill of the other.
+-- count first. Then each order is taken, stops first and then the oldest, if enough is left for it. The exits of groups are always taken:
+-- a group keeps them within its position, although one is larger for a moment after a fill of the other.
 create or replace function reducing_orders(account text) returns setof bigint language plpgsql stable as $body$
 declare
   c record;
@@ -13,7 +13,7 @@ begin
     held as materialized (
       select p.*, h.* from (select distinct symbol, side, venue from committed) p, held_against(account, p.symbol, p.side, p.venue) h)
     select o.id, (o.group_role in ('stopLoss', 'takeProfit')) is true as is_exit, k.venue, k.quantity, held.in_sum, held.there,
-           row_number() over (partition by k.symbol, k.side order by o.id nulls first) as place
+           row_number() over (partition by k.symbol, k.side order by o.id is not null, o.stop_price is null, o.id) as place
     from committed k join held using (symbol, side, venue)
     left join orders o on o.id = k.order_id and o.side = k.side and k.is_open
     where held.in_sum > 0

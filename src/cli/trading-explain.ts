@@ -5,7 +5,6 @@ import { noteUnknownNames } from '../db/known-names';
 import { listTradingRules } from '../db/trading/trading-rules';
 import { findRoute, findTightestLimit, type IntendedOrder } from '../db/orders/allowed-quantity';
 import { explainRefusal, withClosedHours } from '../db/orders/explain-refusal';
-import { noteMassCancels } from '../db/orders/mass-cancels';
 import type { Pool } from '../db/pool';
 import { SIDES } from '../domain/order';
 import { quoteOf } from '../domain/quote-gate';
@@ -66,7 +65,6 @@ async function explain(pool: Pool, gateUrl: string, order: IntendedOrder): Promi
   const quote = quoteOf(verdict);
   const symbol = quote === undefined ? order.symbol : undefined;
   printNotes(await noteUnknownNames(pool, { accountId: order.accountId, symbol }));
-  printNotes(await noteMassCancels(pool, order));
   if (quote === undefined) {
     const reason = await withClosedHours(pool, order.symbol, `the quote gate is closed, ${verdict.reason}`);
     return { ...order, allowedQuantity: '0', code: verdict.code, reason };

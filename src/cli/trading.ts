@@ -9,7 +9,6 @@ import {
   type TradingRule,
 } from '../contracts/trading';
 import type { Once } from '../db/once';
-import { noteMassCancels } from '../db/orders/mass-cancels';
 import { changeTradingRule, listTradingRules } from '../db/trading/trading-rules';
 import { ORDER_LIMITS, TRADING_STATES, type OrderLimit } from '../domain/trading-rules';
 import { readQuotes } from '../services/shared/gate-board';
@@ -69,7 +68,6 @@ export function registerTrading(program: Command): void {
     .action(({ databaseUrl, json, table }: ReadOptions) =>
       withPool('trading', databaseUrl, async (pool) => {
         await printList({ json, table }, await listTradingRules(pool), describeRule, cellsOfRule);
-        printNotes(await noteMassCancels(pool, {}));
       }),
     );
   const set = group
@@ -101,14 +99,12 @@ export function registerTrading(program: Command): void {
   registerExplain(group);
   group
     .command('cancel-all')
-    .description(
-      'cancel open orders until none is left. Halt trading first; exits with 1 if orders stay open',
-    )
+    .description('cancel the orders that are open now. Halt trading first; exits with 1 if orders stay open')
     .addOption(accountOption('only this account'))
     .option('--symbol <symbol>', 'only this symbol')
     .option('--venue <name>', 'only this venue')
     .option('--keep-reducing', 'leave out orders that can only reduce a position')
-    .option('--until-resumed', 'leave out orders that are accepted after the halt is lifted')
+    .option('--until-resumed', 'changes nothing: later orders are always left out')
     .requiredOption('--reason <text>', 'why; the audit log shows it')
     .addOption(operatorOption())
     .addOption(databaseUrlOption().makeOptionMandatory(false))

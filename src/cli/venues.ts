@@ -2,7 +2,6 @@ import { Option, type Command } from 'commander';
 import type { Venue, VenueChange } from '../contracts/venues';
 import { UnknownNameError } from '../db/known-names';
 import type { Once } from '../db/once';
-import { noteMassCancels } from '../db/orders/mass-cancels';
 import { changeVenue, listVenues } from '../db/venues/venues';
 import { TRADING_STATES } from '../domain/trading-rules';
 import { dryRunOption } from './dry-runs';
@@ -64,7 +63,6 @@ async function setVenue(
       const { notes, ...changed } = await changeVenue(pool, venue, change, by, once);
       printOne({ json }, changed, () => markLifted(describeVenue(changed), notes));
       printNotes(notes);
-      if (changed.state !== 'HALTED') printNotes(await noteMassCancels(pool, { venue }));
     } catch (error) {
       if (!(error instanceof UnknownNameError)) throw error;
       throw new Error(`nothing was changed: <venue> ${error.message}`, { cause: error });

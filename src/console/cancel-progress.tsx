@@ -15,11 +15,7 @@ export function CancelProgress(): ReactElement {
       {data?.massCancels.map((request) => (
         <div key={request.requestedAt} className="banner acting">
           <p>
-            {headingOf(request)}:{' '}
-            <span>
-              {error === null ? progressOf(request) : 'progress unknown'}
-              {reachOf(request)}
-            </span>
+            {headingOf(request)}: <span>{error === null ? progressOf(request) : 'progress unknown'}</span>
           </p>
           <Withdraw request={request} />
         </div>
@@ -46,13 +42,6 @@ function Withdraw({
       }
     />
   );
-}
-
-function reachOf({ endedAt, acceptedBefore, untilResumed }: MassCancel): string {
-  if ((endedAt ?? acceptedBefore) !== undefined) return '';
-  return untilResumed === true
-    ? '. It spares new orders once trading is resumed.'
-    : '. It also cancels new orders, even while trading is active.';
 }
 
 function headingOf({ accountId, symbol, venue, keepReducing, endedAt, withdrawnBy }: MassCancel): string {

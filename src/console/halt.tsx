@@ -78,9 +78,8 @@ function Halt({ isOffered }: Offered): ReactElement {
     const scope = accountId === '' ? {} : { accountId };
     const rule = await dataOf(changeRule(form, { ...scope, state: 'HALTED', reason }));
     if (form.get('cancels') !== null) {
-      // A venue may be silent until trading is resumed, and new orders are not meant.
       const spared = form.get('keepReducing') === null ? {} : { keepReducing: true };
-      const body = { ...scope, ...spared, untilResumed: true, reason };
+      const body = { ...scope, ...spared, reason };
       await dataOf(api.POST('/v1/operator/cancel-all', { body }));
     }
     return { data: rule };

@@ -48,7 +48,7 @@ export const massCancelBody = z
 
 export type MassCancelBody = z.output<typeof massCancelBody>;
 
-/** An operator's request in words: its scope, its progress, and what it does with new orders. */
+/** An operator's request in words: its scope, its progress, and its state. */
 export function describeMassCancel(request: MassCancelBody): string {
   const { massCancelId, accountId = 'all accounts', symbol = 'all symbols', venue, requestedAt } = request;
   const scope = `${accountId}, ${symbol}${venue === undefined ? '' : ` at ${venue}`}`;
@@ -59,23 +59,14 @@ export function describeProgress({ requested, confirmed, stillOpen }: MassCancel
   return `requested ${requested}, confirmed ${confirmed}, still open ${stillOpen}`;
 }
 
-/** The same as a warning for somebody who expects new orders to stay. */
+/** The same for a running request, with the command that ends it. */
 export function noteOfMassCancel(request: MassCancelBody): string {
   return `${describeMassCancel(request)}; to end it, run "tekil trading withdraw-cancel-all ${request.massCancelId}"`;
 }
 
-function stateOf({
-  withdrawnBy,
-  endedAt,
-  acceptedBefore,
-  untilResumed,
-  keepReducing,
-}: MassCancelBody): string {
+function stateOf({ withdrawnBy, endedAt }: MassCancelBody): string {
   if (withdrawnBy !== undefined) return `was withdrawn by ${withdrawnBy}`;
-  if (endedAt !== undefined) return 'has ended';
-  if (acceptedBefore !== undefined) return `cancels the orders from before ${acceptedBefore}`;
-  const which = keepReducing === true ? 'new orders that do not reduce a position' : 'new orders';
-  return `also cancels ${which}${untilResumed === true ? ' until trading is resumed' : ''}`;
+  return endedAt === undefined ? 'is running' : 'has ended';
 }
 
 export const massCancelListBody = z

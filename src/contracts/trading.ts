@@ -338,17 +338,18 @@ export const cancelAllRequestBody = z
     keepReducing: z.boolean().exactOptional().meta(KEEP_REDUCING),
     acceptedBefore: timestampField.exactOptional().meta({
       description:
-        'Cancels no order that is accepted at this time or later, for example the `changedAt` of a halt. Without this or `untilResumed`, new orders are cancelled as well, also after trading was resumed.',
+        'Cancels no order that is accepted at this time or later, for example the `changedAt` of a halt. The default, and the latest, is the time of the request.',
     }),
     untilResumed: z.boolean().exactOptional().meta({
       description:
-        'True: cancels no order that is accepted after the halt is lifted or eased, for all or a part of the scope. If the scope is not restricted, it cancels only the orders that are open now.',
+        'Changes nothing: no order that is accepted after the request is cancelled. False is refused.',
     }),
     reason: reasonField,
   })
-  .refine(({ untilResumed, acceptedBefore }) => untilResumed !== true || acceptedBefore === undefined, {
+  .refine(({ untilResumed }) => untilResumed !== false, {
     path: ['untilResumed'],
-    error: 'must not be combined with acceptedBefore',
+    error:
+      'must be true or left out, because no later order is cancelled; halt trading to keep new orders out',
   })
   .meta({ id: 'CancelAllRequest' });
 

@@ -139,24 +139,18 @@ export async function lockRecovery(connection: PoolClient): Promise<boolean> {
   return row?.locked === true;
 }
 
-const AFTER_LAST_ORDER = `coalesce((select accepted_at + interval '1 ms' from orders order by id desc limit 1), 'epoch')`;
-
 /** How long before the last published event the topics are read again: clocks differ, and messages take time. */
 const MARGIN = '2 minutes';
 
 /**
- * Begins a recovery, or continues one that was interrupted. From now on, new orders wait. A mass cancel that is running in a backup
- * may have ended long ago, so it is limited to the orders that the database has now. What groups have planned may have been sent,
+ * Begins a recovery, or continues one that was interrupted. From now on, new orders wait. What groups have planned may have been sent,
  * so the recovery asks about it like about any other order.
  * @returns the time from which PostgreSQL may lack something; RFC 3339
  */
 export async function beginRecovery(queryable: Queryable): Promise<string> {
   const row = await firstRow<{ since: string }>(queryable, {
     text: `
-      with limited as (
-        update mass_cancels set scope = jsonb_build_object('acceptedBefore', ${rfc3339(AFTER_LAST_ORDER)}) || scope
-        where ended_at is null and (select recovery_from from event_publication) is null
-      ), doubted as (
+      with doubted as (
         delete from group_commands
       )
       update event_publication set recovery_from = ${RECOVERY_START}

@@ -205,7 +205,7 @@ testWithBrowser(
     await dialog.getByLabel('Spare the stops').check();
     await finish('Halt?');
     await report('forgotten', 'CANCEL_REJECTED', { attempt: 1 });
-    await see('1 requested, 0 confirmed, 1 still open. It spares new orders once trading is resumed.');
+    await see('1 requested, 0 confirmed, 1 still open');
     await begin('Withdraw cancel-all');
     await finish();
     await see('(reducing orders stay) was withdrawn at');

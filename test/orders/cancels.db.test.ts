@@ -265,7 +265,7 @@ describe("an operator's mass cancel", () => {
     for (const request of await takeMassCancels(database.pool)) await sweepMassCancel(database.pool, request);
   }
 
-  test('goes on without its caller, catches later orders, repeats refused cancels in rounds, and ends', async () => {
+  test('goes on without its caller, spares later orders, repeats refused cancels in rounds, and ends', async () => {
     const accountId = 'acme';
     const [first, filled, other] = [
       await anOrder({ accountId }),
@@ -273,21 +273,20 @@ describe("an operator's mass cancel", () => {
       await anOrder(),
     ];
     const { id } = await storeOperatorsCancel(database.pool, { accountId }, SENDER);
-    expect((await storeOperatorsCancel(database.pool, { accountId }, SENDER)).id).toBe(id);
     await sweep(true);
     await report(first, 'CANCEL_REJECTED');
     await report(filled, 'FILL', { quantity: '10' });
     const later = await anOrder({ accountId });
     await sweep(false);
-    expect([await requestsOf(first), await requestsOf(later)].map(({ length }) => length)).toEqual([1, 1]);
+    expect([await requestsOf(first), await requestsOf(later)].map(({ length }) => length)).toEqual([1, 0]);
     await sweep(true);
-    expect([await requestsOf(first), await requestsOf(later)].map(({ length }) => length)).toEqual([2, 1]);
-    await report(first, 'CANCELLED');
+    expect([await requestsOf(first), await requestsOf(later)].map(({ length }) => length)).toEqual([2, 0]);
     expect(await findMassCancelProgress(database.pool, id)).toEqual({
-      ...{ massCancelId: id, accountId, requested: 3, confirmed: 1, stillOpen: 1 },
+      ...{ massCancelId: id, accountId, requested: 2, confirmed: 0, stillOpen: 1 },
+      acceptedBefore: expect.any(String) as string,
       requestedAt: expect.any(String) as string,
     });
-    await report(later, 'CANCELLED');
+    await report(first, 'CANCELLED');
     await sweep(false);
     expect(await findMassCancelProgress(database.pool, id)).toHaveProperty('endedAt');
     const afterwards = await anOrder({ accountId });

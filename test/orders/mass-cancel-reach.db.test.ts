@@ -1,5 +1,4 @@
 import { registerTrading } from '../../src/cli/trading';
-import { registerVenues } from '../../src/cli/venues';
 import { loadConfig } from '../../src/config/config';
 import type { MassCancelBody } from '../../src/contracts/mass-cancels';
 import type { OpenOrderScope } from '../../src/contracts/trading';
@@ -11,9 +10,9 @@ import { findOrder } from '../../src/db/orders/orders';
 import { replayOf } from '../../src/db/recovery/replays';
 import { applyRuleChange } from '../../src/db/trading/trading-rules';
 import { inTransaction } from '../../src/db/transaction';
-import { changeVenue } from '../../src/db/venues/venues';
 import { OPERATOR_END } from '../../src/domain/execution';
 import type { TradingState } from '../../src/domain/trading-rules';
+import { createSubmissions } from '../../src/http/orders/submissions';
 import { silentLogger } from '../../src/platform/logger';
 import { startGateServer } from '../../src/quotes/gate/gate-server';
 import { readStatus } from '../../src/services/shared/status';
@@ -25,6 +24,7 @@ import { waitFor } from '../support/wait-for';
 
 const SENDER = { keyId: 'a-key', requestId: 'a-request' };
 const RESTING = { symbol: 'ACME', type: 'limit', limitPrice: '99' } as const;
+const STOP = { type: 'market', limitPrice: undefined, stopPrice: '95' };
 
 async function setup() {
   const groups = await setupGroups();
@@ -58,70 +58,63 @@ async function setup() {
 }
 
 const tekil = (...words: string[]) =>
-  runTekil(
-    (program) => {
-      registerTrading(program);
-      registerVenues(program);
-    },
-    [...words, '--database-url', String(api.pool.options.connectionString)],
-  );
+  runTekil(registerTrading, [...words, '--database-url', String(api.pool.options.connectionString)]);
 
 afterEach(() => api.pool.query(`update mass_cancels set ended_at = now() where ended_at is null`));
 
-describe('a cancel-all with untilResumed', () => {
-  test.each(['ACTIVE', 'REDUCE_ONLY'] as const)(
-    'spares the orders that come after %s, and ends with the earlier ones',
-    async (state) => {
-      const { hold, rest, setState, cancelAll, sweep, attempts, report, progress } = await setup();
-      await hold(100);
+describe.each([{}, { untilResumed: true }, { acceptedBefore: '2999-01-01T00:00:00Z' }])(
+  'a cancel-all of %j',
+  (scope) => {
+    test('spares the stop of a purchase after the halt, and ends with the earlier orders', async () => {
+      const { rest, setState, cancelAll, sweep, attempts, report, progress, open, settle } = await setup();
       const old = await rest();
       await setState('HALTED');
-      const request = await cancelAll({ untilResumed: true });
-      expect(await progress(request)).not.toHaveProperty('acceptedBefore');
-      await setState(state);
-      const later = await rest({ side: 'sell' });
+      const request = await cancelAll(scope);
+      await setState('ACTIVE');
+      await open();
       // A sweep that has begun before the halt was lifted, and a later one.
       await sweepMassCancel(api.pool, request);
       await sweep();
-      expect(await attempts(old, later)).toEqual([1, 0]);
+      expect([await attempts(old), await settle()]).toEqual([[1], ['g:sl:1 100', 'g:tp:1 100']]);
       await report(old, 'CANCELLED');
       await sweep();
       expect(await progress(request)).toMatchObject({ requested: 1, endedAt: expect.any(String) as string });
-    },
-  );
+    });
 
-  test('takes new orders until its own scope is resumed', async () => {
-    const { hold, rest, setState, cancelAll, sweep, attempts } = await setup();
-    await hold(100);
-    await rest();
-    await setState('REDUCE_ONLY');
-    await cancelAll({ untilResumed: true });
-    for (const state of ['HALTED', 'ACTIVE'] as const) await setState(state, { accountId: 'somebody-else' });
-    const during = await rest({ side: 'sell' });
-    await sweep();
-    expect(await attempts(during)).toEqual([1]);
-  });
+    test.each([
+      ['while the account only reduces', 'REDUCE_ONLY', {}],
+      ['in a symbol that is exempt from the halt', 'HALTED', { symbol: 'ACME', exception: true }],
+    ] as const)('spares a stop that is placed %s', async (_, state, exempt) => {
+      const { accountId, hold, rest, setState, cancelAll, sweep, attempts } = await setup();
+      await hold(100);
+      const old = await rest();
+      await setState(state);
+      if ('symbol' in exempt) await setState('ACTIVE', { accountId, ...exempt });
+      await cancelAll(scope);
+      const stop = await rest({ side: 'sell', ...STOP });
+      await sweep();
+      expect(await attempts(old, stop)).toEqual([1, 0]);
+    });
+  },
+);
 
-  test('also stops with the halt of its venue, with an exception, and without any halt', async () => {
-    const { pool, accountId, rest, setState, cancelAll, progress } = await setup();
-    const setVenue = (state: TradingState) => changeVenue(pool, 'b', { state, reason: 'a test' }, 'ann');
-    await rest({ venue: 'b' });
-    expect(await progress(await cancelAll({ untilResumed: true }))).toHaveProperty('acceptedBefore');
-    for (const [scope, halt, resume] of [
-      [{ venue: 'b' }, () => setVenue('HALTED'), () => setVenue('ACTIVE')],
-      [
-        {},
-        () => setState('HALTED'),
-        () => setState('ACTIVE', { accountId, symbol: 'ACME', exception: true }),
-      ],
-    ] as const) {
-      await halt();
-      const request = await cancelAll({ ...scope, untilResumed: true });
-      expect(await progress(request)).not.toHaveProperty('acceptedBefore');
-      await resume();
-      expect(await progress(request)).toHaveProperty('acceptedBefore');
-    }
+test('a cancel-all reaches the orders from before the clock was put back', async () => {
+  const { rest, pass, cancelAll, attempts, report } = await setup();
+  const order = await rest();
+  await pass(-3_600);
+  await cancelAll();
+  await pass(3_600);
+  expect(await attempts(order)).toEqual([1]);
+  await report(order, 'CANCELLED');
+});
+
+test('a cancel-all that asks to go on with later orders is refused', async () => {
+  const operator = await api.client('desk', 'operator');
+  const { status, body } = await operator.call('POST', '/v1/operator/cancel-all', {
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ untilResumed: false, reason: 'a test' }),
   });
+  expect([status, body]).toEqual([400, expect.stringContaining('untilResumed must be true or left out')]);
 });
 
 describe('a cancel-all that a forgotten order keeps running', () => {
@@ -134,58 +127,36 @@ describe('a cancel-all that a forgotten order keeps running', () => {
     return { ...world, forgotten, request };
   }
 
-  test('is named when trading is resumed, and is withdrawn', async () => {
-    const { accountId, request, rest, sweep, attempts } = await running();
-    const named = `cancel-all ${request.id} of`;
+  test('is listed, and repeats no cancel once it is withdrawn', async () => {
+    const { pool, request, forgotten, sweep, attempts } = await running();
+    expect((await tekil('trading', 'list-cancel-all')).out).toContain(`cancel-all ${request.id} of`);
     const reason = ['--reason', 'a test', '--by', 'ann'];
-    const resume = (account: string) =>
-      tekil('trading', 'set', '--state', 'ACTIVE', '--account', account, ...reason);
-    expect((await resume(accountId)).err).toMatch(
-      new RegExp(`${named} .* also cancels new orders; to end it`),
-    );
-    expect((await resume('somebody-else')).err).not.toContain(named);
-    expect((await tekil('trading', 'show')).err).toContain(named);
-    expect((await tekil('venues', 'set', 'main', '--state', 'ACTIVE', ...reason)).err).toContain(named);
-    expect((await tekil('trading', 'list-cancel-all')).out).toContain(named);
-    const caught = await rest();
-    await sweep();
     const { out } = await tekil('trading', 'withdraw-cancel-all', request.id, '--json', ...reason);
-    expect(JSON.parse(out) as MassCancelBody).toMatchObject({ withdrawnBy: 'ann', stillOpen: 2 });
-    const later = await rest();
-    await sweepMassCancel(api.pool, request);
+    expect(JSON.parse(out) as MassCancelBody).toMatchObject({ withdrawnBy: 'ann', stillOpen: 1 });
+    await pool.query('update mass_cancels set repeat_at = now()');
     await sweep();
-    expect(await attempts(caught, later)).toEqual([1, 0]);
-    expect((await resume(accountId)).err).not.toContain(named);
+    expect(await attempts(forgotten)).toEqual([1]);
   });
 
-  test('is named by explain and by the status', async () => {
-    const { accountId, request } = await running();
-    const named = `cancel-all ${request.id} of`;
-    const quotes = new FakeQuotes(aVerdict('ACME', { bid: 100, ask: 100 }));
-    const gate = await startGateServer({ host: '127.0.0.1', port: 0 }, quotes, silentLogger());
+  test('is named by the status', async () => {
+    const { request } = await running();
+    const gate = await startGateServer(
+      { host: '127.0.0.1', port: 0 },
+      new FakeQuotes(aVerdict('ACME')),
+      silentLogger(),
+    );
     const QUOTE_GATE_URL = `http://127.0.0.1:${gate.port}`;
-    try {
-      const order = [
-        '--account',
-        accountId,
-        '--symbol',
-        'ACME',
-        '--side',
-        'buy',
-        '--gate-url',
-        QUOTE_GATE_URL,
-      ];
-      expect((await tekil('trading', 'explain', ...order)).err).toContain(named);
-      const DATABASE_URL = api.pool.options.connectionString;
-      const config = loadConfig({ ...process.env, DATABASE_URL, QUOTE_GATE_URL });
-      // A busy machine can miss the time limit of a check.
-      const line = await waitFor('the line', async () =>
-        (await readStatus(config, 1)).find(({ name }) => name === 'cancel-all'),
-      );
-      expect(line).toMatchObject({ state: 'pending', detail: expect.stringContaining(named) as string });
-    } finally {
-      await gate.close();
-    }
+    const config = loadConfig({
+      ...process.env,
+      DATABASE_URL: api.pool.options.connectionString,
+      QUOTE_GATE_URL,
+    });
+    // A busy machine can miss the time limit of a check.
+    const line = await waitFor('the line', async () =>
+      (await readStatus(config, 1)).find(({ name }) => name === 'cancel-all'),
+    ).finally(() => gate.close());
+    const detail = expect.stringContaining(`cancel-all ${request.id} of`) as string;
+    expect(line).toMatchObject({ state: 'pending', detail });
   });
 
   test('can be withdrawn again after a restore has brought it back', async () => {
@@ -203,8 +174,8 @@ describe('a cancel-all that a forgotten order keeps running', () => {
     expect(await progress(request)).toMatchObject({ withdrawnBy: TESTER.by });
   });
 
-  test('asks about 25 times in an hour and a half, also if it is repeated on the way', async () => {
-    const { pool, request, forgotten, store, sweep, report, attempts, progress } = await running();
+  test('asks about 25 times in an hour and a half', async () => {
+    const { pool, request, forgotten, sweep, report, attempts, progress } = await running();
     const pauses: number[] = [];
     while (pauses.length < 40 && (await progress(request)).endedAt === undefined) {
       // The clock of the test: the next round is due now.
@@ -215,7 +186,6 @@ describe('a cancel-all that a forgotten order keeps running', () => {
         [request.id],
       );
       pauses.push(rows[0]!.seconds);
-      if (pauses.length === 5) expect((await store()).id).toBe(request.id);
       await sweep();
       await report(forgotten, 'CANCEL_REJECTED', { attempt: (await attempts(forgotten))[0]! });
     }
@@ -234,17 +204,39 @@ test('keepReducing spares each order that fits beside the spared ones', async ()
   const { pool, accountId, hold, rest, cancelAll, attempts } = await setup();
   await hold(10);
   const sell = (quantity: string, change = {}) => rest({ side: 'sell', quantity, ...change });
-  const stop = { type: 'market', limitPrice: undefined, stopPrice: '95' };
   const ids = [
     await sell('100'),
-    await sell('6', stop),
-    await sell('6', stop),
+    await sell('6', STOP),
+    await sell('6', STOP),
     await sell('4'),
     await sell('1'),
   ];
   expect(await countOpenOrders(pool, { accountId })).toMatchObject({ openOrders: 5, protectiveStops: 1 });
   await cancelAll({ keepReducing: true });
   expect(await attempts(...ids)).toEqual([1, 0, 1, 0, 1]);
+});
+
+test('keepReducing spares a stop before an older limit order for the same position', async () => {
+  const { pool, accountId, hold, rest, cancelAll, attempts } = await setup();
+  await hold(10);
+  const sell = { side: 'sell', quantity: '10' };
+  const ids = [await rest({ ...sell, limitPrice: '110' }), await rest({ ...sell, ...STOP })];
+  expect(await countOpenOrders(pool, { accountId })).toMatchObject({ protectiveStops: 1 });
+  await cancelAll({ keepReducing: true });
+  expect(await attempts(...ids)).toEqual([1, 0]);
+});
+
+test.each([
+  [{}, ['g:sl:1 4', 'g:tp:1 4']],
+  [{ cancelsExits: true }, []],
+])('a submission with %j that is cancelled after a fill of 4 leaves %j', async (wish, orders) => {
+  const { accountId, submit, report, settle } = await setup();
+  await submit(BRACKET);
+  await report('g:entry:1', 'FILL', { quantity: '4' });
+  await settle();
+  const command = { awaited: { accountId, groupId: 'g' }, caller: { workflowId: 'w', runId: 'r' } };
+  await createSubmissions(api.deps, [accountId]).follow({ ...command, ...wish, isCancelled: true });
+  expect(await settle()).toEqual(orders);
 });
 
 describe('a group', () => {

@@ -1,4 +1,3 @@
-import { storeOperatorsCancel } from '../../src/db/orders/mass-cancels';
 import { createApiKey } from '../../src/db/operators/api-keys';
 import { noteAllWithoutTerms } from '../../src/db/plans/default-plan';
 import { countHoldersWithoutTerms } from '../../src/db/plans/without-terms';
@@ -82,15 +81,6 @@ test('an account without terms can only reduce, whatever its exceptions are', as
   await account.accepted({ side: 'sell', quantity: '2000' });
   await account.setRule({ symbol: 'EURUSD', state: 'HALTED' });
   expect(await account.refused({ quantity: '1000' })).toMatchObject({ code: 'TRADING_HALTED' });
-});
-
-test('cancel-all does not take the lack of terms for a halt that has yet to be lifted', async () => {
-  const { scope } = await storeOperatorsCancel(
-    pool,
-    { symbol: 'ES', untilResumed: true },
-    { keyId: 'cli', requestId: 'r' },
-  );
-  expect(scope).toHaveProperty('acceptedBefore');
 });
 
 test('a large installation counts the holders without terms once a minute', async () => {

@@ -19,7 +19,6 @@ export async function buyWithStop({ accountId, symbol, quantity, limitPrice, sto
     entry: { type: 'limit', limitPrice, timeInForce: 'day' },
     stopLoss: { stopPrice },
     waitUntil: 'ended',
-    cancels: 'entry',
   });
   if (status !== 201) throw workflow.ApplicationFailure.nonRetryable(body.detail);
   return group;

@@ -30,7 +30,7 @@ export function CancelListed({
         effect={
           openOrders === 0
             ? 'No open order is left.'
-            : `Asks the venue to cancel ${what}: those that the filters of this page show, and none that comes later.`
+            : `Asks the venue to cancel ${what}: those that the filters of this page show, and none that comes later. Stops among them are cancelled, too, and their positions stay open.`
         }
         // Without a number, which would change while somebody answers.
         question={() => (accounts > 1 ? 'This concerns several accounts. Cancel them all?' : undefined)}
@@ -43,7 +43,7 @@ export function CancelListed({
   );
 }
 
-/** Cancels each order by itself. `cancel-all` would go on, for an hour if a venue is silent, with orders that come later. */
+/** Cancels each order by itself, because `cancel-all` lacks most filters of the page. */
 async function cancelListed(filter: Filter, reason: string): Promise<Answer<unknown>> {
   const listed: Filter = { status: 'open', ...filter };
   const orders = await readAll(

@@ -20,8 +20,8 @@ import {
 } from './open-orders';
 
 /**
- * Requests to cancel all open orders in a scope. A sweep records the cancels. A client's request ends when each order that was open
- * at its time has had one. An operator's goes on in rounds until no order is open, or until it is withdrawn.
+ * Requests to cancel the orders in a scope that are open at their time, and no later one. A sweep records the cancels. A client's request
+ * ends when each order has had one. An operator's goes on in rounds until none is open, or until it is withdrawn.
  */
 
 export interface MassCancel extends Sweep {
@@ -58,10 +58,13 @@ const MIN_ROUNDS = 10;
 const MAX_REQUESTS = 20;
 const SHOWN_AFTER_END = `interval '1 minute'`;
 
-/**
- * Stores an operator's request, which the caller sweeps first. If one with this scope is running, its next round is due at once. With
- * `untilResumed` and without a halt of the whole scope, trading counts as resumed already.
- */
+/** A time after each open order's acceptance, also if the clock was put back since. */
+const AFTER_OPEN_ORDERS = `greatest(clock_timestamp(), (
+  select max(accepted_at) + interval '1 microsecond' from (select accepted_at, status from orders where accepted_at > now() offset 0) ahead
+  where ${isOpen('ahead')}))`;
+const UP_TO_NOW = `jsonb_build_object('acceptedBefore', ${rfc3339(AFTER_OPEN_ORDERS)})`;
+
+/** Stores an operator's request, which the caller sweeps first. If one with this scope and time is running, its next round is due at once. */
 export async function storeOperatorsCancel(
   queryable: Queryable,
   scope: OpenOrderScope,
@@ -70,11 +73,7 @@ export async function storeOperatorsCancel(
   const row = await firstRow<MassCancel>(queryable, {
     text: `
       insert into mass_cancels (scope, sent_by, sweep_at)
-      select case when s @> '{"untilResumed": true}'
-                   and (select state = 'ACTIVE' or lacks_terms
-                        from combined_rule(coalesce(s ->> 'accountId', ''), coalesce(s ->> 'symbol', ''), null, '{}'))
-                   and not exists (select from venues where name = s ->> 'venue' and state <> 'ACTIVE')
-               then s || jsonb_build_object('acceptedBefore', ${rfc3339('clock_timestamp()')}) else s end,
+      select case when (s ->> 'acceptedBefore')::timestamptz <= clock_timestamp() then s else s || ${UP_TO_NOW} end,
              $2::jsonb, ${TAKE_OVER_AT}
       from (select $1::jsonb) given (s)
       on conflict (scope) where cancel_id is null and ended_at is null
@@ -96,7 +95,7 @@ export async function storeClientsCancel(
   const row = await firstRow<MassCancel>(queryable, {
     text: `
       insert into mass_cancels (cancel_id, scope, sent_by, sweep_at)
-      values ($1::text, $2::jsonb || jsonb_build_object('acceptedBefore', ${rfc3339('clock_timestamp()')}), $3::jsonb,
+      values ($1::text, $2::jsonb || ${UP_TO_NOW}, $3::jsonb,
               ${TAKE_OVER_AT})
       on conflict ((scope ->> 'accountId'), cancel_id) where cancel_id is not null
       do update set cancel_id = excluded.cancel_id

@@ -12,7 +12,6 @@ import {
   type Author,
 } from '../audit-log';
 import { refuseMisspeltNames, requireAccount, type Noted } from '../known-names';
-import { LOCKS, shared } from '../locks';
 import { Once } from '../once';
 import type { Pool } from '../pool';
 import { atomically, inTransaction, type Database } from '../transaction';
@@ -92,8 +91,6 @@ export async function cancelAllOrders(
       return refuseMisspeltNames(pool, scope);
     },
     async change(connection, notes) {
-      // Otherwise a halt could be lifted between the look at it and the commit, and the request would miss that.
-      if (scope.untilResumed === true) await connection.query(`select ${shared(LOCKS.rules)}`);
       await recordAction(connection, entry);
       return { request: await storeOperatorsCancel(connection, scope, sentBy), notes };
     },

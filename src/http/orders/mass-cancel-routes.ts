@@ -93,10 +93,10 @@ export const OPERATOR_MASS_CANCEL_OPERATIONS = {
     permission: 'operate',
     summary: 'Cancel all open orders, or those of an account, a symbol or a venue',
     description:
-      'Requests cancels until no order is open, also while Temporal is down. Halt trading first, and set `untilResumed`; without that, new orders are cancelled as well while the request runs. A new request repeats the refused cancels at once.',
+      'Requests cancels until none of the orders that are open now is left, also while Temporal is down. It cancels no later order, so halt trading first. A new request repeats the refused cancels at once.',
     body: {
       schema: cancelAllRequestBody,
-      example: { accountId: 'acme', untilResumed: true, reason: 'asked for by phone' },
+      example: { accountId: 'acme', reason: 'asked for by phone' },
     },
     answer: {
       status: 202,

@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { venueBody, venueChangeBody, venueField, venuesBody } from '../../contracts/venues';
-import { noteMassCancels } from '../../db/orders/mass-cancels';
 import { changeVenue, findVenueTerms, listVenues } from '../../db/venues/venues';
 import { onlyRestricts } from '../../domain/retries';
 import { operatorOf } from '../authentication';
@@ -42,7 +41,6 @@ export const VENUE_OPERATIONS = {
     answer: { description: 'The venue', schema: venueBody, example: EXAMPLE_VENUE },
     async handle({ pool }, { params, body, response, once }) {
       const { notes, ...venue } = await changeVenue(pool, params.venue, body, operatorOf(response), once);
-      if (venue.state !== 'HALTED') notes.push(...(await noteMassCancels(pool, params)));
       setNotes(response, notes);
       return venue;
     },
