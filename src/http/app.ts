@@ -11,6 +11,7 @@ import type { ApiDeps, AppDeps } from './dependencies';
 import type { Operations } from './operation';
 import { contextOf, notFound, ProblemError, problemHandler, sendProblem, setContext } from './responses';
 import { addRoutes } from './router';
+import { watchStreams } from './stream-access';
 
 /** The public HTTP API, and its OpenAPI document, which needs no key. */
 export function createApp(deps: AppDeps): Express {
@@ -46,6 +47,7 @@ export function createApi<Deps extends ApiDeps>(
     response.writeHead(200, ERROR_PAGE_HEADERS).end(errorPage);
   });
   app.use(...beforeAuthentication, authenticate(deps.keyPool, deps.requestLimits));
+  app.use(watchStreams(deps, subjects));
   addRoutes(app, deps, subjects);
   app.use(notFound);
   app.use(problemHandler(deps.logger, deps.keyPool));

@@ -25,7 +25,7 @@ export class ConsoleSessions {
     const id = request.headers.authorization === undefined ? idOf(request) : undefined;
     const session = id === undefined ? undefined : await findSession(this.#pool, hashOf(id));
     if (id !== undefined && session !== undefined) {
-      acceptSession(request, response, session.endsAt);
+      acceptSession(request, response, id, session.endsAt);
       request.headers.authorization = unseal(id, session.sealedKey);
     }
     next();
@@ -53,10 +53,11 @@ export class ConsoleSessions {
 }
 
 /** @throws {ProblemError} if the request doesn't come from the console's own page */
-export function acceptSession({ headers }: Request, response: Response, endsAt: Date): void {
+export function acceptSession({ headers }: Request, response: Response, id: Buffer, endsAt: Date): void {
   if (headers[CONSOLE_HEADER] === undefined)
     throw new ProblemError('NOT_PERMITTED', `a request with a session needs the header ${CONSOLE_HEADER}`);
   response.locals['sessionEndsAt'] = endsAt.toISOString();
+  response.locals['sessionHash'] = hashOf(id);
 }
 
 /** Deletes the cookie of a session that began with a key. */
@@ -67,6 +68,11 @@ export function forgetKey(request: Request, response: Response): void {
 /** When the session of a request ends; undefined if it has none. */
 export function sessionEndOf(response: Response): string | undefined {
   return response.locals['sessionEndsAt'] as string | undefined;
+}
+
+/** The hash of the id of a request's session; undefined if it has none. */
+export function sessionHashOf(response: Response): Buffer | undefined {
+  return response.locals['sessionHash'] as Buffer | undefined;
 }
 
 export function cookieOf({ headers }: Request, name: string): string | undefined {

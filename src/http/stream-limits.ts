@@ -7,7 +7,7 @@ const MAX_STREAMS = 2_000;
 const MAX_STREAMS_OF_ACCOUNT = 1_000;
 /** A client that doesn't read for this long is disconnected. */
 export const MAX_STALL_MS = 10_000;
-/** The client then connects again with its API key, which may have been revoked. */
+/** The client then connects again, so streams spread over new processes, and none outlasts failing checks of its key for long. */
 export const MAX_STREAM_MS = 10 * 60_000;
 
 /** The open streams of one kind. */

@@ -6,7 +6,7 @@ import { WITHOUT_STANDBY } from './console-sessions';
 const MAX_SESSIONS_OF_PERSON = 20;
 const IS_CONFIRMED = `confirmed_at > now() - interval '5 minutes'`;
 /** The pause is longer than a refresh can take: a provider that rotates tokens ends the session if it gets one twice. */
-const NEEDS_REFRESH = `not ${IS_CONFIRMED} and asked_at < now() - interval '30 seconds'`;
+export const NEEDS_REFRESH = `not ${IS_CONFIRMED} and asked_at < now() - interval '30 seconds'`;
 
 export interface PersonSession extends KeyHolder {
   readonly person: Person;

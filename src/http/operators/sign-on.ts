@@ -62,9 +62,9 @@ export class SignOn {
     response.set('Tekil-Sign-On', `${this.#deps.settings.consoleUrl}/sign-on`);
     const id = request.headers.authorization === undefined ? idOf(request, SESSION.name) : undefined;
     const session = id === undefined ? undefined : await this.#sessions.find(id);
-    if (session !== undefined) {
+    if (id !== undefined && session !== undefined) {
       const { mayMoveMoney, isConfirmed } = session;
-      acceptSession(request, response, session.endsAt);
+      acceptSession(request, response, id, session.endsAt);
       const person = { name: session.person.name, areFundsSuspended: mayMoveMoney && !isConfirmed };
       setHolder(response, { ...session, mayMoveMoney: mayMoveMoney && isConfirmed, person });
     }
