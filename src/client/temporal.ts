@@ -194,13 +194,24 @@ export function idOfStep(workflowId: string, step: string): string {
 function startOptions(
   input: SubmitOrderInput | SubmitOrderGroupInput,
   id: unknown,
-  { taskQueue = TASK_QUEUE }: SubmissionOptions,
+  options: SubmissionOptions,
 ): StartOptions {
+  refuseOtherKey(options, id);
+  const { taskQueue = TASK_QUEUE } = options;
   // The input isn't validated yet, and Temporal must take the id whatever it is.
   const names = [input.accountId, id].filter((name) => typeof name === 'string' && PLAIN_ID.test(name));
   const workflowId = ['submit', ...names, hashOf([taskQueue, input]).slice(0, 32)].join(':');
   const fairnessKey = String(names[0]).slice(0, MAX_FAIRNESS_KEY_LENGTH);
   return { workflowId, taskQueue, args: [input], priority: { fairnessKey } };
+}
+
+/** `tekil/client` has this option. Here only the id tells a retry, so a caller who relied on the key could trade twice. */
+function refuseOtherKey(options: object, id: unknown): void {
+  const { idempotencyKey = id } = options as { readonly idempotencyKey?: unknown };
+  if (idempotencyKey !== id)
+    throw new TypeError(
+      'tekil/temporal has no option idempotencyKey: pass the key as clientOrderId or groupId',
+    );
 }
 
 /** A hash of JSON that doesn't depend on the order of members. */
@@ -236,6 +247,7 @@ interface Step {
 
 /** It isn't `async`: one more promise could change the order of commands in a caller that runs steps beside other work. */
 function runStep<Result>(workflow: WorkflowSdk, step: Step, options: StepOptions): Promise<Result> {
+  refuseOtherKey(options, step.id);
   return options.endpoint === undefined
     ? runChild(workflow, step.type, startOptions(step.input, step.id, options), step.name)
     : runOperation(workflow, step, options.endpoint);

@@ -90,3 +90,16 @@ test('the guide shows the examples as they are', () => {
   expect(shown.length).toBeGreaterThan(5);
   expect(shown.filter(({ text }) => !examples.some((each) => each.includes(squeezed(text))))).toEqual([]);
 });
+
+test('an idempotencyKey is refused unless it is the id, because only that tells a retry', async () => {
+  const start = jest.fn((_: string, options: object) => Promise.resolve(options as never));
+  const workflow = { workflowInfo: () => ({ workflowId: 'caller' }), executeChild: start };
+  const keyed = (idempotencyKey: string, more = {}): object => ({ idempotencyKey, ...more });
+  const { clientOrderId, ...order } = ORDER;
+  expect(() => startOrder({ workflow: { start } }, ORDER, keyed('k'))).toThrow('no option idempotencyKey');
+  for (const more of [{}, { endpoint: 'tekil' }])
+    expect(() => submitOrder(workflow, 'buy', order, keyed('k', more))).toThrow('no option idempotencyKey');
+  expect(start).not.toHaveBeenCalled();
+  await startOrder({ workflow: { start } }, ORDER, keyed(clientOrderId));
+  expect(start).toHaveBeenCalledTimes(1);
+});

@@ -2,7 +2,10 @@ import { listActions } from '../../src/db/audit-log';
 import { listLostActions } from '../../src/db/recovery/lost-actions';
 import { openApiDocument } from '../../src/http/openapi';
 import { restoreActions } from '../../src/recovery/lost-actions';
-import { database, lifecycle, makeBackup, parts, pool } from '../recovery/stores';
+import { recover } from '../../src/recovery/recovery';
+import { database, findState, lifecycle, makeBackup, parts, pool } from '../recovery/stores';
+import { startHttpApi } from '../support/http-api';
+import { aDeposit } from '../support/transfers';
 import { aSceneAt, CASES, hashTables } from './all-cases';
 import { correctionOf } from './corrections';
 import { COMMANDS, hasOption, openDesk, type Desk, type Fields } from './desk';
@@ -105,4 +108,27 @@ test('a request with a key has one effect, and leaves its correction alone, also
   const recovered = await hashTables(pool);
   for (const [way, keyed] of sent) expect([way, await send(desk, way, keyed)]).toEqual([way, 'replayed']);
   expect(await hashTables(pool)).toEqual(recovered);
+});
+
+test('a payment with a used key and a new id is booked neither before nor after a recovery', async () => {
+  const api = await startHttpApi({ answerDeadlineMs: 50 }, { ...database, drop: () => Promise.resolve() });
+  lifecycle.started('API', () => api.stop());
+  const treasurer = await api.client('bank', 'operator', { mayMoveMoney: true });
+  const { accountId } = await api.client();
+  const pay = async (transferId: string) => {
+    const { status, json } = await treasurer.call('POST', '/v1/operator/transfers', {
+      headers: { 'content-type': 'application/json', 'idempotency-key': 'payment' },
+      body: JSON.stringify(aDeposit({ accountId, transferId })),
+    });
+    return json['code'] ?? status;
+  };
+  expect(await findState()).toBe('complete');
+  const restore = await makeBackup();
+  expect(await pay('first')).toBe(202);
+  await restore();
+  expect(await pay('unchecked')).toBe('DATABASE_UNAVAILABLE');
+  expect([await findState(), await pay('early')]).toEqual(['incomplete', 'ORDERS_MISSING']);
+  expect(await recover(parts)).toEqual([]);
+  expect([await pay('early'), await pay('first')]).toEqual(['IDEMPOTENCY_KEY_REUSED', 201]);
+  expect((await pool.query('select transfer_id from transfers')).rows).toEqual([{ transfer_id: 'first' }]);
 });
