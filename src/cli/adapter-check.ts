@@ -77,9 +77,8 @@ async function refuseOriginalTopics(servers: Servers): Promise<void> {
     throw new PinError(explainPin(pin, addressOf(url), 'name its own topics with --topic-prefix'));
 }
 
-function lineOf({ duty, fault, warning }: DutyResult): string {
-  if (fault !== undefined) return `✗ ${duty}: ${fault}`;
-  return warning === undefined ? `✓ ${duty}` : `! ${duty}: ${warning}`;
+function lineOf({ duty, fault }: DutyResult): string {
+  return fault === undefined ? `✓ ${duty}` : `✗ ${duty}: ${fault}`;
 }
 
 async function check(options: CheckOptions): Promise<void> {
@@ -106,17 +105,14 @@ async function check(options: CheckOptions): Promise<void> {
     console.error('stopping after this duty, to cancel the test orders');
     interrupted.abort(new Error('the check was interrupted'));
   });
-  const duties: { duty: string; fault: string | null; warning?: string }[] = [];
+  const duties: { duty: string; fault: string | null }[] = [];
   for await (const result of results) {
     duties.push({ ...result, fault: result.fault ?? null });
     printProgress(options, lineOf(result));
     interrupted.signal.throwIfAborted();
   }
   const broken = duties.filter(({ fault }) => fault !== null).length;
-  const warnings = duties.filter(({ warning }) => warning !== undefined).length;
   const verdict = broken === 0 ? 'the venue adapter fulfils all duties' : `duties broken: ${broken}`;
-  printOne(options, { duties, broken }, () =>
-    warnings === 0 ? verdict : `warnings: ${warnings}\n${verdict}`,
-  );
+  printOne(options, { duties, broken }, () => verdict);
   if (broken > 0) process.exitCode = 1;
 }

@@ -27,7 +27,7 @@ test('the simulated venue fulfils every duty, and the check finds a malformed ex
   await venue.stop();
   await topics.drop();
   expect(results).toHaveLength(12);
-  expect(results.filter(({ fault, warning }) => (fault ?? warning) !== undefined)).toEqual([
+  expect(results.filter(({ fault }) => fault !== undefined)).toEqual([
     {
       duty: 'publishes valid messages under the key of their order',
       fault: 'price is required for type FILL',

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import type { Execution } from '../../src/domain/execution';
-import { adapterAdvice } from '../../src/venues/kit/adapter-advice';
+import { answerDuties } from '../../src/venues/kit/answer-duties';
 import { adapterDuties, cancelOrders, type AdapterProbe } from '../../src/venues/kit/adapter-duties';
 import { aCommand } from '../support/venue-commands';
 
@@ -186,13 +186,13 @@ test.each<[Faults, string[]]>([
   [{ asksBy: 'last' }, []],
   [{ asksBy: 'first' }, ['the STATUS of a live order is CANCELLED after its replacement']],
   [{ listsOtherIds: true }, ['and the answer as listed; it would be booked twice']],
-])('an adapter with %j breaks no duty, and gets the warnings %j', async (faults, expected) => {
+])('the answers of an adapter with %j have the faults %j', async (faults, expected) => {
   const model = createModel(faults);
   const sent = [model.newOrder()];
   await model.send(...sent);
-  const warnings: (string | undefined)[] = [];
-  for (const check of Object.values(adapterAdvice))
-    warnings.push(await check({ ...model, sent, faultsOf: () => [] }));
-  expect(warnings.filter(Boolean)).toEqual(expected.map((text) => expect.stringContaining(text) as string));
+  const found: (string | undefined)[] = [];
+  for (const check of Object.values(answerDuties))
+    found.push(await check({ ...model, sent, faultsOf: () => [] }));
+  expect(found.filter(Boolean)).toEqual(expected.map((text) => expect.stringContaining(text) as string));
   expect(await brokenDuties(faults)).toEqual([]);
 });

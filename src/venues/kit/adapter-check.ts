@@ -9,9 +9,9 @@ import { keepConsumer, withAdmin } from '../../kafka/connections';
 import { parseExecution } from '../../kafka/parse-execution';
 import { silentLogger } from '../../platform/logger';
 import { pollUntil } from '../../platform/repeat';
-import { adapterAdvice, type AdvisingProbe } from './adapter-advice';
 import { adapterDuties, cancelOrders, type AdapterProbe } from './adapter-duties';
 import { connectToKafka, type AdapterKafka } from './adapter-kafka';
+import { answerDuties, type RecordingProbe } from './answer-duties';
 
 export interface AdapterCheckOptions {
   readonly kafka: AdapterKafka;
@@ -35,7 +35,7 @@ export interface DutyResult {
   readonly duty: string;
   /** The mistake of the venue adapter; undefined if it fulfils the duty. */
   readonly fault: string | undefined;
-  /** A mistake that doesn't fail the check; absent if there is none. */
+  /** Always absent: every mistake is a `fault`. */
   readonly warning?: string;
 }
 
@@ -56,14 +56,11 @@ const SEND_WINDOW_MS = 60_000;
  * Yields the result of each duty as soon as it is known, and cancels its orders at the end.
  */
 export async function* checkAdapter(options: AdapterCheckOptions): AsyncGenerator<DutyResult> {
-  const probe = await connectAdvisingProbe(options);
+  const probe = await connectRecordingProbe(options);
   try {
     for (const [duty, check] of Object.entries(adapterDuties)) yield { duty, fault: await check(probe) };
     yield { duty: 'publishes valid messages under the key of their order', fault: probe.faults[0] };
-    for (const [duty, check] of Object.entries(adapterAdvice)) {
-      const warning = await check(probe);
-      yield { duty, fault: undefined, ...(warning === undefined ? {} : { warning }) };
-    }
+    for (const [duty, check] of Object.entries(answerDuties)) yield { duty, fault: await check(probe) };
   } finally {
     await probe.stop();
   }
@@ -71,10 +68,10 @@ export async function* checkAdapter(options: AdapterCheckOptions): AsyncGenerato
 
 /** Connects to a venue adapter, for the functions in `adapterDuties`. */
 export function connectProbe(options: AdapterCheckOptions): Promise<ConnectedProbe> {
-  return connectAdvisingProbe(options);
+  return connectRecordingProbe(options);
 }
 
-async function connectAdvisingProbe({
+async function connectRecordingProbe({
   kafka: servers,
   accountId = `check-${randomUUID().slice(0, 8)}`,
   symbol = 'EURUSD',
@@ -84,7 +81,7 @@ async function connectAdvisingProbe({
   timeoutMs = 10_000,
   silenceMs = 1_000,
   onLeftOpen = warnAbout,
-}: AdapterCheckOptions): Promise<ConnectedProbe & AdvisingProbe> {
+}: AdapterCheckOptions): Promise<ConnectedProbe & RecordingProbe> {
   const { kafka, producer, commandTopic, executionTopic } = connectToKafka(
     servers,
     'tekil-adapter-check',

@@ -2,9 +2,9 @@ import type { VenueCommand } from '../../contracts/venue-command';
 import { decimal } from '../../domain/decimal';
 import { find, findWhere, type AdapterProbe } from './adapter-duties';
 
-/** The checks that only warn, because adapters have passed `adapter-check` without them. They run after all duties. */
+/** The duties of status answers that need to know what the check has sent so far. They run after all others. */
 
-export interface AdvisingProbe extends AdapterProbe {
+export interface RecordingProbe extends AdapterProbe {
   /** The commands so far. */
   readonly sent: readonly VenueCommand[];
   /** The faults of the messages about an order. */
@@ -13,11 +13,11 @@ export interface AdvisingProbe extends AdapterProbe {
 
 /** The adapter kit holds a suspicious fill for up to two seconds before it reports that. */
 const SILENCES_FOR_HELD_FILL = 3;
-/** The duties use the lower ones. */
+/** The other duties use the lower ones. */
 const ATTEMPT = 3;
 
-/** Each returns what the adapter should do differently, or undefined. */
-export const adapterAdvice: Readonly<Record<string, (probe: AdvisingProbe) => Promise<string | undefined>>> =
+/** Each returns what the adapter does wrong, or undefined. */
+export const answerDuties: Readonly<Record<string, (probe: RecordingProbe) => Promise<string | undefined>>> =
   {
     'asks about a replaced order by its present id': async (probe) => {
       const order = probe.newRestingOrder();
@@ -48,7 +48,7 @@ export const adapterAdvice: Readonly<Record<string, (probe: AdvisingProbe) => Pr
       const orders = new Map(
         probe.sent.filter((each) => idsOf(each).size > 0).map((each) => [each.clientOrderId, each]),
       );
-      // The duties haven't asked about the first one.
+      // The other duties haven't asked about the first one.
       const [order] = orders.values();
       if (order === undefined) return 'no order was filled';
       const [streamed, { sendBy }] = [idsOf(order), probe.newOrder()];
