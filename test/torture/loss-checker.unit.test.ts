@@ -1,5 +1,6 @@
 import { idAtVenue } from './checker/judge';
 import {
+  checkCalm,
   checkConfirmations,
   checkCoverage,
   checkHarm,
@@ -145,4 +146,11 @@ test.each([
   ['although a report is missing', { confirmedAtMs: 9_000 }, 1],
 ])('an order is confirmed %s', (_, booked, count) => {
   expect(checkConfirmations(aRun([at(10, booked)], [aLoss()]))).toHaveLength(count);
+});
+
+test('a calm run allows no attention, however short', () => {
+  expect(checkCalm(aRun([at(1), at(2, FILLED)]))).toEqual([]);
+  expect(checkCalm(aRun([at(1, CALLING), at(2, FILLED)]))).toMatchObject([
+    { order, detail: CALLING.attention },
+  ]);
 });

@@ -41,8 +41,8 @@ function positive(option: string, text: string, most: number): number {
 
 function checkModeOf(mode: string | undefined, given: readonly string[]): CheckMode | undefined {
   if (mode === undefined) return undefined;
-  if (mode !== 'losses' && mode !== 'frequent')
-    throw new Error(`--checks must be losses or frequent, not ${mode}`);
+  if (mode !== 'losses' && mode !== 'frequent' && mode !== 'calm')
+    throw new Error(`--checks must be losses, frequent or calm, not ${mode}`);
   const other = given.find((name) => !['checks', 'seed', 'venue', 'shared-servers'].includes(name));
   if (other !== undefined)
     throw new Error(`--checks takes only --seed, --venue and --shared-servers, not --${other}`);

@@ -71,6 +71,7 @@ export function testTorture(
 const CHECK_CLAIMS = {
   losses: 'each lost fill or end is booked once or pages in time',
   frequent: "frequent checks cause no page, and nothing that the venue's ledger lacks",
+  calm: 'a calm run with default checks raises no attention',
 };
 
 export function testChecks(options: Pick<CheckOptions, 'mode' | 'protocol' | 'seed'>): void {

@@ -211,7 +211,17 @@ export function checkHarm(run: LossRun, cancelled: ReadonlySet<string>): Violati
   return violations;
 }
 
-const SET_ASIDE = 'a report of the venue about the order was set aside';
+/** Finds each order that has had attention at any time. */
+export function checkCalm({ samples }: LossRun): Violation[] {
+  const called = new Map(
+    samples.flatMap(({ orders }) => Object.entries(orders).filter(([, { attention }]) => attention !== '')),
+  );
+  return Array.from(called, ([order, { attention }]) => ({
+    rule: 'a calm run calls nobody',
+    detail: attention,
+    order,
+  }));
+}
 
 function checkPages(run: LossRun): Violation[] {
   const { samples, losses, pace } = run;
@@ -220,9 +230,7 @@ function checkPages(run: LossRun): Violation[] {
   const excused = new Set([...pagedOrders(run), ...deletions.map(({ order }) => order)]);
   const violations = Object.keys(lastOrders(samples)).flatMap((order): Violation[] => {
     const detail = excused.has(order) ? undefined : lastingAttention(samples, order, pace);
-    // The adapter can't tell such an answer from the truth, and leaves it to a person.
-    const isLagging = detail === SET_ASIDE && entryOf(run.ledger, order)?.hasLagged === true;
-    return detail === undefined || isLagging ? [] : [{ rule, detail, order }];
+    return detail === undefined ? [] : [{ rule, detail, order }];
   });
   const deletedMs = Math.min(...deletions.map(({ atMs }) => atMs));
   const isGapInvented = samples.some(({ atMs, lostData }) => atMs < deletedMs && lostData > 0);
@@ -255,9 +263,15 @@ export function checkTakeProfits({ samples, ledger }: LossRun): Violation[] {
 export function checkCoverage(
   { intervalMs }: Pace,
   counts: Readonly<Record<'sent' | 'answered' | 'cancels' | 'replacements' | 'laggingAnswers', number>>,
+  isCalm = false,
 ): Violation[] {
   const answered = Math.ceil(Math.max(MIN_CHECKED_MS / intervalMs, counts.sent / 2));
-  const least = { answered, cancels: MIN_CHANGES, replacements: MIN_CHANGES, laggingAnswers: MIN_LAGGING };
+  const least = {
+    answered,
+    cancels: MIN_CHANGES,
+    replacements: MIN_CHANGES,
+    laggingAnswers: isCalm ? 0 : MIN_LAGGING,
+  };
   return (['answered', 'cancels', 'replacements', 'laggingAnswers'] as const)
     .filter((kind) => counts[kind] < least[kind])
     .map((kind) => ({

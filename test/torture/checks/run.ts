@@ -5,6 +5,7 @@ import { seeded } from '../../support/seeded';
 import { check, type Violation } from '../checker/check';
 import { collectEvidence } from '../checker/evidence';
 import {
+  checkCalm,
   checkConfirmations,
   checkCoverage,
   checkHarm,
@@ -32,9 +33,10 @@ import { SAMPLE_MS, startStage, type Stage, type StageOptions } from './stage';
 const PACES = {
   losses: { perMinute: 300, intervalMs: 10_000 },
   frequent: { perMinute: 3_000, intervalMs: 1_000 },
+  calm: { perMinute: 30, intervalMs: 30_000 },
 } as const;
 
-/** `frequent` has the same orders and trades, and loses nothing. */
+/** `frequent` has the same orders and trades, and loses nothing. `calm` also has no outage, no lag and the default pace. */
 export type CheckMode = keyof typeof PACES;
 
 export interface CheckOptions extends StageOptions {
@@ -62,7 +64,11 @@ const AFTERMATH_MS = 20_000;
 
 export function tortureChecks(options: CheckOptions): Promise<CheckResult> {
   return runUntil(options.signal, async (lifecycle) => {
-    const stage = await startStage(options, PACES[options.mode], lifecycle);
+    const stage = await startStage(
+      options,
+      options.mode === 'calm' ? undefined : PACES[options.mode],
+      lifecycle,
+    );
     const over = new AbortController();
     const signal = AbortSignal.any([options.signal, over.signal]);
     const scene = { ...options, ...stage, signal, clients: new Clients(stage.system, stage.log), losses: [] };
@@ -124,8 +130,9 @@ async function actUnread(
 ): Promise<void> {
   const { system, venue } = scene;
   const own = targets.filter((target) => target.hop === hop);
-  if (scene.mode === 'frequent') {
-    await scene.withoutBridge(() => Promise.all(own.map((target) => act(venue, target))));
+  if (scene.mode !== 'losses') {
+    const actAll = () => Promise.all(own.map((target) => act(venue, target)));
+    await (scene.mode === 'calm' ? actAll() : scene.withoutBridge(actAll));
     return;
   }
   await scene.withoutBridge(async () => {
@@ -189,10 +196,11 @@ async function judge(scene: Scene, differences: readonly Violation[]): Promise<C
   return {
     violations: [
       ...(scene.mode === 'losses' ? checkLosses(run) : []),
+      ...(scene.mode === 'calm' ? checkCalm(run) : []),
       ...checkHarm(run, scene.clients.cancelled),
       ...checkConfirmations(run),
       ...checkTakeProfits(run),
-      ...checkCoverage(run.pace, counts),
+      ...checkCoverage(run.pace, counts, scene.mode === 'calm'),
       ...differences,
       ...scene.deaths().map((detail) => ({ rule: 'no process ends by itself', detail })),
     ],

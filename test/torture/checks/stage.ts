@@ -38,7 +38,12 @@ const UNRESOLVED =
 const LOST_DATA = /^tekil_lost_data\{.* (\d+)$/gm;
 const METRICS_TIMEOUT_MS = 30_000;
 
-export async function startStage(options: StageOptions, pace: Pace, lifecycle: Lifecycle): Promise<Stage> {
+/** @param pace undefined for the default one, at a venue whose answers don't lag */
+export async function startStage(
+  options: StageOptions,
+  pace: Pace | undefined,
+  lifecycle: Lifecycle,
+): Promise<Stage> {
   const log = new RunLog(options.folder);
   lifecycle.started('log', () => log.close());
   const { system, venue } = await startBothSides(options, pace, lifecycle);
@@ -93,7 +98,7 @@ export async function startStage(options: StageOptions, pace: Pace, lifecycle: L
 
 async function startBothSides(
   options: StageOptions,
-  pace: Pace,
+  pace: Pace | undefined,
   lifecycle: Lifecycle,
 ): Promise<Pick<Stage, 'system' | 'venue'>> {
   if (!options.sharesServers) {
@@ -104,10 +109,9 @@ async function startBothSides(
   const venue = await startVenue(options);
   lifecycle.started('venue', venue.stop);
   await venue.instruct('harmless');
-  await venue.instruct('lag', LAG_INTERVALS * pace.intervalMs);
+  await venue.instruct('lag', LAG_INTERVALS * (pace?.intervalMs ?? 0));
   const env = {
-    VENUE_CHECKS: `main=${pace.perMinute}`,
-    VENUE_CHECK_INTERVAL_MS: String(pace.intervalMs),
+    ...(pace && { VENUE_CHECKS: `main=${pace.perMinute}`, VENUE_CHECK_INTERVAL_MS: String(pace.intervalMs) }),
     VENUE_ANSWER_TIMEOUT_MS: '10000',
     SAMPLE_INTERVAL_MS: '3000',
   };

@@ -120,7 +120,6 @@ export class Exchange {
     const isLagging = lag !== undefined && Date.now() < lag.untilMs;
     if (!isLagging || !this.habits.shows('answers with the cancelled half of a replaced order'))
       return this.status(id);
-    order!.hasLagged = true;
     return lag.half;
   }
 

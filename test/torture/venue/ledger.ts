@@ -36,8 +36,6 @@ export interface LedgerOrder {
   isCancelRefused: boolean;
   /** A SequenceReset has taken the place of one of its fills. */
   isFillSkipped?: boolean;
-  /** A status request about it was answered with the cancelled half of a replacement. */
-  hasLagged?: boolean;
   /** The stream leaves out its reports, or the venue answers no question about it. */
   silence?: Silence;
   /** The number of its reports that the stream has left out. */
