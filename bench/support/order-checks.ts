@@ -13,7 +13,7 @@ type Options = Readonly<Record<'orders' | 'rounds' | 'seconds' | 'warmUp', numbe
 
 const CASES = [
   { name: '600 checks a minute', env: { VENUE_CHECKS: 'main=600' } },
-  { name: 'no checks', env: {} },
+  { name: 'no checks', env: { VENUE_CHECKS: 'main=0' } },
 ] as const;
 /** A sample asks Temporal about 20 orders, and would fall into only one of the two counts. */
 const NO_SAMPLES = { SAMPLE_INTERVAL_MS: '3600000' };
@@ -65,7 +65,7 @@ function withWorker(rig: Rig, env: Env, measure: (rig: Rig) => Promise<Round>): 
     const worker = await startService('order-worker', { ...rig.env, ...env });
     defer(worker.stop);
     const hasBegun = async () =>
-      !('VENUE_CHECKS' in env) || (await countAnswers(rig)) > before ? true : undefined;
+      env['VENUE_CHECKS'] === 'main=0' || (await countAnswers(rig)) > before ? true : undefined;
     if ((await pollUntil(hasBegun, { timeoutMs: TIMEOUT_MS, intervalMs: 500 })) === undefined)
       throw new Error(`no check was answered within ${TIMEOUT_MS} ms`);
     return measure({ ...rig, processes: { ...rig.processes, 'order-worker': worker.pid } });

@@ -12,7 +12,7 @@ import { venueCommand } from './venue-command';
 
 /** The messages with which open orders are compared with their venue. See docs/order-checks.md. */
 
-/** A message of the topic `venue-commands`. Only a venue in VENUE_CHECKS gets it, so it is no `VenueCommand`. */
+/** A message of the topic `venue-commands`. It is never stored or repeated, so it is no `VenueCommand`. */
 export const checkCommand = z
   .strictObject({ ...venueCommand.shape, command: z.literal('CHECK') })
   .meta({ id: 'CheckCommand' });
@@ -31,7 +31,7 @@ export const checkAnswer = z
     orderStatus: choiceField([...REPORTED_STATUSES, 'UNKNOWN']),
     /** The filled total. */
     cumulativeQuantity: decimalField.optional(),
-    /** True if the venue can't be asked, so that the adapter has answered from its own records. */
+    /** True if the total is from the adapter's own records, because the venue can't be asked or states none. */
     fromRecords: z.boolean({ error: 'must be true or false' }).optional(),
   })
   .meta({ id: 'CheckAnswer' });

@@ -32,6 +32,8 @@ export type SetAsideReport = z.input<typeof setAsideReport>;
  * member of the message.
  */
 export const AWAITED_TOTAL = 'awaitedTotal';
+/** The member of `raw` by which the kit says that a check can settle the matter, once the fills have reached this total. */
+export const CHECKED_TOTAL = 'checkedTotal';
 
 /** Builds a valid message from any texts, which PostgreSQL can store as well. An id that isn't valid is left out. */
 export function setAsideReportOf(report: {

@@ -16,6 +16,8 @@ export interface StatedOrder {
   readonly total: string;
   /** True if the total is the venue's. An adapter's records may lack fills that have come another way. */
   readonly hasTotal?: boolean;
+  /** True if the total is that of the adapter's records. */
+  readonly isFromRecords?: boolean;
 }
 
 /** An answer that the books don't show. It is stored. */
@@ -51,7 +53,7 @@ export interface CheckedOrder {
 
 export interface Verdict {
   readonly difference: Difference | null;
-  /** True if the venue works the order, and has filled exactly what is booked. */
+  /** True if the venue itself states what is booked: the order's total, and whether it has ended. */
   readonly isConfirmed?: boolean;
   readonly needsRequest?: boolean;
   /** True if the difference has just been concluded. Its reason counts even if an operator has seen the same one before. */
@@ -79,7 +81,7 @@ export const WAITS = {
 
 export function judgeCheck(order: CheckedOrder, turn: CheckTurn): Verdict {
   const stated = reliablePart(order);
-  if (confirms(stated, order)) return { difference: null, isConfirmed: true };
+  if (agrees(order)) return { difference: null, isConfirmed: order.answer.hasTotal === true };
   const difference = differenceOf(stated, order, turn.nowMs) ?? surplusOf(stated, order, turn.nowMs);
   if (difference === null || isOver(difference, order)) return { difference };
   if (lacksReports(difference.stated, order)) return pursueReports(difference, order, turn);
@@ -93,13 +95,16 @@ function isOver({ isConcluded, reason }: Difference, { isOpen }: CheckedOrder): 
   return isConcluded === true && (reason !== undefined || !isOpen);
 }
 
-/** A lower total doesn't take back an earlier one, unless a booked bust or correction explains it. */
-function confirms(stated: StatedOrder, { filled, everFilled, difference }: CheckedOrder): boolean {
-  const { status, total, hasTotal } = stated;
+/**
+ * A lower total doesn't take back an earlier one, unless a booked bust or correction explains it. An adapter's records may lack the
+ * same bust as the books, so they end no surplus.
+ */
+function agrees({ answer, isOpen, filled, everFilled, difference }: CheckedOrder): boolean {
+  const { status, total, hasTotal, isFromRecords } = answer;
+  const isStated = hasTotal === true || (isFromRecords === true && !isSurplus(difference));
+  const isSameState = isOpen ? status === 'LIVE' : isEnd(status);
   const earlier = difference?.stated.total ?? '0';
-  const isEqual =
-    hasTotal === true ? decimal(total).eq(filled) : decimal(total).lte(filled) && !isSurplus(difference);
-  return status === 'LIVE' && isEqual && decimal(earlier).lte(everFilled);
+  return isStated && isSameState && decimal(total).eq(filled) && decimal(earlier).lte(everFilled);
 }
 
 function isSurplus(difference: Difference | null): boolean {
@@ -220,21 +225,37 @@ function pursueUnknown(difference: Difference, order: CheckedOrder): Verdict {
   return { difference: { ...difference, isConcluded: true, reason } };
 }
 
-/** Exits and the entries of brackets get all turns but one in this many. */
-export const TURNS_PER_CYCLE = 4;
+export const DEFAULT_CHECKS_PER_MINUTE = 30;
 
 /**
- * Chooses the orders to check. A turn that one list doesn't need goes to the other.
+ * The ranks of orders. An account's first exits and entries of brackets are its `share`, so that an account with very many orders
+ * delays those of no other.
+ */
+export const RANKS = { share: 0, exit: 1, entry: 2, other: 3 } as const;
+/** The number of exits in an account's share, and that of entries. */
+export const SHARE_OF_ACCOUNT = 10;
+/** The turns of a cycle are for the orders up to rank 0, up to rank 1, and so on. */
+export const TURNS_PER_CYCLE = Object.keys(RANKS).length;
+
+/**
+ * Chooses the orders to check. A turn that its ranks don't need goes to the next rank.
+ * @param due the order that has waited longest comes first
  * @param firstTurn the number of turns so far
  */
-export function shareTurns<T>(
-  due: { readonly urgent: readonly T[]; readonly others: readonly T[] },
+export function shareTurns<T extends { readonly rank: number }>(
+  due: readonly T[],
   firstTurn: number,
   count: number,
 ): T[] {
-  const [urgent, others] = [[...due.urgent], [...due.others]];
-  return Array.from({ length: count }, (_, index) => firstTurn + index + 1).flatMap((turn) => {
-    const [first, second] = turn % TURNS_PER_CYCLE === 0 ? [others, urgent] : [urgent, others];
-    return (first.length > 0 ? first : second).splice(0, 1);
+  const waiting = [...due];
+  return Array.from({ length: Math.min(count, due.length) }).flatMap((_, index) => {
+    const lastRank = Math.max(
+      (firstTurn + index) % TURNS_PER_CYCLE,
+      Math.min(...waiting.map(({ rank }) => rank)),
+    );
+    return waiting.splice(
+      waiting.findIndex(({ rank }) => rank <= lastRank),
+      1,
+    );
   });
 }

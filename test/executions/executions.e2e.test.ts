@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { orderWorkflowId } from '../../src/domain/order';
+import { readTail } from '../../src/kafka/topic-reader';
 import { packageRoot } from '../../src/platform/package-root';
 import { anAcknowledgement, anEvent } from '../support/execution-events';
 import { accountRows } from '../support/rows';
@@ -65,8 +66,11 @@ describe('executions', () => {
   const position = async () => (await client.request('GET', '/v1/positions/EURUSD')).json;
 
   const commandsPublished = async (): Promise<number> => {
-    const offsets = await system.topics.admin.fetchTopicOffsets(system.topics.names.venueCommands);
-    return offsets.reduce((sum, { high }) => sum + Number(high), 0);
+    let count = 0;
+    await readTail(system.topics.kafka, system.topics.names.venueCommands, Infinity, (messages) => {
+      count += messages.filter(({ value }) => !String(value).includes('"command":"CHECK"')).length;
+    });
+    return count;
   };
 
   test('a fill that is delivered five times changes the position once', async () => {

@@ -341,3 +341,34 @@ test('groups and closes that a restore has removed come back with their answers,
     [],
   ]);
 });
+
+test("a stop's lost fill is found, so that the client ends flat and not short", async () => {
+  const group = await setup(BRACKET);
+  const { accountId } = group.client;
+  const stop = `${group.groupId}:sl:1`;
+  await group.submit();
+  await group.fill('entry:1');
+  await group.acknowledge('sl:1');
+  await group.acknowledge('tp:1');
+  // The stop sells at the venue, which reports nothing.
+  const venue = { position: 0, isTakeProfitLive: true };
+  await group.pass(600);
+  const serve = async (): Promise<void> => {
+    const { attempt } = await waitFor('a check of the stop', () => system.venue.checks(stop)[0]);
+    const answer = { source: 'TEST', type: 'CHECKED', accountId, clientOrderId: stop, attempt };
+    await system.venue.report({ ...answer, orderStatus: 'FILLED', cumulativeQuantity: '100' } as never);
+    await waitFor('the status request', async () => {
+      await system.database.pool.query(`update order_checks set difference = difference || '{"sinceMs": 0}'`);
+      return system.venue.commands(stop).includes('STATUS_REQUEST');
+    });
+    await group.fill('sl:1');
+    await group.confirmCancel('tp:1', '0');
+    venue.isTakeProfitLive = false;
+  };
+  // Whatever Tekil has done by then, the market reaches the take profit.
+  const failure = await serve().catch((error: unknown) => error);
+  if (venue.isTakeProfitLive) venue.position -= 100;
+  expect([venue.position, failure]).toEqual([0, undefined]);
+  await group.until({ status: 'DONE', attention: null });
+  expect(await group.position()).toMatchObject({ quantity: '0', realisedProfit: '-500' });
+});

@@ -357,9 +357,7 @@ describe('an order', () => {
       orderWorkflowId({ accountId: client.accountId, clientOrderId: id }),
     );
     await handle.terminate('by an operator');
-    // The task runs, but no order is due: this venue doesn't know checks.
-    const checks = { VENUE_CHECKS: 'main=1', VENUE_CHECK_INTERVAL_MS: '3600000' };
-    const worker = await system.start('order-worker', checks);
+    const worker = await system.start('order-worker');
     await waitFor('the next run', async () => (await handle.describe()).status.name === 'RUNNING');
     await operator.close();
     await orderIs(id, { status: 'UNACKNOWLEDGED' });

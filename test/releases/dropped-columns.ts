@@ -5,4 +5,6 @@
 export const DROPPED_COLUMNS: Readonly<Record<string, string>> = {
   'close_out_guard.is_only_row': 'The table held only the copy of a setting.',
   'close_out_guard.is_strict': 'It was a copy of a setting. The guard is always strict.',
+  'order_checks.is_urgent':
+    'It followed from the role of the order. order-worker derives `rank` from that instead.',
 };

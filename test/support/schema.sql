@@ -972,7 +972,6 @@ comment on column operator_decisions.account_id is 'Account of the order the exe
 create table order_checks (
   order_id bigint not null,
   venue text not null,
-  is_urgent boolean not null,
   sent_at timestamp with time zone not null,
   attempt integer,
   awaited_at timestamp with time zone not null default now(),
@@ -982,17 +981,18 @@ create table order_checks (
   confirmed_at timestamp with time zone,
   difference jsonb,
   judge_at timestamp with time zone,
+  rank integer not null default 3,
   constraint order_checks_pkey PRIMARY KEY (order_id)
 );
 CREATE INDEX order_checks_to_judge ON public.order_checks USING btree (venue, judge_at) WHERE (judge_at IS NOT NULL);
-CREATE INDEX order_checks_turns ON public.order_checks USING btree (venue, is_urgent, sent_at);
-comment on table order_checks is 'The latest check of each acknowledged open order. A row with a difference outlasts its order';
-comment on column order_checks.is_urgent is 'True for the entry and the exits of a bracket';
+CREATE INDEX order_checks_turns ON public.order_checks USING btree (venue, rank, sent_at);
+comment on table order_checks is 'The latest check of each acknowledged open order. A row with a difference or a notice outlasts its order';
 comment on column order_checks.sent_at is 'The time of the latest check, or of the acceptance before the first';
 comment on column order_checks.awaited_at is 'No answer has come since then, although the market was open';
 comment on column order_checks.asked_at is 'The time of the check that has got the answer';
-comment on column order_checks.from_records is 'True if the answer is the adapter''s own, because its venue can''t be asked';
+comment on column order_checks.from_records is 'True if the venue can''t be asked, or states no total for the live order';
 comment on column order_checks.difference is 'What the venue has stated and the books lack: see src/domain/order-checks.ts';
+comment on column order_checks.rank is 'A lower rank gets more turns: see src/domain/order-checks.ts';
 
 create table order_events (
   account_id text not null,
@@ -1978,7 +1978,7 @@ create table venue_checks (
 );
 comment on table venue_checks is 'The rate of checks at a venue, which all order-workers share';
 comment on column venue_checks.spent_until is 'The rate is used up to this time';
-comment on column venue_checks.renewed_at is 'When an order-worker last had the venue in VENUE_CHECKS';
+comment on column venue_checks.renewed_at is 'When an order-worker last checked the venue';
 
 create table venue_positions (
   account_id text not null,

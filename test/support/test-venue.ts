@@ -1,15 +1,18 @@
 import type { Consumer } from 'kafkajs';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
+import type { CheckCommand } from '../../src/contracts/order-check';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import type { TestTopics } from './kafka-topics';
 import { waitFor } from './wait-for';
 
 /** A venue adapter that the test controls: it reads every venue command and publishes executions. */
 export interface TestVenue {
-  /** Every command of an order, including repeated ones, in the order of the topic. */
+  /** Every command of an order but its checks, including repeated ones, in the order of the topic. */
   commands(clientOrderId: string): VenueCommand['command'][];
   /** The same without identical copies, which adapters drop. A step that outlives its time limit publishes one. */
   distinctCommands(clientOrderId: string): VenueCommand['command'][];
+  /** The checks of an order. They come by themselves, and this venue answers none. */
+  checks(clientOrderId: string): CheckCommand[];
   /** Every NEW_ORDER, including repeated ones. */
   newOrders(): VenueCommand[];
   /** Waits for the given number of different commands of this kind, and returns the last one. */
@@ -28,6 +31,7 @@ const contentOf = (sent: VenueCommand): string =>
 
 export async function createTestVenue(topics: TestTopics): Promise<TestVenue> {
   const seen: VenueCommand[] = [];
+  const checks: CheckCommand[] = [];
   // `disconnect` waits for the current fetch, which by default takes five seconds on an idle topic.
   const consumer: Consumer = topics.kafka.consumer({
     groupId: `${topics.prefix}venue`,
@@ -37,7 +41,9 @@ export async function createTestVenue(topics: TestTopics): Promise<TestVenue> {
   await consumer.subscribe({ topics: [topics.names.venueCommands], fromBeginning: true });
   await consumer.run({
     eachMessage: ({ message }) => {
-      seen.push(JSON.parse(String(message.value)) as VenueCommand);
+      const sent = JSON.parse(String(message.value)) as VenueCommand | CheckCommand;
+      if (sent.command === 'CHECK') checks.push(sent);
+      else seen.push(sent);
       return Promise.resolve();
     },
   });
@@ -47,6 +53,7 @@ export async function createTestVenue(topics: TestTopics): Promise<TestVenue> {
     distinctCommands: (id) => [
       ...new Map(sentFor(id).map((sent) => [contentOf(sent), sent.command])).values(),
     ],
+    checks: (id) => checks.filter(({ clientOrderId }) => clientOrderId === id),
     newOrders: () => seen.filter(({ command }) => command === 'NEW_ORDER'),
     awaitCommand: (id, command, count = 1) =>
       waitFor(`${command} ${count} of ${id} to reach the venue`, () => {

@@ -19,7 +19,7 @@ let system: TestSystem;
 let api: ServiceProcess;
 beforeAll(async () => {
   receiver = await startSpanReceiver();
-  const env = { ...receiver.env, VENUE_CHECKS: 'main=60', VENUE_CHECK_INTERVAL_MS: '1000' };
+  const env = { ...receiver.env, VENUE_CHECK_INTERVAL_MS: '1000' };
   system = await startSystem({ services: ['order-worker', 'fill-bridge', 'quote-health'], env });
   const headers = join(mkdtempSync(join(tmpdir(), 'tekil-headers-')), 'headers');
   writeFileSync(headers, 'authorization=Bearer%20abc\n');
@@ -119,7 +119,7 @@ test('an idle system sends no span, although it checks a resting order', async (
   await awaitSpans(client, key.clientOrderId, 'acceptOrder');
 
   const fromMs = Date.now();
-  const checks = () => system.venue.commands(key.clientOrderId).length;
+  const checks = () => system.venue.checks(key.clientOrderId).length;
   const before = checks();
   await waitFor('two checks', () => checks() >= before + 2);
   const untilMs = Date.now();

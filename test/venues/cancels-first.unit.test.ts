@@ -45,6 +45,18 @@ test('status requests that cannot be sent hold up no other command', async () =>
   expect(sent).toEqual(['REPLACE 0', 'CANCEL 0']);
 });
 
+test.each([
+  ['is asked again', 600_000, 3],
+  ['is not asked again after its sendBy', 2_500, 2],
+])('a status request that the venue answers with 429 %s', async (_, validForMs, calls) => {
+  let count = 0;
+  const { sender } = setup(() => ((count += 1) < 3 ? Promise.reject(new Error('429')) : Promise.resolve()));
+  const sendBy = new Date(Date.now() + validForMs).toISOString();
+  sender.send(anIdentifiedCommand({ command: 'STATUS_REQUEST', sendBy }));
+  await waitFor('the end of the request', () => sender.load === 0);
+  expect(count).toBe(calls);
+});
+
 test('a cancel waits for its own order, and not for others that a slow venue holds up', async () => {
   const sent: string[] = [];
   let answer = (): void => undefined;

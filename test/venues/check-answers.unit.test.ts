@@ -61,7 +61,17 @@ test.each([
   [[execution('FILL', { quantity: '4', price: '1' })], '4'],
 ])("an answer without a total has the journal's only if that has fills: %j", (executions, total) => {
   const answer = answerOf(status('LIVE'), anOrder({ executions }), 1, declarationsOf({ source: 'TEST' }));
-  expect([answer?.orderStatus, answer?.cumulativeQuantity]).toEqual(['LIVE', total]);
+  expect([answer?.orderStatus, answer?.cumulativeQuantity, answer?.fromRecords]).toEqual([
+    'LIVE',
+    total,
+    true,
+  ]);
+});
+
+test("the denial of an order that has ended is answered with the journal's end", () => {
+  const order = anOrder({ executions: [execution('CANCELLED')] });
+  const answer = answerOf(status('UNKNOWN'), order, 1, declarationsOf({ source: 'TEST' }));
+  expect(answer).toMatchObject({ orderStatus: 'CANCELLED', fromRecords: true });
 });
 
 describe("the journal's own answer", () => {

@@ -1,4 +1,7 @@
+import type { KafkaMessage } from 'kafkajs';
 import type { CheckAnswer, CheckCommand } from '../../src/contracts/order-check';
+import { setAsideKey, setAsideReportOf } from '../../src/contracts/set-aside-report';
+import { quarantineMalformed } from '../../src/db/executions/malformed-messages';
 import { storeCheckAnswers } from '../../src/db/order-checks/answers';
 import { findOrderCheck } from '../../src/db/order-checks/views';
 import { findAttention } from '../../src/db/orders/attention';
@@ -8,6 +11,8 @@ import { importInstruments } from '../../src/db/trading/instruments';
 import type { Execution } from '../../src/domain/execution';
 import type { OrderKey } from '../../src/domain/order';
 import { followsCheck } from '../../src/domain/venue-command';
+import { quarantineRowOf } from '../../src/kafka/consumed-executions';
+import { parseExecution, type MalformedExecution } from '../../src/kafka/parse-execution';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { createCheckTurn } from '../../src/services/tasks/order-checks';
@@ -38,7 +43,7 @@ beforeAll(async () => {
 });
 beforeEach(async () => {
   await query(`
-    update orders set status = 'CANCELLED', attention = null; delete from order_checks; delete from venue_backlogs;
+    update orders set status = 'CANCELLED', attention = null; delete from order_checks; delete from quarantined_events; delete from venue_backlogs;
     update event_publication set recovery_from = null; update instruments set trading_hours = null, open_minutes = null, time_zone = null`);
   load.hasTimedOut.mockReset().mockReturnValue(false);
   load.isBehind.mockReset().mockResolvedValue(false);
@@ -67,6 +72,7 @@ export async function pass(intervals: number, checked = CHECKED): Promise<void> 
   await query(`
     update orders set ${earlier('accepted_at')}; update order_replacements set ${earlier('updated_at')};
     update venue_checks set ${earlier('spent_until', 'renewed_at')};
+    update quarantined_events set ${earlier('quarantined_at')}; update fills set ${earlier('executed_at')};
     update order_checks set ${earlier('sent_at', 'asked_at', 'awaited_at', 'judge_at')},
       difference = difference || jsonb_strip_nulls(jsonb_build_object(${member('sinceMs')}, ${member('requestedAtMs')}))`);
   await turn(checked);
@@ -81,7 +87,7 @@ export async function open(names: Partial<OrderKey> = {}) {
   const order = await anAcceptedOrder(pool, { quantity: '100', type: 'limit', limitPrice: '1', ...names });
   const key = keyOf(order);
   const book = (type: Execution['type'], change = {}) =>
-    applyTo(pool, order, anExecutionOf(order, type, change));
+    applyTo(pool, order, anExecutionOf(order, type, { ...(type === 'FILL' && { price: '1' }), ...change }));
   await book('NEW');
   const { id } = (await findOrder(pool, key))!;
   const checks = () =>
@@ -99,6 +105,24 @@ export async function open(names: Partial<OrderKey> = {}) {
     answer: async (orderStatus: CheckAnswer['orderStatus'], cumulativeQuantity = '0', change = {}) => {
       await storeCheckAnswers(service, [{ ...answerOf(orderStatus, cumulativeQuantity), ...change }]);
       await turn();
+    },
+    /** Quarantines a notice of the adapter. */
+    notify: (raw: object) => {
+      const notice = setAsideReportOf({
+        source: 'TEST',
+        fault: 'they differ',
+        raw: JSON.stringify(raw),
+        order: key,
+      });
+      const message = {
+        key: Buffer.from(setAsideKey(notice)),
+        value: Buffer.from(JSON.stringify(notice)),
+        offset: '1',
+      } as KafkaMessage;
+      const parsed = parseExecution(message) as MalformedExecution;
+      return quarantineMalformed(pool, [
+        quarantineRowOf({ topic: 'executions', partition: 0, message, parsed }),
+      ]);
     },
     replace: (status = 'PENDING') =>
       query(

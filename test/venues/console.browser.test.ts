@@ -60,9 +60,9 @@ testWithBrowser(
     await page.getByText('venue b, as requested').waitFor();
     await page.getByRole('heading', { name: `Sell 40 ${SYMBOL}` }).waitFor();
     await system.database.pool.query(`
-      insert into venue_checks (venue, per_minute, renewed_at) values ('main', 1, 'infinity');
-      insert into order_checks (order_id, venue, is_urgent, sent_at, confirmed_at)
-      select id, 'main', false, now(), now() from orders where client_order_id = 'resting'`);
+      insert into order_checks (order_id, venue, sent_at, confirmed_at)
+      select id, 'main', now(), now() from orders where client_order_id = 'resting'
+      on conflict (order_id) do update set confirmed_at = now()`);
     await page.goto(`http://127.0.0.1:${env.CONSOLE_PORT}/orders/${account.accountId}/resting`);
     expect(await page.locator('dt:text("Last confirmed") + dd').textContent()).toMatch(/^\d.* ago$/);
     await page.getByRole('link', { name: 'Controls' }).click();

@@ -108,7 +108,7 @@ test('a venue with partial fills, chains of replacements, busts, corrections and
   market.send('8', `11=stranger|17=S1|150=F|39=2|31=1.06|32=5|14=5|${TIME}`);
   // Last look: the venue has accepted the order, and then refuses it.
   market.send('8', `11=${third}|17=L1|150=8|39=8|58=last look|${TIME}`);
-  await tekil.waitForType(order, 'REJECTED');
+  await waitFor('the notice', () => tekil.executionsOf(order).length === 8);
   const { executionId } = fill;
   expect(tekil.executionsOf(order)).toMatchObject([
     { type: 'NEW' },
@@ -117,9 +117,9 @@ test('a venue with partial fills, chains of replacements, busts, corrections and
     { type: 'FILL', quantity: '4', price: MARKET_PRICE },
     { type: 'CORRECT', refExecutionId: executionId, quantity: '3', price: '1.06' },
     { type: 'BUST', refExecutionId: executionId },
-    // The venue's answer still counts the busted trade.
-    { type: 'SET_ASIDE', fault: 'the venue has filled 4, but its trades add up to 0' },
     { type: 'REJECTED', reason: 'last look' },
+    // The venue's answers still count the busted trade.
+    { type: 'SET_ASIDE', fault: expect.stringContaining('has filled 4 more') as string },
   ]);
   await waitFor('an empty queue', async () => (await tekil.adapter.backlog()).outgoing === 0);
   expect(await tekil.adapter.backlog()).toMatchObject({ setAside: 2 });

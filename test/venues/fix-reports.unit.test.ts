@@ -92,7 +92,6 @@ describe.each([{ numbers: 'keep' }, RESTART])('with %j', (line) => {
     ['a trade that leaves the total as it is', '4', [FOUR, `17=Y|31=1.09|${FOUR}`], 'has stayed at 4'],
     ['a trade that lowers the total', '6', [FOUR, `17=Y|32=2|14=2|${FOUR}`], 'has filled 2'],
     ['a bust with another total', '0', [FOUR, `14=3|${BUST}`], 'has filled 3'],
-    ['a status with a lower total', '4', [FOUR, '150=I|39=0|14=0'], 'has filled 0'],
     ['a higher total at the end of the day', '0', ['150=3|39=3|14=2'], 'has filled 2'],
     [
       'a trade of another order',
@@ -139,6 +138,11 @@ describe.each([{ numbers: 'keep' }, RESTART])('with %j', (line) => {
     ],
     ['a trade in a notice', ['150=K|39=0|32=4|14=0'], { doubt: expect.stringContaining('150=K') as string }],
     ['an acknowledgement with a total', ['150=0|39=1|14=4'], { reports: [{}, { cumulativeQuantity: '4' }] }],
+    [
+      'a status with a lower total',
+      [FOUR, '150=I|39=0|14=0'],
+      { reports: [{ type: 'STATUS', cumulativeQuantity: '0' }] },
+    ],
     ['a notice with a lower total', [FOUR, '150=D|14=0'], { reports: [{ cumulativeQuantity: '0' }] }],
     ['a notice that the order is filled', ['150=D|39=2'], { reports: [{ orderStatus: 'FILLED' }] }],
     [
@@ -168,13 +172,11 @@ describe.each([{ numbers: 'keep' }, RESTART])('with %j', (line) => {
     });
 
     test('no id or trade is derived from such totals', () => {
-      const { filled, faults } = replaced([RECOUNT, AGAIN, `${NEXT}|150=I|39=1|14=9`], {
+      const { filled, faults, last } = replaced([RECOUNT, AGAIN, `${NEXT}|150=I|39=1|14=9`], {
         tradeIds: 'derived',
       });
-      expect([filled, faults.slice(1)]).toEqual([
-        '4',
-        [...oneFault('not booked'), ...oneFault('has filled 9')],
-      ]);
+      expect([filled, faults.slice(1)]).toEqual(['4', oneFault('not booked')]);
+      expect(last).toMatchObject({ reports: [{ type: 'STATUS', cumulativeQuantity: '9' }] });
     });
 
     test('a total of 0 is only questioned if LeavesQty shows the trade', () => {
@@ -308,7 +310,7 @@ describe('after reports were lost', () => {
     const commands = [anIdentifiedCommand({ command: 'STATUS_REQUEST' })];
     expect(after([MISSED], RESTART, commands)).toMatchObject({
       filled: '0',
-      faults: oneFault('has filled 4'),
+      last: { reports: [{ type: 'STATUS', cumulativeQuantity: '4' }] },
     });
   });
 });

@@ -1,3 +1,4 @@
+import type { VenueReport } from '../../src/venues/kit';
 import { storeCommands } from '../../src/venues/kit/journal-commands';
 import { anIdentifiedCommand } from '../support/venue-commands';
 import {
@@ -69,10 +70,14 @@ describe('a replaced order', () => {
     expect([await outgoing('CANCELLED'), await isOpen()]).toEqual([[], true]);
   });
 
-  test("is not ended by an answer to the adapter's own question that is older than the replacement", async () => {
+  test.each([
+    ['is older than the replacement', '2026-03-14T10:00:04.999Z'],
+    ['has the present time', '2026-03-14T10:01:10Z'],
+    ['has no time', undefined],
+  ])("is not ended by an answer to the adapter's own question that %s", async (_, executedAt) => {
     const { report, pass, ask } = await replaced();
     await report({ ...status('LIVE'), ...soon });
-    await report({ ...status('CANCELLED'), ...soon, executedAt: '2026-03-14T10:00:04.999Z' });
+    await report({ ...status('CANCELLED'), ...soon, executedAt });
     await pass(2);
     expect([await outgoing('CANCELLED'), await isOpen(), ask.mock.calls.length]).toEqual([[], true, 1]);
   });
@@ -83,13 +88,6 @@ describe('a replaced order', () => {
       'a report of its end',
       [
         { id, type: 'CANCELLED' },
-        { ...status('CANCELLED'), ...soon },
-      ],
-    ],
-    [
-      "the adapter's own question",
-      [
-        { ...status('LIVE'), ...soon },
         { ...status('CANCELLED'), ...soon },
       ],
     ],
@@ -170,5 +168,125 @@ describe('a status answer that lists fills without totals', () => {
     await report(NEW, listed('T1'));
     await report(...answer);
     expect(await filled()).toBe(total);
+  });
+});
+
+describe('a fill that an answer lists before the stream brings it', () => {
+  const at = (executionId: string, time = '05', quantity = '4') => ({
+    ...fill(executionId, quantity),
+    executedAt: `2026-03-14T10:00:${time}Z`,
+  });
+  const answer = (total: string, ...fills: object[]) => [
+    ...fills,
+    { ...status('LIVE', total), askedAtMs: Date.now() + 1 },
+  ];
+
+  async function listed() {
+    const journalled = await setup();
+    await journalled.report(NEW);
+    await journalled.report(...answer('4', at('L1')));
+    return journalled;
+  }
+
+  test.each([
+    ['with the same time', [at('T1')]],
+    ['with a more exact time', [at('T1', '05.731')]],
+    ['without a time', [fill('T1', '4')]],
+    ['in two parts', [at('T1', '05', '1'), at('T2', '05', '3')]],
+  ])('is booked once if it comes under another id %s, and a person is told', async (_, streamed) => {
+    const { report, pass, passGrace, ask } = await listed();
+    await report(...streamed);
+    await pass(2);
+    expect(ask).toHaveBeenCalledTimes(1);
+    await report(...answer('4', at('L1')));
+    await passGrace();
+    await report(...streamed);
+    await passGrace();
+    expect([await filled(), await faults()]).toEqual([
+      '4',
+      streamed.map(() => containing('with another id')),
+    ]);
+  });
+
+  test('is booked once if the call that has sent the order has listed it', async () => {
+    const { report } = await setup();
+    await report({ ...at('L1'), askedAtMs: Date.now() });
+    await report(at('T1'));
+    expect(await filled()).toBe('4');
+  });
+
+  test.each([
+    ['has brought the listed one', [at('L1'), at('T2')]],
+    ['dates it a second later', [at('T2', '06')]],
+    ['states a total with room for it', [{ ...at('T2'), cumulativeQuantity: '8' }]],
+  ])('does not hold up an equal fill if the stream %s', async (_, streamed) => {
+    const { report, pass, ask } = await listed();
+    for (const each of streamed) await report(each);
+    await pass(2);
+    expect([await filled(), ask.mock.calls.length]).toEqual(['8', 0]);
+  });
+
+  test.each([
+    ['lists both', [at('L1'), at('T2')]],
+    ['counts both', []],
+  ])('holds up an equal fill only until an answer %s', async (_, fills) => {
+    const { report, pass, passGrace } = await listed();
+    await report(at('T2'));
+    await pass(2);
+    expect(await filled()).toBe('4');
+    await report(...answer('8', ...fills));
+    await passGrace();
+    expect([await filled(), await faults()]).toEqual(['8', []]);
+  });
+
+  test('does not lose an equal fill that a lagging answer has denied', async () => {
+    const { report, pass, passGrace } = await listed();
+    await report(at('T2'));
+    await pass(2);
+    await report(...answer('4', at('L1')));
+    await passGrace();
+    await report(...answer('8'));
+    await passGrace();
+    expect(await filled()).toBe('8');
+    expect(await outgoing('SET_ASIDE')).toMatchObject([{ raw: containing('"awaitedTotal":"8"') }]);
+  });
+});
+
+describe('answers that lag behind a fill', () => {
+  const LAGGING = status('LIVE', '0');
+
+  async function lagging(answer: object = LAGGING, situation: Situation = {}) {
+    const checks = { take: ({ isCheck }: VenueReport) => (isCheck === true ? { attempt: 1 } : undefined) };
+    const journalled = await setup(situation, checks);
+    await journalled.report(NEW, fill('T1', '4'));
+    await journalled.report(answer);
+    await journalled.pass(2);
+    await journalled.report(answer);
+    await journalled.passGrace();
+    return journalled;
+  }
+  const notices = async () => (await outgoing('SET_ASIDE')).map(({ raw }) => JSON.parse(raw!) as object);
+
+  test.each([
+    ['agrees', '4', 1],
+    ['has no total', undefined, 2],
+  ])(
+    'leave a notice that a check can end; after a check that %s (%s), there are %d with the next fill',
+    async (_, total, count) => {
+      const { report, passGrace } = await lagging();
+      expect(await notices()).toEqual([{ id, checkedTotal: '0' }]);
+      await report({ ...status('LIVE', total), isCheck: true });
+      await report(fill('T2', '1', '5'));
+      await passGrace();
+      expect(await notices()).toHaveLength(count);
+    },
+  );
+
+  test.each<[string, object, Situation]>([
+    ['the adapter doubts the answer itself', { ...LAGGING, doubt: 'another price' }, {}],
+    ['the venue cannot be asked', LAGGING, { takesStatusRequests: false }],
+  ])('leave a notice for a person if %s', async (_, answer, situation) => {
+    await lagging(answer, situation);
+    expect(await notices()).toEqual([{ id }]);
   });
 });

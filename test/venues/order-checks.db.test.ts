@@ -64,6 +64,7 @@ test('an answer that agrees confirms the order, changes nothing of it, and asks 
 test.each([
   ['to an earlier check', { attempt: 1 }],
   ["from the adapter's own records", { fromRecords: true }],
+  ['without a total', { cumulativeQuantity: undefined }],
 ])('an answer %s confirms nothing', async (_name, change) => {
   const { answer, confirmedAt } = await setup();
   await answer('LIVE', '0', change);
@@ -244,10 +245,13 @@ test('an order that fills faster than the venue answers causes no request', asyn
 });
 
 test('an answer without a total is no lower total', async () => {
-  const { book, answer, confirmedAt } = await setup();
+  const { book, answer, outcome } = await setup();
   await book('FILL', { quantity: '40' });
-  await answer('LIVE', '0', { cumulativeQuantity: undefined });
-  expect(await confirmedAt()).not.toBeNull();
+  for (const intervals of [3, 3, 10]) {
+    await answer('LIVE', '0', { cumulativeQuantity: undefined });
+    await pass(intervals);
+  }
+  expect(await outcome()).toEqual([0]);
 });
 
 test.each([

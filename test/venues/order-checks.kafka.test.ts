@@ -101,8 +101,17 @@ test.each([
 test('an end in the journal is the answer, without a call', async () => {
   const { id, order, check } = await setup();
   await adapter.report([{ id, ...aFill('10') }]);
-  expect(await check()).toMatchObject({ orderStatus: 'FILLED', cumulativeQuantity: '10' });
+  expect(await check()).toMatchObject({ orderStatus: 'FILLED', cumulativeQuantity: '10', fromRecords: true });
   expect(adapter.sentFor(order)).toEqual(['NEW_ORDER']);
+});
+
+test('the venue itself is asked about an ended order whose answers have differed', async () => {
+  const { id, order, send, check } = await setup();
+  answerWith(aStatus('LIVE', '0'));
+  await send({ ...order, command: 'STATUS_REQUEST', attempt: REQUESTS_AFTER_CHECKS[0] });
+  await adapter.report([{ id, ...aFill('10') }]);
+  answerWith(aStatus('FILLED', '10'));
+  expect(await check()).not.toHaveProperty('fromRecords');
 });
 
 test('the repeated confirmation of an earlier replacement does not settle the open one', async () => {

@@ -20,7 +20,10 @@ function judge(answer: StatedOrder, change: Partial<CheckedOrder>, turn = TURN) 
 }
 
 test('a live order is confirmed across a cancel or a replacement', () => {
-  expect(judge(stated('LIVE'), { isCrossed: true })).toEqual({ difference: null, isConfirmed: true });
+  expect(judge({ ...stated('LIVE'), hasTotal: true }, { isCrossed: true })).toEqual({
+    difference: null,
+    isConfirmed: true,
+  });
 });
 
 test('a total that a bust explains confirms nothing, and calls a person while the order is open', () => {

@@ -3,6 +3,7 @@ import { orderStateOf, type VenueAdapterOptions, type VenueReport } from '../../
 import { declarationsOf } from '../../src/venues/kit/adapter-options';
 import { readHistory, readOpenOrders } from '../../src/venues/kit/journal';
 import { storeCommands, type CommandState } from '../../src/venues/kit/journal-commands';
+import type { OpenChecks } from '../../src/venues/kit/open-checks';
 import { openJournal, type OpenJournal } from '../../src/venues/kit/open-journal';
 import { ReportWriter } from '../../src/venues/kit/report-writer';
 import { createEmptyDatabase, type TestDatabase } from '../support/test-database';
@@ -53,7 +54,10 @@ export const status = (orderStatus: string, cumulativeQuantity?: string) => ({
 export type Situation = Partial<VenueAdapterOptions> & { state?: CommandState; sentAtMs?: number };
 
 /** A journal with an order to buy 10 and an open question about it. */
-export async function setup({ state = 'doubtful', sentAtMs = -Infinity, ...options }: Situation = {}) {
+export async function setup(
+  { state = 'doubtful', sentAtMs = -Infinity, ...options }: Situation = {},
+  checks?: Pick<OpenChecks, 'take'>,
+) {
   await storeCommands(journal.lock, [
     { command: anIdentifiedCommand({ sendBy }), state, isForeign: false },
     { command: anIdentifiedCommand({ command: 'STATUS_REQUEST' }), state: 'sent', isForeign: false },
@@ -64,6 +68,7 @@ export async function setup({ state = 'doubtful', sentAtMs = -Infinity, ...optio
     declared: declarationsOf({ source: 'TEST', ...options }),
     publisher: { wake: () => undefined },
     sender: { resend, ask, lastSentAtMs: () => sentAtMs },
+    ...(checks && { checks }),
   };
   const startWriter = () => writers[writers.push(new ReportWriter(parts, silentLogger())) - 1]!;
   const writer = startWriter();

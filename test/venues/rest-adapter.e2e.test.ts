@@ -53,16 +53,25 @@ async function setup(args: readonly string[], through = (url: string) => Promise
 
 async function faultsOf(options: AdapterCheckOptions): Promise<string[]> {
   const results = [];
-  for await (const { fault, warning } of checkAdapter(options)) results.push(fault ?? warning);
+  for await (const { fault } of checkAdapter(options)) results.push(fault);
   expect(results).toHaveLength(12);
   return results.filter((fault) => fault !== undefined);
 }
 
-/** A gateway that passes new orders on, answers them with these errors in turn, and delivers no events. */
+/**
+ * A gateway that passes new orders on, answers them with these errors in turn, and delivers no events. It answers the first status
+ * request of each order with 429.
+ */
 async function startGateway(venueUrl: string, errors: (readonly [number, string])[]): Promise<string> {
+  const asked = new Set<string>();
   const server = createServer((request, response) => {
     const { method = '', url = '' } = request;
     if (url.startsWith('/events')) return;
+    if (method === 'GET' && !asked.has(url)) {
+      asked.add(url);
+      response.writeHead(429).end('Too Many Requests');
+      return;
+    }
     void request.toArray().then(async (chunks: Buffer[]) => {
       const answer = await fetch(venueUrl + url, {
         method,
@@ -105,7 +114,7 @@ test(
 );
 
 test(
-  'the example takes no error of a gateway for a rejection, and sends no order again',
+  'the example takes no error of a gateway for a rejection, sends no order again, and asks again after a 429',
   async () => {
     const errors = [
       [504, '{"error":"gateway timeout"}'],

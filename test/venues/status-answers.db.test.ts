@@ -289,6 +289,19 @@ describe('over FIX', () => {
     },
   );
 
+  test.each([
+    ['calls nobody if the next one agrees', '4', []],
+    ['leaves a notice that a check can end', '0', [containing('checkedTotal')]],
+  ])('an answer that lags behind a fill %s', async (_, total, notices) => {
+    const { receive, pass, passGrace } = await setupLine();
+    await receive('150=F|39=1|17=T1|32=4|31=50|14=4', 0);
+    await receive('150=I|39=0|14=0', 1, askedNow());
+    await pass(2);
+    await receive(`150=I|39=1|14=${total}`, 3, askedNow());
+    await passGrace();
+    expect((await outgoing('SET_ASIDE')).map(({ raw }) => raw)).toEqual(notices);
+  });
+
   test('an answer that a cancel has overtaken is asked for again', async () => {
     const { receive, pass, passGrace } = await setupLine();
     await receive('150=4|39=4|14=0', 2);

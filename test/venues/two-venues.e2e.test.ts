@@ -1,6 +1,7 @@
 import { createServer } from 'node:http';
 import { loadConfig } from '../../src/config/config';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
+import { checkCommand } from '../../src/contracts/order-check';
 import { venueCommand } from '../../src/contracts/venue-command';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { applyRuleChange } from '../../src/db/trading/trading-rules';
@@ -105,8 +106,11 @@ async function commandsAt(venue: string, { clientOrderId }: Body): Promise<strin
     venueTopics(system.topics.prefix, venue).venueCommands,
     10_000,
     (messages) => {
-      const commands = messages.map(({ value }) => venueCommand.parse(JSON.parse(String(value))));
-      for (const each of commands) if (each.clientOrderId === clientOrderId) found.add(each.command);
+      const commands = messages.map(({ value }) =>
+        venueCommand.or(checkCommand).parse(JSON.parse(String(value))),
+      );
+      for (const each of commands)
+        if (each.clientOrderId === clientOrderId && each.command !== 'CHECK') found.add(each.command);
     },
   );
   return [...found].toSorted();

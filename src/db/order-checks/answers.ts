@@ -36,8 +36,9 @@ export async function storeCheckAnswers(
       update order_checks c
       set answer = jsonb_build_object(
             'status', a."orderStatus", 'total', coalesce(a."cumulativeQuantity", '0'),
-            'hasTotal', a."cumulativeQuantity" is not null and a."fromRecords" is not true),
-          from_records = a."fromRecords" is true, asked_at = sent_at, awaited_at = sent_at, judge_at = least(judge_at, now())
+            'hasTotal', a."cumulativeQuantity" is not null and a."fromRecords" is not true, 'isFromRecords', a."fromRecords" is true),
+          from_records = a."orderStatus" = 'LIVE' and (a."fromRecords" is true or a."cumulativeQuantity" is null),
+          asked_at = sent_at, awaited_at = sent_at, judge_at = least(judge_at, now())
       from answered a where c.order_id = any (array(select order_id from answered)) and c.order_id = a.order_id`,
     values: [JSON.stringify(answers)],
   });
@@ -155,7 +156,7 @@ async function storeVerdicts(connection: PoolClient, verdicts: readonly StoredVe
     text: `
       update order_checks c
       set difference = v.difference, judge_at = now() + v."pauseMs" * interval '1 ms',
-          confirmed_at = case when v."isConfirmed" and not from_records then asked_at else confirmed_at end
+          confirmed_at = case when v."isConfirmed" then asked_at else confirmed_at end
       from jsonb_to_recordset($1::jsonb) as v (id bigint, difference jsonb, "isConfirmed" boolean, "pauseMs" float8)
       where c.order_id = any ($2::bigint[]) and c.order_id = v.id`,
     values: [JSON.stringify(verdicts), verdicts.map(({ id }) => id)],

@@ -1,17 +1,16 @@
 import { randomInt } from 'node:crypto';
 import type { OrderKey, OrderRequest } from '../../domain/order';
-import { shareTurns, TURNS_PER_CYCLE, WAITS } from '../../domain/order-checks';
+import { RANKS, shareTurns, TURNS_PER_CYCLE, WAITS } from '../../domain/order-checks';
 import type { Routed } from '../../domain/venue';
 import { FREE_STATUS_REQUESTS } from '../../domain/venue-command';
 import { ARE_BOOKS_COMPLETE } from '../books';
-import { isOpen } from '../order-status';
 import { reportsWait } from '../orders/backlogs';
 import { listOrdersById } from '../orders/orders';
 import { orderRequestOf } from '../orders/resumable-orders';
 import { allRows, firstRow, type Pool, type PoolClient } from '../pool';
 import { inTransaction } from '../transaction';
 import { isPursued, judgeAnswers } from './answers';
-import { isMarketClosed, WITH_ORDER, type CheckedVenue } from './checked-orders';
+import { IS_CHECKABLE, isMarketClosed, WITH_ORDER, type CheckedVenue } from './checked-orders';
 
 /** One turn of a venue's checks. The venue's rate covers the checks and the status requests that follow from them. */
 
@@ -72,19 +71,18 @@ async function chooseOrders(
   room: number,
 ): Promise<string[]> {
   if (room === 0) return [];
-  const longestUnchecked = (condition: string): string => `(
-    select c.order_id::text as "id", c.is_urgent as "isUrgent" from ${WITH_ORDER}
-    where c.venue = $1::text and ${condition} and c.sent_at <= now() - $2::integer * interval '1 ms' and ${isOpen('o')}
+  const longestUnchecked = (condition: string, index: number): string => `(
+    select c.order_id::text as "id", c.rank as "rank", ${index > 0} as is_first_look, c.sent_at from ${WITH_ORDER}
+    where c.venue = $1::text and ${condition} and c.sent_at <= now() - $2::integer * interval '1 ms' and ${IS_CHECKABLE}
     order by c.sent_at limit $3::integer)`;
-  const due = await allRows<{ id: string; isUrgent: boolean }>(connection, {
+  const lists = [NEEDS_SECOND_LOOK, ...Object.values(RANKS).map((rank) => `c.rank = ${rank}`)];
+  const due = await allRows<{ id: string; rank: number }>(connection, {
     name: 'list-due-checks',
-    text: [NEEDS_SECOND_LOOK, 'c.is_urgent', 'not c.is_urgent'].map(longestUnchecked).join(' union all '),
+    text: `${lists.map(longestUnchecked).join(' union all ')} order by is_first_look, sent_at`,
     values: [venue, intervalMs, room],
   });
-  const idsOf = (isUrgent: boolean): string[] => [
-    ...new Set(due.filter((each) => each.isUrgent === isUrgent).map(({ id }) => id)),
-  ];
-  return shareTurns({ urgent: idsOf(true), others: idsOf(false) }, turn, room);
+  const distinct = new Map(due.map((each) => [each.id, each]));
+  return shareTurns([...distinct.values()], turn, room).map(({ id }) => id);
 }
 
 async function recordChecks(

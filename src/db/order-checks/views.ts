@@ -45,15 +45,14 @@ export async function countUnanswered(
   const row = await firstRow<{ count: number }>(queryable, {
     text: `
       with rounds as materialized (
-        select is_urgent, greatest(
+        select rank, greatest(
                  $3::integer * interval '1 ms',
-                 interval '1 minute' * count(*) / $2::integer
-                   * ${TURNS_PER_CYCLE} / case when is_urgent then ${TURNS_PER_CYCLE - 1} else 1 end) as length
-        from order_checks where venue = $1::text group by is_urgent
+                 interval '1 minute' * sum(count(*)) over (order by rank) / $2::integer * ${TURNS_PER_CYCLE}) as length
+        from order_checks where venue = $1::text group by rank
       )
       select count(*)::integer as "count" from ${WITH_ORDER}
       where c.venue = $1::text
-        and c.awaited_at < now() - greatest(${MIN_SILENCE}, (select ${MISSED_ROUNDS} * length from rounds where is_urgent = c.is_urgent))
+        and c.awaited_at < now() - greatest(${MIN_SILENCE}, (select ${MISSED_ROUNDS} * length from rounds where rank = c.rank))
         and ${isOpen('o')} and not ${isMarketClosed('o', 'now()')}`,
     values: [venue, perMinute, intervalMs],
   });

@@ -1,3 +1,4 @@
+import type { Config } from '../../config/config';
 import { hasPursuedDifference } from '../../db/order-checks/answers';
 import { listCheckedOrders, listingPauseMs, type CheckedVenue } from '../../db/order-checks/checked-orders';
 import { takeCheckTurn } from '../../db/order-checks/turn';
@@ -5,6 +6,8 @@ import { countUnanswered } from '../../db/order-checks/views';
 import type { Pool } from '../../db/pool';
 import { createNameFinder } from '../../db/trading/instrument-names';
 import { messageOf } from '../../contracts/venue-command';
+import { DEFAULT_CHECKS_PER_MINUTE } from '../../domain/order-checks';
+import { MAIN_VENUE } from '../../domain/venue';
 import type { VenueCommandProducer } from '../../kafka/venue-commands';
 import { repairsOf, type Load } from './repairs';
 import { defineTask, type TaskParts } from './task';
@@ -24,15 +27,17 @@ export const orderChecks = defineTask({
   pauseMs: 1_000,
   maxPauseMs: 4_000,
   alert: 'ticket',
-  venues: ({ VENUE_CHECKS: rates = [] }) =>
-    rates.flatMap(({ venue, perMinute }) => (perMinute > 0 ? venue : [])),
+  venues: (config) => [MAIN_VENUE, ...(config.VENUES ?? [])].filter((venue) => rateOf(venue, config) > 0),
   create: (parts) => {
-    const { VENUE_CHECKS: rates = [], VENUE_CHECK_INTERVAL_MS: intervalMs } = parts.config;
-    const { venue } = parts;
-    const perMinute = rates.find((rate) => rate.venue === venue)?.perMinute ?? 0;
-    return createCheckTurn({ ...parts, load: repairsOf(parts) }, { venue, perMinute, intervalMs });
+    const { venue, config } = parts;
+    const checked = { venue, perMinute: rateOf(venue, config), intervalMs: config.VENUE_CHECK_INTERVAL_MS };
+    return createCheckTurn({ ...parts, load: repairsOf(parts) }, checked);
   },
 });
+
+function rateOf(venue: string, { VENUE_CHECKS: rates = [] }: Config): number {
+  return rates.find((rate) => rate.venue === venue)?.perMinute ?? DEFAULT_CHECKS_PER_MINUTE;
+}
 
 export function createCheckTurn(
   { pool, producer, load, metrics, logger }: CheckParts,

@@ -136,14 +136,17 @@ function translateProgress(
     filled === undefined || question.ask !== undefined
       ? { fault }
       : discrepancyOf(kind, message, context, filled);
-  const discrepancy = replaced[0]?.reason === RECOUNTED ? { fault: RECOUNTED } : found;
+  const discrepancy: Discrepancy = replaced[0]?.reason === RECOUNTED ? { fault: RECOUNTED } : found;
+  // An answer may lag, so the kit compares its total and asks again before it calls a person.
+  const answered =
+    kind === 'STATUS' && discrepancy.differingTotal !== undefined ? totalOf(message, context) : {};
   const total =
     filled && discrepancy.fault === undefined ? unbookedTotal(kind, message, context, filled) : [];
   return {
     reports: [
       ...replaced,
       ...trades.map((trade) => ({ type: 'FILL' as const, ...trade })),
-      ...reports,
+      ...reports.map((report) => ({ ...report, ...answered })),
       ...total,
     ].map((report) => ({ ...common(message), ...report })),
     isAnswer: kind === 'STATUS',
@@ -187,7 +190,7 @@ function discrepancyOf(kind: Kind, message: FixMessage, context: OrderContext, f
   // Any other report with a lower total may be a late copy.
   const isCurrent = kind === 'FILL' || kind === 'STATUS' || exceedsAllTrades(total, context);
   const differing = STATES_TOTAL.has(kind) && isCurrent ? compareTotal(total, filled) : undefined;
-  if (differing !== undefined) return differing;
+  if (differing !== undefined) return kind === 'STATUS' ? { ...differing, fault: undefined } : differing;
   if (kind === 'FILL') return { fault: earlyEnd(message, context, filled) };
   return STATES_TERMS.has(kind) ? { fault: changedTerms(message, context) } : {};
 }

@@ -2,6 +2,7 @@ import { decimalField } from '../../contracts/fields';
 import { checkAnswer, type CheckAnswer } from '../../contracts/order-check';
 import { decimalText } from '../../domain/decimal';
 import { answeredCommand, type ReportedStatus } from '../../domain/execution';
+import { followsCheck } from '../../domain/venue-command';
 import type { Declarations } from './adapter-options';
 import type { OrderRecord } from './journal';
 import { openReplacements, orderStateOf } from './order-state';
@@ -18,12 +19,11 @@ export function answerOf(
   { source, takesStatusRequests }: Declarations,
 ): CheckAnswer | undefined {
   if ((report.fault ?? checkTerms(report, order)) !== undefined) return undefined;
-  const { orderStatus } = report;
-  const stated =
-    orderStatus === 'UNKNOWN' ? undefined : decimalField.safeParse(report.cumulativeQuantity).data;
-  // The journal's total would confirm the order, whatever the venue has filled.
+  const { orderStatus, stated } = readAnswer(report, order);
   if (orderStatus === 'LIVE' && stated === undefined && report.cumulativeQuantity !== undefined)
     return undefined;
+  // The journal's total shows what is lost on the way to the books, but must not confirm the order.
+  const isOwn = !takesStatusRequests || (stated === undefined && orderStatus !== 'UNKNOWN');
   return checkAnswer.safeParse({
     source,
     type: 'CHECKED',
@@ -32,8 +32,17 @@ export function answerOf(
     attempt,
     orderStatus,
     cumulativeQuantity: stated ?? totalInJournal(report, order),
-    ...(takesStatusRequests ? {} : { fromRecords: true }),
+    ...(isOwn ? { fromRecords: true } : {}),
   }).data;
+}
+
+/** A venue may have forgotten an order that has ended. */
+function readAnswer(
+  { orderStatus, cumulativeQuantity }: VenueReport,
+  order: OrderRecord,
+): Pick<VenueReport, 'orderStatus'> & { readonly stated?: string | undefined } {
+  if (orderStatus === 'UNKNOWN') return { orderStatus: certainEnd(order) ?? orderStatus };
+  return { orderStatus, stated: decimalField.safeParse(cumulativeQuantity).data };
 }
 
 /** For a live order, 0 could pass for a lost bust, although the fills only reach Tekil through fill-relay. */
@@ -42,7 +51,15 @@ function totalInJournal({ orderStatus }: VenueReport, order: OrderRecord): strin
   return hasFills || orderStatus !== 'LIVE' ? decimalText(orderStateOf(order).filled) : undefined;
 }
 
-/** The end of an order, if the journal is certain of it. The venue may have forgotten such an order, so it isn't asked. */
+/** True if the venue's answers have differed from the books. Only the venue can then say that they agree again. */
+export function wasDisputed({ statements, commands }: OrderRecord): boolean {
+  return (
+    statements.some(({ question }) => question !== undefined) ||
+    commands.some(({ command, attempt }) => command === 'STATUS_REQUEST' && followsCheck(attempt))
+  );
+}
+
+/** The end of an order, if the journal is certain of it. */
 export function certainEnd(order: OrderRecord): ReportedStatus | undefined {
   const { status } = orderStateOf(order);
   // Venues also reject duplicates of an order that they work.

@@ -56,6 +56,8 @@ const LINE_DOWN = 'the line to the venue was down or busy';
 const NEVER_RECEIVED = 'the order never reached the venue';
 const FIRST_RETRY_MS = 250;
 const MAX_RETRY_MS = 1_000;
+/** The pauses before a status request that has failed, as with a 429, is asked again. They outlast a limit for each minute. */
+const QUESTION_PAUSES_MS = [1_000, 2_000, 4_000, 8_000, 16_000, 16_000, 16_000];
 /** A call may wait for the venue until the command's `sendBy`, but no longer than an hour. */
 const MAX_WAIT_MS = 3_600_000;
 /** Then it may take this long, before it no longer holds up the next one of its order. */
@@ -126,7 +128,7 @@ export class CommandSender {
   ask(order: IdentifiedCommand): void {
     const sendBy = new Date(Date.now() + MAX_WAIT_MS).toISOString();
     const question = { ...order, command: 'STATUS_REQUEST', sendBy } as const;
-    this.#enqueue(question, () => this.#tryInTime(question, () => this.#call(question)));
+    this.#enqueue(question, () => this.#tryInTime(question, () => this.#callQuestion(question)));
   }
 
   /** Asks the venue about an order once, unless commands wait. */
@@ -208,9 +210,21 @@ export class CommandSender {
     const during = trades ? 'doubtful' : 'waiting';
     const isCall = command.command !== 'STATUS_REQUEST';
     if (!(await this.#states.change({ id, from: ['waiting'], to: during, isCall }))) return undefined;
-    const outcome = await this.#call(command);
+    const outcome = await (isCall ? this.#call(command) : this.#callQuestion(command));
     const after = outcome instanceof NotSentError ? 'waiting' : trades ? during : outcome;
     if (after !== during) await this.#states.change({ id, from: [during], to: after });
+    return outcome;
+  }
+
+  /** A status request changes nothing at the venue, so it is also repeated after an unknown outcome. */
+  async #callQuestion(question: IdentifiedCommand): Promise<Outcome> {
+    const { signal } = this.#stopping;
+    let outcome = await this.#call(question);
+    for (const pauseMs of QUESTION_PAUSES_MS) {
+      if (outcome !== 'doubtful' || Date.now() + pauseMs > Date.parse(question.sendBy)) break;
+      if (!(await sleep(pauseMs, true, { signal }).catch(() => false))) break;
+      outcome = await this.#call(question);
+    }
     return outcome;
   }
 
@@ -263,6 +277,8 @@ export class CommandSender {
         return error;
       }
       if (command.isCheck === true) this.#logger.warn(context, 'a check of an open order has failed');
+      else if (command.command === 'STATUS_REQUEST')
+        this.#logger.warn(context, 'a status request has failed');
       else this.#logger.error(context, 'it is unknown whether a command reached the venue; Tekil will ask');
       return 'doubtful';
     } finally {

@@ -1,11 +1,13 @@
 import { decimalField } from '../../contracts/fields';
-import { AWAITED_TOTAL } from '../../contracts/set-aside-report';
+import { AWAITED_TOTAL, CHECKED_TOTAL } from '../../contracts/set-aside-report';
+import { decimalText } from '../../domain/decimal';
 import type { Declarations } from './adapter-options';
-import { awaitedTotal, disputeOf, openDoubts } from './doubts';
+import { awaitedTotal, checkedTotal, disputeOf, openDoubts } from './doubts';
 import { heldFills, questionAboutHeld } from './held-fills';
 import type { OrderChange, OrderRecord } from './journal';
 import type { IdentifiedCommand } from './journal-commands';
 import { changeOf } from './report-batch';
+import { sumOfFills } from './report-checks';
 import { NO_STATEMENT, setAside, type StoredReport } from './venue-report';
 
 /** Decides the next step for orders whose books may differ from the venue's: a status request, and then an operator. */
@@ -51,7 +53,11 @@ export function pursueDisputes(
     const { step, afterMs } = nextStep(fault, order, declared);
     if (ageMs < afterMs) steps.waitsMs.set(orderId, afterMs);
     else if (step === 'set aside' || commands[0] === undefined) {
-      const raw = JSON.stringify({ id: orderId, [AWAITED_TOTAL]: awaitedTotal(order, declared) });
+      const raw = JSON.stringify({
+        id: orderId,
+        [AWAITED_TOTAL]: awaitedTotal(order, declared),
+        [CHECKED_TOTAL]: checkedTotal(order, declared),
+      });
       steps.reports.push(setAside({ id: orderId, raw }, fault, order, declared.source));
       steps.changes.push(changeOf(order, false));
     } else if (steps.questions.length < MAX_QUESTIONS) {
@@ -73,9 +79,14 @@ function awaitedQuestion(order: OrderRecord, ageMs: number, declared: Declaratio
 function setHeldAside(order: OrderRecord, { source }: Declarations): StoredReport[] {
   const notices = heldFills(order)
     .filter(({ isSetAside }) => !isSetAside)
-    .map(({ report }) => {
-      const fault = `a fill of ${decimalField.parse(report.quantity)} does not fit the filled total that the venue states; it may repeat a trade with another id`;
-      return setAside(report, fault, order, source);
+    .map(({ report, mayBeListed }) => {
+      const quantity = decimalField.parse(report.quantity);
+      const fault = `a fill of ${quantity} does not fit the filled total that the venue states; it may repeat a trade with another id`;
+      if (mayBeListed !== true) return setAside(report, fault, order, source);
+      // The notice ends if a later answer proves the fill.
+      const total = decimalText(sumOfFills(order).plus(quantity));
+      const raw = JSON.stringify({ [AWAITED_TOTAL]: total, ...report });
+      return setAside({ ...report, raw }, fault, order, source);
     });
   const statement = { ...NO_STATEMENT, setsHeldAside: true };
   return notices.length === 0 ? [] : [...notices, { orderId: order.orderId, statement }];

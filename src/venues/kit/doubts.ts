@@ -5,8 +5,8 @@ import type { Declarations } from './adapter-options';
 import { checkRepetitions, contradictsTotals, explainsTotals } from './held-fills';
 import type { OrderRecord } from './journal';
 import { orderStateOf } from './order-state';
-import { checkStatements, comparableTotal, highest, sumOfFills } from './report-checks';
-import type { Doubt, Statement, VenueReport } from './venue-report';
+import { checkStatements, comparableTotal, highest, statementOf, sumOfFills } from './report-checks';
+import { NO_STATEMENT, type Doubt, type Statement, type VenueReport } from './venue-report';
 
 /** Finds what a report says that the books don't show. The venue is asked about such a doubt, and then an operator. */
 
@@ -22,7 +22,7 @@ export function doubtsOf(report: VenueReport, effect: Effect, order: OrderRecord
   // Nothing can be missing from an order that goes on to be filled completely.
   const until = fits('FILLED', order) ? {} : { status: 'FILLED' as const };
   const doubts = [
-    text === undefined ? undefined : { text, ...until },
+    text === undefined ? undefined : { text, ...until, ...(type === 'STATUS' ? { isOfAnswer: true } : {}) },
     doubtOfStatus(report, effect, order),
     doubtOfTotal(report, effect, order) ?? doubtOfSequence(report, effect, order),
   ].filter((doubt) => doubt !== undefined);
@@ -57,6 +57,32 @@ export function awaitedTotal(order: OrderRecord, declared: Declarations): string
   const isUnknown = order.statements.some(({ status }) => status === 'UNKNOWN');
   if (!endsDoubts || isUnknown || checkRepetitions(order) !== undefined) return undefined;
   return stated.gt(sumOfFills(order)) ? decimalText(stated) : undefined;
+}
+
+/**
+ * The total that the fills must have reached before a check that agrees ends the dispute; undefined if no check can. A lower total
+ * doesn't take back an earlier one, unless a booked bust or correction explains it.
+ */
+export function checkedTotal(order: OrderRecord, declared: Declarations): string | undefined {
+  if (!isCheckable(order, declared)) return undefined;
+  const amended = sumOfFills(order).minus(orderStateOf(order).filled);
+  return decimalText(highest([statedTotal(order).minus(highest([amended]))]));
+}
+
+function isCheckable(order: OrderRecord, declared: Declarations): boolean {
+  const isOfAnswer = ({ doubt }: Statement): boolean => doubt?.isOfAnswer === true;
+  return declared.takesStatusRequests && !openDoubts(order, declared).some(isOfAnswer);
+}
+
+/** True if the answer to a check states what the journal has, and so ends a dispute. */
+export function isSettledByCheck(answer: VenueReport, order: OrderRecord, declared: Declarations): boolean {
+  const { status, filled } = orderStateOf(order);
+  const total = decimalField.safeParse(answer.cumulativeQuantity).data;
+  if (answer.orderStatus !== status || total === undefined || !filled.eq(total)) return false;
+  const dispute = disputeOf(order, declared);
+  if (dispute === undefined || !isCheckable(order, declared)) return false;
+  const statements = [...order.statements, { ...NO_STATEMENT, ...statementOf(answer, order) }];
+  return disputeOf({ ...order, statements }, declared) !== dispute;
 }
 
 /**

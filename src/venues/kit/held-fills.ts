@@ -18,6 +18,7 @@ import {
 /**
  * A fill for which the venue's totals have no room usually repeats a trade under another id. But it may also have overtaken the bust or
  * correction that makes room for it. So it is held, and booked as soon as the order's reports show that it is a trade of its own.
+ * The same goes for a fill that an answer may have listed under another id.
  */
 
 /** Maximum number of held fills that are tried one by one, the latest. Each try searches the order's trades. */
@@ -45,7 +46,10 @@ export function provenFills(order: OrderRecord, origin: ReportOrigin): HeldFill[
   const amended = held.filter(({ report }) => references.includes(report.executionId ?? ''));
   if (amended.length > 0) return amended;
   // Without its time, an old repetition would pass for the fill after any later bust.
-  const candidates = held.filter(({ report, isSetAside }) => !isSetAside || report.executedAt !== undefined);
+  const candidates = held.filter(
+    ({ report, isSetAside, mayBeListed }) =>
+      mayBeListed !== true && (!isSetAside || report.executedAt !== undefined),
+  );
   return allOrOne(candidates, (fills) => fitsWith(fills, order, origin));
 }
 
@@ -54,12 +58,16 @@ function allOrOne(candidates: HeldFill[], fit: (fills: readonly HeldFill[]) => b
   return [candidates, ...singles].find((fills) => fills.length > 0 && fit(fills)) ?? [];
 }
 
-/** The held fills with the time or the terms of an amended one. The venue may have entered that trade again. */
+/**
+ * The held fills that the venue's total decides about: those that an answer may have listed, and those with the time or the terms of an
+ * amended one. The venue may have entered that trade again.
+ */
 function possibleReentries(order: OrderRecord): ReturnType<typeof heldFills> {
   const held = heldFills(order);
   const amended =
     held.length === 0 ? [] : stepsOf(order.executions).flatMap(({ previous }) => previous ?? []);
-  return held.filter(({ report }) => {
+  return held.filter(({ report, mayBeListed }) => {
+    if (mayBeListed === true) return true;
     const time = timestampField.safeParse(report.executedAt).data;
     const [quantity, price] = [report.quantity, report.price].map((text) => decimalField.parse(text));
     return amended.some(
@@ -78,8 +86,8 @@ export function questionAboutHeld(
   return last.isSetAside && isAskedAbout(last, order) ? undefined : questionAbout(last);
 }
 
-function questionAbout({ report }: HeldFill): string {
-  return `the fill ${report.executionId} may enter an amended trade again`;
+function questionAbout({ report, mayBeListed }: HeldFill): string {
+  return `the fill ${report.executionId} may ${mayBeListed === true ? 'be listed under another id' : 'enter an amended trade again'}`;
 }
 
 function isAskedAbout(fill: HeldFill, { statements }: OrderRecord): boolean {
@@ -103,8 +111,12 @@ export function denialOf(answer: VenueReport, order: OrderRecord): Statement['de
   return { digests: earlier.map(({ digest }) => digest), amendments: referencesOf(order).length };
 }
 
-/** A denial ends with the next bust or correction, which its answer may have overtaken. */
-function isDenied({ digest }: HeldFill, order: OrderRecord): boolean {
+/**
+ * A denial ends with the next bust or correction, which its answer may have overtaken. None holds for a fill that may be listed: the
+ * answer may lag behind the stream.
+ */
+function isDenied({ digest, mayBeListed }: HeldFill, order: OrderRecord): boolean {
+  if (mayBeListed === true) return false;
   const amendments = referencesOf(order).length;
   return order.statements.some(
     ({ denial }) => denial?.amendments === amendments && denial.digests.includes(digest),

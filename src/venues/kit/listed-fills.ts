@@ -5,7 +5,10 @@ import type { OrderRecord } from './journal';
 import { orderStateOf } from './order-state';
 import type { VenueReport } from './venue-report';
 
-/** Some venues list a fill in a status answer under another id than in their stream. Asking about the order must not book it again. */
+/** Some venues list a fill in an answer under another id than in their stream. It must be booked once, whichever comes first. */
+
+/** A venue's list may have whole seconds where its stream has fractions. */
+const MAX_TIME_DIFFERENCE_MS = 1_000;
 
 type Trade = Pick<VenueReport, 'type' | 'executionId' | 'quantity'>;
 
@@ -28,6 +31,25 @@ export function checkListedFill(
   return !isAmended && !isAmong(order.executions, fill) && standsForOmitted(fill, answer, order)
     ? `a fill of ${decimalField.parse(fill.quantity)} in a status answer is like what that answer leaves out; it may repeat a trade with another id`
     : undefined;
+}
+
+/** The booked fills that an answer has listed, and that the stream hasn't brought under the same id. */
+export function onlyListedFills({ executions, statements }: OrderRecord): ExecutionEvent[] {
+  const ids = new Set(statements.flatMap(({ listedFill }) => listedFill ?? []));
+  for (const { streamedFill = '' } of statements) ids.delete(streamedFill);
+  return executions.filter(({ type, executionId }) => type === 'FILL' && ids.has(executionId));
+}
+
+/** True if a new fill of the stream may be such a fill, or a part of one. A fill that states a total is left to `hasRoom`. */
+export function mayRepeatListed(fill: VenueReport, order: OrderRecord): boolean {
+  if (fill.type !== 'FILL' || decimalField.safeParse(fill.cumulativeQuantity).success) return false;
+  const { executedAt } = fill;
+  const mayBeSame = (listed: ExecutionEvent): boolean =>
+    executedAt === undefined
+      ? hasSameTerms(listed, fill)
+      : Date.parse(executedAt) < Date.parse(listed.executedAt) + MAX_TIME_DIFFERENCE_MS &&
+        sumOf([fill]).lte(sumOf([listed]));
+  return onlyListedFills(order).some(mayBeSame) && !isAmong(order.executions, fill);
 }
 
 /** The answer's total must have no room for the fill. Without a total, the venue's time of the trade must be the same. */

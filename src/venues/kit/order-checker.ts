@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { Logger } from '../../platform/logger';
-import { certainEnd, withoutRepetitions } from './check-answers';
+import { certainEnd, wasDisputed, withoutRepetitions } from './check-answers';
 import { isLate, type CommandSender } from './command-sender';
 import { readMessages, readOrders } from './journal';
 import type { IdentifiedCommand } from './journal-commands';
@@ -49,7 +49,7 @@ async function startChecks(
     const order = orders.get(id);
     // The venue's reports about such an order would be quarantined, or take it from another adapter.
     if (order === undefined || order.isForeign) continue;
-    const orderStatus = certainEnd(order);
+    const orderStatus = wasDisputed(order) ? undefined : certainEnd(order);
     if (orderStatus === undefined)
       sender.check(check, (reports) => withoutRepetitions(reports, order, stored.get(id) ?? []));
     else answers.push(writer.writeCheckAnswer({ id, type: 'STATUS', orderStatus }, attempt));

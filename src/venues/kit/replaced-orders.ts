@@ -33,20 +33,9 @@ export function doubtOfReplaced(
     : `the status CANCELLED may be that of the order before its replacement ${replacement.id}`;
 }
 
-/** An answer that is dated before the replacement is about the cancelled half, whoever has asked. */
-function endsLiveOrder(report: VenueReport, order: OrderRecord): boolean {
-  const { type, orderStatus } = report;
-  const isEnd =
-    type === 'STATUS'
-      ? orderStatus === 'CANCELLED' && (isAsked(order) || precedesReplaced(report, order))
-      : type === 'CANCELLED';
-  return isEnd && orderStateOf(order).status === 'LIVE';
-}
-
-/** True if a question of Tekil or of the kit has no answer yet. An adapter that asks by itself answers for what it reports. */
-function isAsked({ questions, statements }: OrderRecord): boolean {
-  const last = statements.findLast(({ type, question }) => type === 'STATUS' || question !== undefined);
-  return questions.length > 0 || last?.question !== undefined;
+function endsLiveOrder({ type, orderStatus }: VenueReport, order: OrderRecord): boolean {
+  const end = type === 'STATUS' ? orderStatus : type;
+  return end === 'CANCELLED' && orderStateOf(order).status === 'LIVE';
 }
 
 function precedesReplaced({ executedAt = '' }: VenueReport, { executions }: OrderRecord): boolean {

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ExecutionEvent } from '../../contracts/execution-event';
 import { answeredCommand, REPORTED_STATUSES, type ReportedStatus } from '../../domain/execution';
 import type { Declarations } from './adapter-options';
-import { disputeOf, doubtsOf, lacksFills, unpublishedTotal, type Effect } from './doubts';
+import { disputeOf, doubtsOf, isSettledByCheck, lacksFills, unpublishedTotal, type Effect } from './doubts';
 import { applyFees } from './fees';
 import {
   decidingTotal,
@@ -15,7 +15,7 @@ import {
   repeatsTrade,
 } from './held-fills';
 import type { OrderChange, OrderRecord } from './journal';
-import { checkListedFill } from './listed-fills';
+import { checkListedFill, mayRepeatListed, onlyListedFills } from './listed-fills';
 import { orderStateOf, unreportedEnd } from './order-state';
 import { doubtIfOutdated } from './outdated-answers';
 import { checkTerms, hasRoom, statementOf } from './report-checks';
@@ -45,6 +45,9 @@ const PROVING: ReadonlySet<VenueReport['type']> = new Set([
   'EXPIRED',
   ...REOPENING,
 ]);
+
+/** Where a report comes from. An `answer` is also the result of any other call of `send`. A `proven` fill was held before. */
+type Channel = 'stream' | 'answer' | 'proven';
 
 /** Decides what reports mean, each in the light of those before it. It does no I/O. */
 export class ReportBatch {
@@ -93,6 +96,13 @@ export class ReportBatch {
     } else this.#take(report, order, origin, call.length > 0);
   }
 
+  /** Ends the doubts about an order if the answer to a check agrees with the journal. Nothing is published for it. */
+  addCheckAnswer(report: VenueReport, order: OrderRecord): void {
+    if (!isSettledByCheck(report, order, this.#declared)) return;
+    this.#orders.add(order);
+    this.reports.push(note(order, { ...statementOf(report, order) }));
+  }
+
   /** Applies a report, and books the held fills that it proves. Tekil must get them before an answer that counts them. */
   #take(given: VenueReport, order: OrderRecord, origin: ReportOrigin, isListed: boolean): void {
     const { takesStatusRequests } = this.#declared;
@@ -100,10 +110,12 @@ export class ReportBatch {
       ? doubtIfOutdated(given, order, { ...origin, isListed }, this.#declared)
       : given;
     const bookNeeded = (total?: string): void => {
-      for (const fill of neededFills(order, origin, total)) this.#apply(fill.report, order, origin, true);
+      for (const fill of neededFills(order, origin, total)) this.#apply(fill.report, order, origin, 'proven');
     };
     if (takesStatusRequests && report.type === 'STATUS') bookNeeded(decidingTotal(report, order));
-    this.#apply(report, order, origin);
+    // The answers of a venue that can't be asked repeat its stream.
+    const isAnswer = takesStatusRequests && (isListed || (report.askedAtMs ?? 0) > 0);
+    this.#apply(report, order, origin, isAnswer ? 'answer' : 'stream');
     this.#release(order, origin);
     if (!takesStatusRequests) bookNeeded();
   }
@@ -111,17 +123,17 @@ export class ReportBatch {
   /** Books the held fills that the order's reports prove. Each round leaves fewer of them. */
   #release(order: OrderRecord, origin: ReportOrigin): void {
     for (let fills; (fills = provenFills(order, origin)).length > 0;)
-      for (const { report } of fills) this.#apply(report, order, origin, true);
+      for (const { report } of fills) this.#apply(report, order, origin, 'proven');
   }
 
-  #apply(report: VenueReport, order: OrderRecord, origin: ReportOrigin, isProven = false): void {
+  #apply(report: VenueReport, order: OrderRecord, origin: ReportOrigin, channel: Channel): void {
     this.#orders.add(order);
     order.isForeign = false;
     const known = order.executions.length;
     const isStatus = report.type === 'STATUS';
     const stored = isStatus
       ? this.#applyStatus(report, order, origin)
-      : applyExecution(report, order, origin, isProven);
+      : applyExecution(report, order, origin, channel);
     this.reports.push(...stored);
     // The fees of a report that is set aside or held stay with it.
     const [first] = stored;
@@ -134,10 +146,8 @@ export class ReportBatch {
 
   #noteDoubts(report: VenueReport, effect: Effect, order: OrderRecord): void {
     for (const doubt of doubtsOf(report, effect, order)) {
-      const statement = { ...NO_STATEMENT, doubt };
       this.#orders.add(order);
-      order.statements.push(statement);
-      this.reports.push({ orderId: order.orderId, statement });
+      this.reports.push(note(order, { doubt }));
     }
   }
 
@@ -159,7 +169,7 @@ export class ReportBatch {
     const end = endOfAnswer(report, orderStatus, order, answers.length > 0);
     return [
       stored,
-      ...(end === undefined ? [] : applyExecution({ ...answer, ...end }, order, origin)),
+      ...(end === undefined ? [] : applyExecution({ ...answer, ...end }, order, origin, 'answer')),
       ...answers,
     ];
   }
@@ -247,34 +257,56 @@ function isInconclusive({ type, orderStatus }: VenueReport, { isForeign, state }
   return type === 'STATUS' ? orderStatus === 'UNKNOWN' || orderStatus === 'REJECTED' : !PROVING.has(type);
 }
 
-/** @param isProven true for a held fill that has turned out to be a trade of its own */
 function applyExecution(
   report: VenueReport,
   order: OrderRecord,
   origin: ReportOrigin,
-  isProven = false,
+  channel: Channel,
 ): StoredReport[] {
   const stored = storedReport(withIdOfSecondEnd(report, order), order, attemptOf(report, order), origin);
   const { event, digest = '', notice } = stored;
   if (notice !== undefined) return [stored];
   const statement = statementOf(report, order);
-  if (event !== undefined) {
-    if (order.executions.some((each) => each.executionId === event.executionId && digestOf(each) === digest))
-      return [stored];
-    if (!isProven && (!hasRoom(event, statement?.total, order) || repeatsTrade(event, report, order)))
-      return hold({ report, digest, receivedAt: origin.receivedAt }, order);
-  }
-  return [{ ...stored, statement: update(order, event, statement, origin) }];
+  if (event === undefined) return [{ ...stored, statement: update(order, event, statement, origin) }];
+  if (order.executions.some((each) => each.executionId === event.executionId && digestOf(each) === digest))
+    return channel === 'stream' ? [stored, ...noteStreamed(event, order)] : [stored];
+  const held = channel === 'proven' ? undefined : reasonToHold(event, report, order, channel);
+  if (held !== undefined) return hold({ report, digest, receivedAt: origin.receivedAt, ...held }, order);
+  const isListed = channel === 'answer' && event.type === 'FILL';
+  const stated = isListed ? { ...NO_STATEMENT, ...statement, listedFill: event.executionId } : statement;
+  return [{ ...stored, statement: update(order, event, stated, origin) }];
+}
+
+/** Returns undefined if a new execution can be booked at once. */
+function reasonToHold(
+  event: ExecutionEvent,
+  report: VenueReport,
+  order: OrderRecord,
+  channel: Channel,
+): Pick<HeldFill, 'mayBeListed'> | undefined {
+  if (channel === 'stream' && mayRepeatListed(report, order)) return { mayBeListed: true };
+  const fits =
+    hasRoom(event, statementOf(report, order)?.total, order) && !repeatsTrade(event, report, order);
+  return fits ? undefined : {};
+}
+
+function noteStreamed({ type, executionId }: ExecutionEvent, order: OrderRecord): StoredReport[] {
+  const isListed = type === 'FILL' && onlyListedFills(order).some((each) => each.executionId === executionId);
+  return isListed ? [note(order, { streamedFill: executionId })] : [];
+}
+
+/** Adds a statement that has a row of its own to an order. */
+function note(order: OrderRecord, content: Partial<Statement>): StoredReport {
+  const statement = { ...NO_STATEMENT, ...content };
+  order.statements.push(statement);
+  return { orderId: order.orderId, statement };
 }
 
 /** Returns nothing for a repetition with the same fees. */
 function hold(held: HeldFill, order: OrderRecord): StoredReport[] {
   const hasSameFees = ({ fees, orderFees }: VenueReport): boolean =>
     isDeepStrictEqual([fees, orderFees], [held.report.fees, held.report.orderFees]);
-  if (heldReportsOf(held.digest, order).some(hasSameFees)) return [];
-  const statement = { ...NO_STATEMENT, held };
-  order.statements.push(statement);
-  return [{ orderId: order.orderId, statement }];
+  return heldReportsOf(held.digest, order).some(hasSameFees) ? [] : [note(order, { held })];
 }
 
 /** An order that the venue has called live after its end can end again. Under the id of the first end, that would be dropped. */

@@ -210,7 +210,7 @@ export class ReportWriter {
         id = (await findByVenueOrderId(pool, report.venueOrderId, id !== '')) ?? id;
         if (!orders.has(id)) await load([id]);
       }
-      const answer = this.#readCheckAnswer(entry, orders.get(id));
+      const answer = this.#readCheckAnswer(entry, orders.get(id), batch);
       if (answer === undefined) batch.add(report, orders.get(id), receivedAt, entry.call);
       else answers.push(...answer);
     }
@@ -222,7 +222,11 @@ export class ReportWriter {
   }
 
   /** Returns undefined unless the entry answers a check, and an empty list if that answer can't be used. */
-  #readCheckAnswer(entry: Entry, order: OrderRecord | undefined): CheckAnswer[] | undefined {
+  #readCheckAnswer(
+    entry: Entry,
+    order: OrderRecord | undefined,
+    batch: ReportBatch,
+  ): CheckAnswer[] | undefined {
     const { report, receivedAt } = entry;
     if (report === undefined || order === undefined) return undefined;
     entry.check ??= this.#parts.checks?.take(report, order, Date.parse(receivedAt));
@@ -231,6 +235,7 @@ export class ReportWriter {
     const answer = attempt === undefined ? undefined : answerOf(report, order, attempt, this.#parts.declared);
     if (answer === undefined)
       this.#logger.warn({ report }, 'the answer to a check is outdated, unreadable or about another order');
+    else batch.addCheckAnswer(report, order);
     return answer === undefined ? [] : [answer];
   }
 

@@ -106,6 +106,10 @@ export interface Statement {
   readonly doubt?: Doubt;
   /** The fault about which the kit has asked the venue. Stored in a statement of its own. */
   readonly question?: string;
+  /** The id of a fill that was new in an answer. */
+  readonly listedFill?: string;
+  /** The id of such a fill that the stream has brought as well. Stored in a statement of its own. */
+  readonly streamedFill?: string;
   /** Stored in a statement of its own, instead of its execution. */
   readonly held?: HeldFill;
   /** True if the fills that are held up to here were set aside. Stored in a statement of its own. */
@@ -120,6 +124,8 @@ export interface HeldFill {
   readonly digest: string;
   /** Version 0.6.0 did not store it. */
   readonly receivedAt?: string;
+  /** True if it states no total, and an answer may have listed it under another id. */
+  readonly mayBeListed?: boolean;
 }
 
 export const NO_STATEMENT: Statement = { type: undefined, status: undefined, total: undefined };
@@ -134,6 +140,8 @@ export interface Doubt {
   readonly filled?: string;
   /** True if a trade has raised it. It also ends when the trades explain all their totals. */
   readonly isOfTrade?: boolean;
+  /** True if the adapter has found it in an answer. It may be about something that a check doesn't compare. */
+  readonly isOfAnswer?: boolean;
 }
 
 /** Says which fills one of the `orderFees` covers. */

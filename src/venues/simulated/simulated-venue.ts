@@ -232,19 +232,24 @@ export class SimulatedVenue {
       const unknown = { orderStatus: 'UNKNOWN', neverReceived: true, askedAtMs: Date.now() } as const;
       return this.#parts.report([{ id, type: 'STATUS', executedAt, ...unknown }]);
     }
-    const orderStatus = await this.#statusOf(order).catch(tryLater);
+    const amendments = await this.#amendmentsOf(order).catch(tryLater);
+    const { filled } = orderStateOf({ commands: [], executions: [...order.events, ...amendments] });
+    // A bust or correction can leave quantity unfilled. This venue doesn't work it again.
+    const isLeft = order.status === 'FILLED' && filled.lt(order.command.quantity);
+    const orderStatus = isLeft ? 'CANCELLED' : order.status;
+    // Only checks and the kit's own questions get the total. Tekil also asks after a restore, when the journal may lack fills.
+    const cumulativeQuantity = id === command.orderId ? decimalText(filled) : undefined;
     const reports = order.withheld.map((event) => ({ ...event, id: command.orderId }));
     order.withheld = [];
-    await this.#parts.report([...reports, { id, type: 'STATUS', orderStatus, executedAt }]);
+    await this.#parts.report([
+      ...reports,
+      { id, type: 'STATUS', orderStatus, cumulativeQuantity, executedAt },
+    ]);
   }
 
-  /** A bust or correction can leave quantity unfilled. This venue doesn't work it again. */
-  async #statusOf({ status, command, events }: VenueOrder): Promise<ReportedStatus> {
-    if (status !== 'FILLED') return status;
-    const history = await this.#parts.historyOf(command.orderId);
-    const amendments = history.executions.filter(({ type }) => type === 'BUST' || type === 'CORRECT');
-    const { filled } = orderStateOf({ commands: [command], executions: [...events, ...amendments] });
-    return filled.lt(command.quantity) ? 'CANCELLED' : status;
+  async #amendmentsOf({ command }: VenueOrder): Promise<ExecutionEvent[]> {
+    const { executions } = await this.#parts.historyOf(command.orderId);
+    return executions.filter(({ type }) => type === 'BUST' || type === 'CORRECT');
   }
 
   async #answer(
