@@ -1912,7 +1912,6 @@ CREATE INDEX trading_rules_states ON public.trading_rules USING btree (account_i
 CREATE INDEX trading_rules_with_cash ON public.trading_rules USING btree (account_id) WHERE (funds = 'cash'::text);
 CREATE INDEX trading_rules_with_close_out ON public.trading_rules USING btree (account_id) WHERE close_out;
 CREATE TRIGGER trading_rules_keep_own_terms BEFORE UPDATE OF plan_terms ON public.trading_rules FOR EACH ROW WHEN (((old.plan = new.plan) AND (old.changed_at <> new.changed_at))) EXECUTE FUNCTION keep_own_terms();
-CREATE TRIGGER trading_rules_limit_mass_cancels AFTER INSERT OR UPDATE ON public.trading_rules FOR EACH ROW EXECUTE FUNCTION limit_mass_cancels();
 CREATE TRIGGER trading_rules_mark_former_margin AFTER DELETE OR UPDATE ON public.trading_rules FOR EACH ROW WHEN ((old.margin_currency IS NOT NULL)) EXECUTE FUNCTION mark_margin_account('former');
 CREATE TRIGGER trading_rules_mark_margin AFTER INSERT OR DELETE OR UPDATE ON public.trading_rules FOR EACH ROW EXECUTE FUNCTION mark_margin_account();
 comment on table trading_rules is 'Limits and trading states. All rules that match an order apply to it, so the strictest counts, except for exceptions';
@@ -2008,7 +2007,6 @@ create table venues (
   constraint venues_pkey PRIMARY KEY (name),
   constraint venues_state_check CHECK ((state = ANY (ARRAY['ACTIVE'::text, 'REDUCE_ONLY'::text, 'HALTED'::text])))
 );
-CREATE TRIGGER venues_limit_mass_cancels AFTER UPDATE OF state ON public.venues FOR EACH ROW EXECUTE FUNCTION limit_mass_cancels();
 comment on table venues is 'main, and the venues that VENUES named at the last bootstrap';
 comment on column venues.is_up is 'The result of the health checks at checked_at. Read it with venue_health';
 
