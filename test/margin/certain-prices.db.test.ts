@@ -333,9 +333,9 @@ describe('an account that only a doubt saves is shown, and counts for the alert:
   });
 });
 
-describe('with a largest jump', () => {
+describe('with a largest jump and a doubt that are set', () => {
   async function hold(symbol: string, price: string): Promise<void> {
-    market.maxJump = { percent: '5', doubtMs: 1_200_000 };
+    market.jumps = { percent: '5', doubtMs: 1_200_000 };
     await market.hold({ [symbol]: price }, 3);
   }
 

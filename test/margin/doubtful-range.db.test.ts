@@ -1,18 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import { setSchedule } from '../../src/db/money/commission-schedules';
 import { createApiKey } from '../../src/db/operators/api-keys';
-import { acceptGroup } from '../../src/db/order-groups/accept-group';
-import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
 import { importInstruments, removeInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { requirePrice, setPrice } from '../../src/db/valuation/operator-prices';
 import { countJumpedPrices } from '../../src/db/valuation/prices';
-import { samplePrices } from '../../src/services/tasks/margin-prices';
-import { anInstrument } from '../money/funded-account';
 import { Client } from '../nights/broker';
 import { TESTER } from '../support/author';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
-import { INSTRUMENTS, MarginAccount, Market, SAMPLING } from './market';
+import { INSTRUMENTS, Market, SAMPLING, type MarginAccount } from './market';
 import { ageSamples, setState } from './symbol-states';
 
 /** A doubtful price is one range, and time alone doesn't end it. */
@@ -27,8 +23,6 @@ beforeEach(async () => {
 });
 afterAll(() => database.drop());
 
-const DOUBT_SECONDS = 600;
-const MAX_JUMP = { percent: '5', doubtMs: DOUBT_SECONDS * 1_000 };
 const SOLD = ['close-out:EURUSD:1 sell 200000'];
 const reason = 'a test';
 
@@ -39,7 +33,7 @@ const setRate = (marginRate: string) =>
   changeTradingRule(market.pool, { symbol: 'EURUSD', marginRate, reason }, 'ann');
 
 async function jump(symbol: string, price: string): Promise<void> {
-  market.maxJump = MAX_JUMP;
+  market.jumps = undefined;
   await market.hold({ [symbol]: price });
 }
 
@@ -166,7 +160,7 @@ describe.each([
   });
 });
 
-test('a wrong price whose feed stops sells nobody, also without a largest jump', async () => {
+test('a wrong price whose feed stops sells nobody, also within the largest jump', async () => {
   const account = await inPounds('200000');
   await market.hold({ GBPUSD: '0.125' });
   await market.hold({ GBPUSD: null });
@@ -211,7 +205,9 @@ describe('the guard names an account', () => {
     await account.trade('EURUSD', '50000', '1.1');
     await account.accepted({ quantity: '150000' });
     await market.hold({ EURUSD: '0.88/1.1' });
-    const notes = await importInstruments(market.pool, [{ ...INSTRUMENTS[0]!, marginRate: '0.12' }], TESTER);
+    const notes = await importInstruments(market.pool, [{ ...INSTRUMENTS[0]!, marginRate: '0.12' }], TESTER, {
+      allowCloseOut: true,
+    });
     expect(notes).toContainEqual(expect.stringContaining(`cancels open orders of ${account.accountId}`));
   });
 });
@@ -249,7 +245,7 @@ test.each([
     await (scope === 'the account' ? account.setRule({ symbol: 'ES', state: 'HALTED' }) : halt('ES'));
     await market.hold({ EURUSD: '0.9', ES: null });
     if (hasPrice) await give('ES', '5000', true);
-    const { notes } = await account.setRule({ state: 'ACTIVE' });
+    const { notes } = await account.setRule({ state: 'ACTIVE', allowCloseOut: true });
     expect(notes.join().includes(`due for ${account.accountId}`)).toBe(isDue);
   },
 );
@@ -258,7 +254,7 @@ describe('a jump', () => {
   test('whose feed stops sells nobody and pages, until three fresh readings follow', async () => {
     const account = await inPounds('200000');
     await jump('GBPUSD', '0.125');
-    await ageSamples(market, 2 * DOUBT_SECONDS);
+    await ageSamples(market, 600);
     await market.hold({ GBPUSD: null }, 3);
     expect([await sold(account), await countJumpedPrices(market.pool)]).toEqual([[], 1]);
     await market.hold({ GBPUSD: '0.125' });
@@ -273,7 +269,7 @@ describe('a jump', () => {
   ])('stops paging once its symbol is %s, so that the next one pages', async (_, act) => {
     await jump('USDJPY', '15');
     await act();
-    await ageSamples(market, 2 * DOUBT_SECONDS);
+    await ageSamples(market, 600);
     expect(await countJumpedPrices(market.pool)).toBe(0);
   });
 
@@ -288,7 +284,7 @@ describe('a jump', () => {
     await account.setRule({ symbol: 'USDJPY', state: 'HALTED' });
     await setState(market, { symbol: 'USDJPY', maxOpenOrders: 5 }, 'ACTIVE');
     await jump('USDJPY', '15');
-    await ageSamples(market, 2 * DOUBT_SECONDS);
+    await ageSamples(market, 600);
     expect(await countJumpedPrices(market.pool)).toBe(1);
   });
 
@@ -299,66 +295,5 @@ describe('a jump', () => {
     await give('EURUSD', '1.04', true);
     await market.hold();
     expect(await sold(account)).toEqual(SOLD);
-  });
-});
-
-describe('a trailing stop', () => {
-  /** Returns a function that plans at a quote, and returns the stop price that the venue is asked for. */
-  async function trail(symbol: string, side: 'buy' | 'sell', stopPrice: string) {
-    const account = new MarginAccount(market);
-    const key = { accountId: account.accountId, groupId: 'g' };
-    await account.trade(symbol, side === 'buy' ? '1000' : '-1000', '1.1');
-    const terms = { symbol, side, quantity: '1000', stopLoss: { stopPrice, trailingDistance: '0.01' } };
-    await acceptGroup({ ...market.parts, maxOpenGroups: 10 }, { ...key, ...terms });
-    const [stopId] = await account.list(
-      `select client_order_id from orders where account_id = $1 and group_id = 'g'`,
-    );
-    await account.report(stopId!, 'NEW');
-    return async (quote: string) => {
-      market.quote({ [symbol]: quote });
-      await advanceDueGroup(market.parts, key);
-      return account.list('select trim_scale(stop_price) from order_replacements where account_id = $1');
-    };
-  }
-
-  test.each([
-    ['buy', '1.09', '1.3', '1.29'],
-    ['sell', '1.11', '0.9', '0.91'],
-  ] as const)('of a %s ignores a jump from its first tick to its end', async (side, stop, far, moved) => {
-    market.maxJump = MAX_JUMP;
-    await market.read();
-    const moveAt = await trail('EURUSD', side, stop);
-    expect(await moveAt(far)).toEqual([]);
-    await market.hold();
-    // The next quote is 15 ms old, and must have been made after the doubt's time.
-    await ageSamples(market, DOUBT_SECONDS + 1);
-    await market.hold();
-    expect(await moveAt(far)).toEqual([]);
-    await market.read();
-    expect(await moveAt(far)).toEqual([moved]);
-  });
-
-  test("ignores a jump from an operator's price, and follows a smaller step at once", async () => {
-    const moveAt = await trail('EURUSD', 'buy', '1.09');
-    await jump('EURUSD', '1.3');
-    await give('EURUSD', '1.1');
-    expect([await moveAt('1.3'), await moveAt('1.155')]).toEqual([[], ['1.145']]);
-  });
-
-  test('follows any quote without a largest jump', async () => {
-    const moveAt = await trail('EURUSD', 'buy', '1.09');
-    expect(await moveAt('1.3')).toEqual(['1.29']);
-  });
-
-  test('ignores a jump of a symbol that values no account', async () => {
-    await importInstruments(market.pool, [anInstrument('COIN', { stopOrders: 'stop' })], TESTER);
-    market.quote({ COIN: '1.1' });
-    const moveAt = await trail('COIN', 'buy', '1.09');
-    await moveAt('1.1');
-    market.maxJump = MAX_JUMP;
-    await samplePrices(market.pool, market.quotesOf, { ...SAMPLING, maxJump: MAX_JUMP })();
-    expect(await moveAt('1.3')).toEqual([]);
-    await market.read({ COIN: '1.1' });
-    expect(await moveAt('1.12')).toEqual(['1.11']);
   });
 });

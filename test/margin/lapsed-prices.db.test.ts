@@ -29,7 +29,12 @@ const lacking = (symbols: string) => ({ kind: 'unvalued', missing: `a good price
 
 async function holding(quantity: string, cost = '5000', deposit = '1000000', rule = {}) {
   const account = await market.account(deposit, rule);
-  if (quantity !== '0') await account.trade('ES', quantity, cost);
+  if (quantity !== '0') {
+    // A fill far from its order's quote would be impossible.
+    market.quote({ ES: cost });
+    await account.trade('ES', quantity, cost);
+    market.quote({ ES: '5000' });
+  }
   await market.hold();
   return account;
 }
@@ -105,7 +110,7 @@ describe('of 1,000,000, a client can withdraw', () => {
     ['-1', '500000'],
   ])('beside a position of %s whose feed jumps up and stops: %s', async (held, amount) => {
     const account = await holding(held);
-    market.maxJump = { percent: '5', doubtMs: 600_000 };
+    market.jumps = undefined;
     await market.hold({ ES: held === '1' ? '10000' : '7500' });
     await lapse('ES');
     expect(await payable(account)).toBe(amount);
@@ -320,13 +325,13 @@ test('a closed market without quotes is said to be closed, under the code of the
   expect(await account.replace(resting, { quantity: '2000' })).toMatchObject({ reason: detail });
 });
 
-test('a feed that ends two minutes before its market leaves its holders valued over the weekend', async () => {
-  const account = await market.accountB();
-  await market.hold({}, 3);
-  await ageSamples(market, 120);
-  await lapse('ES');
-  await setHours(market, 'ES', CLOSED);
+test('a feed that has died before its market pays out at the weekend only what covers the whole position', async () => {
+  const [account, rich] = [await market.accountA(), await market.accountA('230000')];
+  await market.hold({ EURUSD: '1.13' }, 8);
+  await ageSamples(market, 75);
+  await lapse('EURUSD');
+  await setHours(market, 'EURUSD', CLOSED);
   await market.hold();
-  expect(await account.margin()).toMatchObject({ equity: '25000', level: 'OK' });
-  expect(await account.transfer('WITHDRAWAL', '3700')).toBe('booked');
+  expect(await account.transfer('WITHDRAWAL', '6000')).toMatchObject({ missing: 'a good price of EURUSD' });
+  expect(await rich.transfer('WITHDRAWAL', '10000')).toBe('booked');
 });

@@ -10,7 +10,7 @@ import type { GroupParts } from '../../src/db/order-groups/advance-group';
 import type { Pool } from '../../src/db/pool';
 import { importInstruments } from '../../src/db/trading/instruments';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
-import type { JumpLimit } from '../../src/domain/margin/jumps';
+import { DOUBT_MS, type JumpSettings } from '../../src/domain/margin/jumps';
 import type { GateVerdict } from '../../src/domain/quote-gate';
 import { samplePage } from '../../src/services/tasks/margin-prices';
 import { planCloseOuts } from '../../src/services/tasks/order-groups';
@@ -47,7 +47,8 @@ export class Market {
   readonly pool: Pool;
   /** Without it, a task that fails for one account fails the test. */
   allowsFailures = false;
-  maxJump: JumpLimit | undefined;
+  /** Tests of valuations put the market at any price in one step. Those of jumps set this to undefined, which is the default. */
+  jumps: JumpSettings | undefined = { percent: '1000000', doubtMs: DOUBT_MS };
   #prices: Prices = { EURUSD: '1.1', GBPUSD: '1.25', USDJPY: '150', ES: '5000', UK100: '8000' };
   /** The gate's clock, on which samples are a second apart. */
   #gateMs = Date.now();
@@ -94,7 +95,7 @@ export class Market {
     this.#gateMs += 1_000;
     await samplePage(this.pool, Object.keys(this.#prices), this.quotesOf, {
       ...SAMPLING,
-      maxJump: this.maxJump,
+      jumps: this.jumps,
     });
   }
 

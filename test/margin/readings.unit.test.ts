@@ -33,7 +33,12 @@ describe('a symbol that trades', () => {
     ['-3.8/-3.6', '-3.7'],
     ['1e-8/3e-8', '0.00000002'],
   ])('follows a gap to %s with the second reading', (quote, price) => {
-    expect(trading().read(quote, quote).price).toMatchObject({ price, lowMid: price, highMid: price });
+    expect(trading().read(quote, quote).price).toMatchObject({ price, lowMid: price });
+    expect(trading().read(quote, quote).fill(price).read(quote).price).toMatchObject({
+      price,
+      lowMid: price,
+      highMid: price,
+    });
   });
 
   test('counts a tick that only heartbeats follow once it is over two seconds old', () => {
@@ -102,26 +107,9 @@ describe('a closed market', () => {
     expect(tape.price).toMatchObject({ price: '90', isGood: true, isDoubtful });
   });
 
-  test.each([
-    [90, { source: 'close', isGood: true, isDoubtful: false }],
-    [3_500, { source: 'close', isGood: true, isDoubtful: false }],
-    [3_700, { source: 'feed', isGood: false }],
-  ])('whose feed has ended %d s before falls back on its last hour', (seconds, price) => {
+  test.each([90, 3_500])('whose feed has ended %d s before has no good price until it opens', (seconds) => {
     const tape = trading().wait(seconds).read(null).set(CLOSED).read(null).wait(200_000).read(null);
-    expect(tape.price).toMatchObject({ ...NARROW, price: '100', ...price });
-  });
-
-  test('whose feed has died in a fall keeps its last reading in the band', () => {
-    const tape = trading().read('90', '80').wait(600).read(null).set(CLOSED).read(null, null);
-    expect(tape.price).toMatchObject({ price: '100', lowMid: '80', highMid: '100', isGood: true });
-  });
-
-  test('takes no price from its last hour after a jump, a halt or a single reading', () => {
-    const jumped = trading();
-    jumped.maxJump = { percent: '5', doubtMs: 300_000 };
-    const halted = trading().set(HALTED).read(null).set({ isHalted: false });
-    for (const tape of [jumped.read('100', '80', '80'), halted, new Tape().read('100')])
-      expect(tape.wait(600).read(null).set(CLOSED).read(null, null).price?.isGood).toBe(false);
+    expect(tape.price).toMatchObject({ ...NARROW, price: '100', source: 'feed', isGood: false });
   });
 
   test('takes the median of later quotes if its last minute had none', () => {
@@ -242,9 +230,9 @@ describe('the price at the end of a trading day', () => {
     ],
     ['is missing in a halt', trading().set(HALTED).read('10'), '16:00', undefined],
     ["is an operator's in a halt", trading().set(HALTED).give('70').read('10'), '16:00', '70 operator'],
-    ['is not from before a halt', resumed().read('10', '10').set(open), '16:00', '10 feed'],
+    ['is not from before a halt', resumed().read('85', '85').set(open), '16:00', '85 feed'],
     ['is no close from before a halt', resumed().set(CLOSED).read(null), '21:00', undefined],
-    ['is the close after a halt', resumed().read('10', '10').set(CLOSED).read(null), '21:00', '10 close'],
+    ['is the close after a halt', resumed().read('85', '85').set(CLOSED).read(null), '21:00', '85 close'],
     ['is not a single reading', resumed().read('10').set(open), '16:00', undefined],
     ['is the last narrow one at an unusual spread', wide(30).set(open), '16:01', '100 feed'],
     ['is the last narrow one before a wide close', wide(12).set(CLOSED).read(null), '21:00', '100 feed'],
@@ -278,100 +266,5 @@ describe('the price at the end of a trading day', () => {
   ])('%s', (_, tape, end, expected) => {
     const found = priceAtDayEnd(tape.symbol, at(end));
     expect(found && `${found.price} ${found.source}`).toBe(expected);
-  });
-});
-
-describe('with a largest jump of 5 % and a doubt of a minute', () => {
-  const limited = (tape = trading()) => Object.assign(tape, { maxJump: { percent: '5', doubtMs: 60_000 } });
-  const jumped = () => limited().read('90', '90');
-  const DOUBTFUL = { isDoubtful: true };
-  const CERTAIN = { isDoubtful: false };
-
-  test.each([
-    [['95', '95'], CERTAIN],
-    [['10', '100'], CERTAIN],
-    [['94', '94'], { ...DOUBTFUL, price: '94', low: '94', high: '100' }],
-    [['106', '106'], { ...DOUBTFUL, low: '100', high: '106' }],
-    [['10', '10', '96', '96'], { ...CERTAIN, price: '96', high: '96' }],
-  ])('the quotes %j after 100 give %j', (quotes, price) => {
-    expect(limited().read(...quotes).price).toMatchObject(price);
-  });
-
-  test.each(['90', '50', null])('the minute runs from the first jump, also if %s follows', (next) => {
-    const tape = jumped().read(next, next).wait(55).read('80', '80', '80', '80');
-    expect(tape.price).toMatchObject(DOUBTFUL);
-    expect(tape.read('80').price).toMatchObject({ ...CERTAIN, high: '80' });
-  });
-
-  test('a jump after a return has a minute of its own', () => {
-    const tape = jumped().read('100', '100').wait(50).read('80', '80');
-    expect(tape.wait(58).read('80', '80', '80').price).toMatchObject(DOUBTFUL);
-    expect(tape.read('80').price).toMatchObject(CERTAIN);
-  });
-
-  test('a quote that only gets older ends no doubt, but any three fresh ones do', () => {
-    const tape = jumped();
-    for (let ageMs = 1_000; ageMs < 90_000; ageMs += 1_000) tape.aged('90', ageMs);
-    expect(tape.read('80', '70').price).toMatchObject(DOUBTFUL);
-    expect(tape.read('60').price).toMatchObject({ ...CERTAIN, price: '70' });
-  });
-
-  test('a day does not end at a jump whose feed has stopped', () => {
-    const { symbol } = jumped().read(null).wait(75).read(null, null, null);
-    expect(priceAtDayEnd(symbol, symbol.nowMs + 1)).toBeUndefined();
-  });
-
-  test('a market that keeps falling is certain for a minute before the next doubt', () => {
-    const tape = jumped().wait(600).read('90', '90', '90');
-    expect(tape.read('70', '70').price).toMatchObject(CERTAIN);
-    expect(tape.wait(60).read('50', '50').price).toMatchObject(DOUBTFUL);
-  });
-
-  test.each(['100', '90', '70'])(
-    'a halt keeps the price before the jump, and %s after it is no new doubt',
-    (next) => {
-      const tape = jumped().set(HALTED).wait(600).read('90');
-      expect(tape.price).toMatchObject({ ...DOUBTFUL, high: '100' });
-      expect(tape.wait(600).set({ isHalted: false }).read(next, next, next).price).toMatchObject({
-        ...CERTAIN,
-        price: next,
-      });
-    },
-  );
-
-  test('a close does not stand for the three fresh readings that end a doubt', () => {
-    const tape = jumped().wait(600).read('90', '90').set(CLOSED).read(null);
-    expect(tape.price).toMatchObject({ price: '90', source: 'close', isDoubtful: true });
-  });
-
-  test("an operator's price ends the doubt, and the feed can jump from it", () => {
-    const tape = jumped().give('70');
-    expect(tape.read(null).price).toMatchObject(CERTAIN);
-    expect(tape.wait(50).read('90', '90').wait(50).read('90').price).toMatchObject(DOUBTFUL);
-  });
-
-  test('an old quote that is repeated once after a split is no start of a jump', () => {
-    expect(limited(new Tape()).read('100', '10', '10').price).toMatchObject({ ...CERTAIN, price: '10' });
-  });
-
-  test('a close keeps the doubt until the next open has three readings', () => {
-    const tape = jumped().read(...Array<string>(8).fill('90'));
-    expect(tape.set(CLOSED).read(null).price).toMatchObject({ ...DOUBTFUL, price: '90' });
-    expect(tape.wait(60).read('90', '90', '90').price).toMatchObject(DOUBTFUL);
-    expect(tape.wait(50_000).set({ isClosed: false }).read('9', '9').price).toMatchObject(DOUBTFUL);
-    expect(tape.read('9').price).toMatchObject(CERTAIN);
-  });
-
-  test('an open can be a jump', () => {
-    const tape = limited().set(CLOSED).read(null).wait(50_000).set({ isClosed: false });
-    expect(tape.read('9', '9', '9').price).toMatchObject(DOUBTFUL);
-  });
-
-  test('a day does not end at a jump, also if the price has only just returned', () => {
-    const tape = jumped().read(...Array<string>(8).fill('90'));
-    const closing = () => priceAtDayEnd(tape.symbol, tape.symbol.nowMs + 1)?.price;
-    expect(closing()).toBeUndefined();
-    tape.read('100', '100');
-    expect(closing()).toBe('100');
   });
 });

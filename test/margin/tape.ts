@@ -1,4 +1,4 @@
-import type { JumpLimit } from '../../src/domain/margin/jumps';
+import type { JumpSettings } from '../../src/domain/margin/jumps';
 import {
   takeSample,
   withOperatorPrice,
@@ -18,9 +18,10 @@ export class Tape {
     isHalted: false,
     awaitsOpen: false,
     openMs: null,
+    jumpTerms: {},
   };
   price: Sample['price'];
-  maxJump: JumpLimit | undefined;
+  jumps: JumpSettings | undefined;
 
   set(change: Partial<SampledSymbol>): this {
     this.symbol = { ...this.symbol, ...change };
@@ -41,8 +42,14 @@ export class Tape {
     const decidedAt = new Date(this.wait(1).symbol.nowMs).toISOString();
     const verdict = quote === null ? 'closed' : 'open';
     return this.#keep(
-      takeSample(this.symbol, aVerdict('X', { verdict, bid, ask, sourceAgeMs, decidedAt }), this.maxJump),
+      takeSample(this.symbol, aVerdict('X', { verdict, bid, ask, sourceAgeMs, decidedAt }), this.jumps),
     );
+  }
+
+  /** Books a fill that the venue has made this long ago. */
+  fill(price: string, ageSeconds = 0): this {
+    const { fills = [], nowMs } = this.symbol;
+    return this.set({ fills: [{ price, executedMs: nowMs - ageSeconds * 1_000 }, ...fills] });
   }
 
   give(price: string): this {

@@ -8,6 +8,7 @@ import { findPosition } from '../../src/db/positions/positions';
 import { changeVenue } from '../../src/db/venues/venues';
 import { REASONS } from '../../src/domain/attention';
 import { BRACKET, quoteAt, setGate, setup } from './played-venues';
+import { giveSteadyPrice } from './steady-price';
 
 describe('a bracket', () => {
   test('stores a step and its command once, however many plan at the same time', async () => {
@@ -114,6 +115,7 @@ describe('a bracket', () => {
       ...BRACKET,
       stopLoss: { stopPrice: '95', trailingDistance: '5', trailingStep: '1' } as never,
     });
+    await giveSteadyPrice(pool);
     const stopAfter = async (bid: number) => {
       setGate(quoteAt(bid));
       await wakeByQuotes(pool, new Map([['ACME', { bid, ask: bid }]]));

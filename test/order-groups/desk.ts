@@ -16,6 +16,7 @@ import type { Execution, ExecutionType } from '../../src/domain/execution';
 import { anInstrument, FULL } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { api, quoteAt, setGate, setup } from './played-venues';
+import { giveSteadyPrice } from './steady-price';
 
 /** An account on the real database, and a venue in memory with a ledger of its own. A group only plans if something has woken it. */
 
@@ -115,6 +116,7 @@ export class Desk {
 
   async quote(price: number): Promise<void> {
     await this.rest();
+    await giveSteadyPrice(this.tekil.pool, this.symbol);
     setGate(quoteAt(price));
     await wakeByQuotes(this.tekil.pool, new Map([[this.symbol, { bid: price, ask: price }]]));
     await this.rest();

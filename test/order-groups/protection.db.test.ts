@@ -2,6 +2,7 @@ import { findFunds } from '../../src/db/money/balances';
 import { closeLostActions, storeLostActions } from '../../src/db/recovery/lost-actions';
 import { Desk } from './desk';
 import { BRACKET, OCO, quoteAt, setGate } from './played-venues';
+import { giveSteadyPrice } from './steady-price';
 
 const { takeProfit, ...OTO } = BRACKET;
 const STOP_MISSING = ['exit_missing', 'stop_missing', 'unprotected'];
@@ -283,6 +284,7 @@ describe('a stop', () => {
       await open()
     ).enter({ ...OTO, stopLoss: { stopPrice: '95', trailingDistance: '5', trailingStep: '1' } });
     desk.faults.rejectsReplace = 1;
+    await giveSteadyPrice(desk.tekil.pool);
     for (const bid of [130, 101, 120]) {
       setGate(quoteAt(bid));
       await desk.tekil.advance();

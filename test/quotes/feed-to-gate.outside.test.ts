@@ -1,6 +1,8 @@
 import { createSocket } from 'node:dgram';
 import { readFile } from 'node:fs/promises';
 import { readRecordedQuotes } from '../../src/venues/simulated/recorded-quotes';
+import { Tape } from '../margin/tape';
+import { recordedFrames } from '../support/binance';
 import { udpPayloads } from '../support/pcap';
 import { recordingPath, testWithRecordings } from '../support/recordings';
 import { waitFor } from '../support/wait-for';
@@ -70,5 +72,31 @@ describe('a recording', () => {
     // The session begins with a snapshot, so there is one more quote than there are rows.
     await waitFor('the whole day', async () => (await count('quoteTicks', 'taken')) > quotes.length);
     expect(await lost()).toBe(0);
+  });
+});
+
+describe('no price jumps, even at the smallest largest jump,', () => {
+  /** Samples the latest quote of each second that has one. */
+  function sampleAll(quotes: readonly { atMs: number; bid: number | string; ask: number | string }[]) {
+    const tape = new Tape().set({ jumpTerms: { marginRate: '0.002' } });
+    const seconds = new Map(quotes.map(({ atMs, bid, ask }) => [Math.floor(atMs / 1_000), `${bid}/${ask}`]));
+    for (const quote of seconds.values()) tape.read(quote);
+    return { jumpedMs: tape.symbol.history.jumpedMs, isDoubtful: tape.price?.isDoubtful };
+  }
+  const CALM = { jumpedMs: undefined, isDoubtful: false };
+
+  testWithRecordings('in two days of EURUSD, or between them', async () => {
+    const days = ['eurusd-fxcm-20140504.zip', 'eurusd-fxcm-20140508.zip'].map(recordingPath);
+    const [first = [], second = []] = await Promise.all(days.map(readRecordedQuotes));
+    const later = second.map((each) => ({ ...each, atMs: each.atMs + 86_400_000 }));
+    expect(sampleAll([...first, ...later])).toEqual(CALM);
+  });
+
+  testWithRecordings.each(['NKNUSDT', 'LRCBTC'])('in the quotes of %s at Binance', (symbol) => {
+    const quotes = recordedFrames().flatMap(({ arrivedMs: atMs, text }) => {
+      const { stream, data } = JSON.parse(text) as { stream: string; data: Record<'b' | 'a', string> };
+      return stream === `${symbol.toLowerCase()}@bookTicker` ? { atMs, bid: data.b, ask: data.a } : [];
+    });
+    expect(sampleAll(quotes)).toEqual(CALM);
   });
 });

@@ -25,12 +25,13 @@ export const NIGHT_PRICES = `(
 /** SQL for the sampled prices that a night may take. */
 export const SAMPLED_PRICES = '(select * from day_prices where not is_doubtful)';
 
-/** The last closing price before the sampled one `p`. The days before the first night only have samples. */
+/** The last closing price before the sampled one `p`. The days before the first night only have samples, and a doubtful one comes last. */
 const LAST_PRICE = `(
-  select price from generate_series(1, ${REVISED_NIGHTS}) back, lateral (select coalesce(
+  select coalesce(price, doubtful) from generate_series(1, ${REVISED_NIGHTS}) back, lateral (select coalesce(
     (select price from ${NIGHT_PRICES} k where k.day = p.day - back and k.symbol = p.symbol),
-    (select price from ${SAMPLED_PRICES} k where k.day = p.day - back and k.symbol = p.symbol)) as price) earlier
-  where price is not null order by back limit 1)`;
+    (select price from ${SAMPLED_PRICES} k where k.day = p.day - back and k.symbol = p.symbol)) as price,
+    (select price from day_prices k where k.day = p.day - back and k.symbol = p.symbol) as doubtful) earlier
+  where coalesce(price, doubtful) is not null order by price is null, back limit 1)`;
 
 /** True if a closed market has kept the sampled price `p` since a night in which it is doubtful, and no operator has confirmed it there. */
 const KEEPS_DOUBT = `exists (

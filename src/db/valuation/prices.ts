@@ -104,6 +104,13 @@ const FIRST_HISTORY = `case when m.price is null then json_build_object('reading
     'readings', json_build_array(json_build_array(m.price::text, m.price::text, 0)), 'sampledMs', ${millisecondsOf('m.sampled_at')},
     'quotedMs', ${millisecondsOf('m.sampled_at')}, 'countsFromMs', ${millisecondsOf('m.kept_from')})) end`;
 
+/** The `JumpTerms` of the symbol `s`. */
+const JUMP_TERMS = `(
+  select json_strip_nulls(json_build_object(
+    'marginRate', r.rate::text, 'minMargin', trim_scale(round(r.min_initial / r.multiplier, 18))::text,
+    'tickSize', (select i.tick_size::text from instruments i where i.symbol = s.symbol)))
+  from (select) always left join margin_rates('', s.symbol) r on true)`;
+
 /**
  * Reads the symbols that have had no sample for `everyMs`, or one in the future. A sample counts from now, before the gate is asked, so
  * a process that freezes in between stores one that has expired.
@@ -118,7 +125,7 @@ export async function beginSample(
     text: `
       with clock as materialized (select clock_timestamp() as at)
       select s.symbol as "symbol", m.version::text as "version", m.place::text as "place",
-             ${millisecondsOf('clock.at')} as "nowMs", h.history as "history",
+             ${millisecondsOf('clock.at')} as "nowMs", h.history as "history", ${JUMP_TERMS} as "jumpTerms",
              m.awaits_open is true as "awaitsOpen", exists (select from closed_hours(s.symbol, clock.at) offset 0) as "isClosed",
              (select state = 'HALTED' from trading_rules r where r.account_id = '' and r.symbol = s.symbol) is true as "isHalted",
              (select ${millisecondsOf('moment')} from generate_series(date_trunc('minute', last.at) + '1 minute', clock.at, '15 minutes') moment

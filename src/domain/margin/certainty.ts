@@ -102,7 +102,7 @@ export function hasOnlyWidened(known: Certainties, quote: Sides): boolean {
   return nearestIn(quote, narrowPrice).minus(narrowPrice).abs().lt(spreadOf(quote));
 }
 
-function nearestIn({ bid, ask }: Sides, price: string): Decimal {
+export function nearestIn({ bid, ask }: Sides, price: string): Decimal {
   return smallest(largest(decimal(price), decimal(bid)), decimal(ask));
 }
 

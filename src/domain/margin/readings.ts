@@ -12,7 +12,17 @@ import {
   type Certainties,
   type Sides,
 } from './certainty';
-import { followJumps, isTooOld, type JumpLimit, type Jumps } from './jumps';
+import {
+  DOUBT_MS,
+  followJumps,
+  isTooOld,
+  largestJumpFrom,
+  settleAt,
+  type Jumps,
+  type JumpSettings,
+  type JumpTerms,
+  type VenuePrice,
+} from './jumps';
 
 /** No single quote is a price. A symbol's price is the median of its readings, and its band is what else may be true. */
 
@@ -26,7 +36,7 @@ const LASTING_MS = 2_000;
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 
-/** `close` is the median of the market's last minute, or else of its last hour. `afterHours` is a later quote, which replaces the latter. */
+/** `close` is the median of the market's last minute. `afterHours` is a later quote, if that minute had none. */
 export const PRICE_SOURCES = ['feed', 'close', 'afterHours', 'operator'] as const;
 
 export type PriceSource = (typeof PRICE_SOURCES)[number];
@@ -66,6 +76,8 @@ export interface SampledSymbol {
   readonly awaitsOpen: boolean;
   /** A time after the minute of the last sample at which the market was open; the earliest that is known. */
   readonly openMs: number | null;
+  readonly jumpTerms: JumpTerms;
+  readonly fills?: readonly VenuePrice[] | undefined;
 }
 
 export interface BandedPrice extends Reading {
@@ -94,14 +106,18 @@ interface TimedQuote extends Sides {
 }
 
 /** Adds what the gate says to a symbol's history, and returns the price that follows. */
-export function takeSample(symbol: SampledSymbol, verdict?: GateVerdict, maxJump?: JumpLimit): Sample {
+export function takeSample(
+  symbol: SampledSymbol,
+  verdict?: GateVerdict,
+  jumps: JumpSettings = { doubtMs: DOUBT_MS },
+): Sample {
   const { nowMs, isClosed, isHalted } = symbol;
   const quote = timedQuoteOf(verdict);
   const awaitsOpen = symbol.awaitsOpen && !trades(symbol);
   const before = {
     ...symbol.history,
     sampledMs: nowMs,
-    jumpPercent: maxJump?.percent,
+    jumpPercent: jumps.percent,
     quotedMs: quote === undefined ? symbol.history.quotedMs : nowMs,
     haltedQuote: undefined,
     ...(isHalted && { haltedMs: nowMs, haltedQuote: lastQuoteInHours(symbol, quote) }),
@@ -109,9 +125,14 @@ export function takeSample(symbol: SampledSymbol, verdict?: GateVerdict, maxJump
   };
   const read = isClosed ? readClosedMarket : readOpenMarket;
   const after = isHalted || awaitsOpen ? before : read(before, freshQuote(symbol, quote));
-  const history = withJumps({ ...symbol, history: after }, maxJump);
+  const history = withLargestJump(withJumps({ ...symbol, history: after }, jumps), symbol.jumpTerms);
   const price = priceOf({ ...symbol, history }, quote);
   return { history: withCertainties({ ...symbol, history }, price), awaitsOpen, price };
+}
+
+/** Samples without a quote, in a process that may lack the sampler's settings. */
+function sampleAgain(symbol: SampledSymbol): Sample {
+  return takeSample(symbol, undefined, { percent: symbol.history.jumpPercent, doubtMs: DOUBT_MS });
 }
 
 function freshQuote(
@@ -121,18 +142,23 @@ function freshQuote(
   return quote === undefined || isTooOld(history, quote.ageMs, nowMs) ? undefined : quote;
 }
 
-function withJumps(symbol: SampledSymbol, maxJump: JumpLimit | undefined): PriceHistory {
-  const { history, nowMs } = symbol;
+function withJumps(symbol: SampledSymbol, { doubtMs }: JumpSettings): PriceHistory {
+  const { history, nowMs, jumpTerms: terms, fills = [] } = symbol;
   const { middle } = decidingReadings(symbol);
   if (middle === undefined || !isConfirmed(history.readings) || isKeptByHalt(symbol)) return history;
-  const limit = middle.source === 'operator' ? undefined : maxJump;
+  if (middle.source === 'operator') return { ...history, ...settleAt(middle) };
   const readMs = history.readings
     .filter((each) => each.source !== 'close' && followsHalt(history, each))
     .map(({ takenMs }) => takenMs);
-  const jumps = followJumps(history, { price: decimalText(midOf(middle)), readMs }, nowMs, limit);
+  const jumps = followJumps(history, middle, { nowMs, terms, doubtMs, readMs, fills });
   // The readings on the other side of a jump must not become the price of a close.
   const hasEnded = history.hasJumped === true && jumps.hasJumped === undefined && middle.source === 'feed';
   return { ...history, ...jumps, ...(hasEnded && { readings: history.readings.slice(-PRICE_READINGS) }) };
+}
+
+function withLargestJump(history: PriceHistory, terms: JumpTerms): PriceHistory {
+  if (history.steadyPrice === undefined) return history;
+  return { ...history, largestJump: decimalText(largestJumpFrom(history.steadyPrice, history, terms)) };
 }
 
 function withCertainties(symbol: SampledSymbol, price: BandedPrice | undefined): PriceHistory {
@@ -157,15 +183,14 @@ export function withOperatorPrice(symbol: SampledSymbol, price: string): Sample 
     inherited: undefined,
     spreadLimit: symbol.history.spreadLimit,
   };
-  const sample = takeSample({ ...symbol, awaitsOpen: false, history: filledWith(history, reading) });
-  return { ...sample, history: { ...sample.history, jumpPercent: history.jumpPercent } };
+  return sampleAgain({ ...symbol, awaitsOpen: false, history: filledWith(history, reading) });
 }
 
 /** The certain price at the end of a trading day that has ended since the last sample, if there is one. */
 export function priceAtDayEnd(symbol: SampledSymbol, endMs: number): ClosingPrice | undefined {
   const { history } = symbol;
   const isClosed = isClosedAt(symbol, endMs);
-  const { price } = takeSample({ ...symbol, nowMs: endMs, isClosed, openMs: null });
+  const { price } = sampleAgain({ ...symbol, nowMs: endMs, isClosed, openMs: null });
   if (price === undefined || price.isDoubtful || history.hasJumped === true) return undefined;
   // Without samples, it isn't known if an operator's price would have lasted through a session.
   const isWatched = isClosed || endMs - history.sampledMs <= HOUR_MS;
@@ -237,18 +262,7 @@ function readClosedMarket(history: PriceHistory, quote: TimedQuote | undefined):
   const close = median(lastMinute);
   if (close !== undefined)
     return filledWith(history, { ...close, source: 'close' }, isConfirmed(lastMinute) ? PRICE_READINGS : 1);
-  if (quote !== undefined) return withReading({ ...history, readings }, quote, 'afterHours');
-  return readings.length > 0 ? history : closeWithLastHour(history, usable);
-}
-
-/** A feed may end before its market does. It may have died in a fall, so its last reading stays in the band, and a jump stays in doubt. */
-function closeWithLastHour(history: PriceHistory, readings: readonly Reading[]): PriceHistory {
-  const lastHour = readings.filter((each) => each.source !== 'afterHours' && isOfLastHour(history, each));
-  const [close, last] = [median(lastHour), lastHour.at(-1)];
-  if (close === undefined || last === undefined) return history;
-  if (!isSteady({ ...history, readings: lastHour })) return history;
-  const kept = [close, close, last].map((each) => ({ ...each, source: 'close' }) as const);
-  return { ...history, readings: kept, madeMs: undefined };
+  return quote === undefined ? history : withReading({ ...history, readings }, quote, 'afterHours');
 }
 
 function withReading(history: PriceHistory, quote: TimedQuote, source: PriceSource): PriceHistory {
@@ -328,13 +342,7 @@ function trades({ isClosed, isHalted }: SampledSymbol): boolean {
 /** A halt takes no readings, so the quotes that would have been readings count. */
 function isQuoted({ history, isClosed, isHalted }: SampledSymbol, quote: Sides | undefined): boolean {
   if (!isClosed) return quote !== undefined;
-  const last = history.readings.at(-1);
-  if (last?.source === 'close' && isOfLastHour(history, last)) return true;
-  return counts(history, isHalted ? history.quotedMs : last?.takenMs);
-}
-
-function isOfLastHour(history: PriceHistory, { takenMs }: Reading): boolean {
-  return counts(history, takenMs + HOUR_MS - MINUTE_MS);
+  return counts(history, isHalted ? history.quotedMs : history.readings.at(-1)?.takenMs);
 }
 
 /** Returns true if the market is closed, and the time is in its last minute or later. */

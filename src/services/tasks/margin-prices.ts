@@ -5,9 +5,10 @@ import {
   storeSample,
   type SampleTerms,
 } from '../../db/valuation/prices';
+import { findVenuePrices } from '../../db/valuation/venue-prices';
 import { listTrailingSymbols } from '../../db/order-groups/wakes';
 import type { Pool } from '../../db/pool';
-import type { JumpLimit } from '../../domain/margin/jumps';
+import type { JumpSettings } from '../../domain/margin/jumps';
 import { takeSample } from '../../domain/margin/readings';
 import { createLimiter, finishAll } from '../../platform/limiter';
 import type { QuoteReader } from '../../quotes/client/quote-reader';
@@ -23,7 +24,7 @@ const LIST_KEPT_FACTOR = 20;
 export interface SamplerOptions extends SampleTerms {
   /** The least time between two samples of a symbol, whichever process takes them. */
   readonly everyMs?: number;
-  readonly maxJump?: JumpLimit | undefined;
+  readonly jumps?: JumpSettings | undefined;
   readonly monotonicMs?: () => number;
   /** Is called after each turn with the highest age of an urgent price that it has replaced, or 0. */
   readonly onTurn?: (ageMs: number) => void;
@@ -45,7 +46,7 @@ export function samplePrices(
     const startMs = monotonicMs();
     if (startMs >= list.untilMs)
       list = {
-        ...(await listSymbols(pool, options)),
+        ...(await listSymbols(pool)),
         untilMs: startMs + (monotonicMs() - startMs) * LIST_KEPT_FACTOR,
       };
     const { symbols, urgent } = list;
@@ -67,12 +68,9 @@ export function samplePrices(
 }
 
 /** The first `urgent` symbols are always sampled. */
-async function listSymbols(
-  pool: Pool,
-  { maxJump }: SamplerOptions,
-): Promise<{ symbols: string[]; urgent: number }> {
+async function listSymbols(pool: Pool): Promise<{ symbols: string[]; urgent: number }> {
   // A trailing stop needs a steady price, also in a symbol that values no account.
-  const trailing = maxJump === undefined ? [] : await listTrailingSymbols(pool);
+  const trailing = await listTrailingSymbols(pool);
   const symbols = [...new Set([...(await listValuedSymbols(pool)), ...trailing])];
   if (symbols.length <= PAGE_SYMBOLS * PARALLEL_PAGES) return { symbols, urgent: symbols.length };
   const urgent = new Set(await listUrgentSymbols(pool));
@@ -95,10 +93,12 @@ export async function samplePage(
   const due = await beginSample(pool, symbols, options.everyMs ?? EVERY_MS);
   if (due.length === 0) return undefined;
   const verdicts = await quotesOf(due.map(({ symbol }) => symbol));
+  const fills = await findVenuePrices(pool, due);
   await storeSample(
     pool,
     due,
-    (each) => takeSample(each, verdicts.get(each.symbol), options.maxJump),
+    (each) =>
+      takeSample({ ...each, fills: fills.get(each.symbol) }, verdicts.get(each.symbol), options.jumps),
     options,
   );
   return Math.max(...due.map(({ nowMs, history }) => nowMs - history.sampledMs)) + monotonicMs() - startMs;

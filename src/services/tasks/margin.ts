@@ -12,11 +12,9 @@ const PAGE_GROWTH = 10;
 const turnsOf = perLifecycle((parts: ProcessParts & OwnParts) => {
   const { config, metrics, pool } = parts;
   const gate = { url: config.QUOTE_GATE_URL, timeoutMs: config.QUOTE_GATE_TIMEOUT_MS };
-  const { MARGIN_MAX_JUMP_PERCENT: percent, MARGIN_JUMP_DOUBT_MS: doubtMs } = config;
-  const maxJump = percent === undefined ? undefined : { percent, doubtMs };
   const sample = samplePrices(pool, createQuoteReader(gate), {
     tradingDayEnd: config.TRADING_DAY_END,
-    maxJump,
+    jumps: { percent: config.MARGIN_MAX_JUMP_PERCENT, doubtMs: config.MARGIN_JUMP_DOUBT_MS },
     onTurn: (ageMs) => {
       metrics.priceAgeSeconds.set(ageMs / 1_000);
     },

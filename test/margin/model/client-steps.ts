@@ -10,11 +10,16 @@ import type { Trade, World } from './world';
 const TOO_MUCH = '100000000';
 
 /** Returns nothing if the order is refused. */
-export async function order(world: World, client: MarginAccount, listing: Listing): Promise<Trade[]> {
+export async function order(
+  world: World,
+  client: MarginAccount,
+  listing: Listing,
+  hasLimit = false,
+): Promise<Trade[]> {
   const { symbol, price, lotSize } = listing;
   const side = world.pick(['buy', 'sell'] as const);
   const limit = { type: 'limit', limitPrice: price.toFixed(5) } as const;
-  const terms = { symbol, side, ...(world.random() < 0.25 && limit) };
+  const terms = { symbol, side, ...(hasLimit && limit) };
   const share = isHidden(listing) ? 1 : world.pick([0.3, 0.6, 0.9, 1]);
   const { allowedQuantity = 0 } = await client.refused({ ...terms, quantity: TOO_MUCH });
   const size = Math.floor((Number(allowedQuantity) * share) / lotSize) * lotSize;
@@ -53,9 +58,10 @@ export async function trade(world: World, client: MarginAccount): Promise<void> 
   const wrong = quoted.filter(isHidden);
   if ((await assess(world, client)).least < 3_000)
     await client.transfer('DEPOSIT', '8000', { currency: world.pick(['USD', 'USD', 'GBP', 'GBP', 'EUR']) });
-  for (const each of await order(world, client, world.pick([...quoted, ...wrong, ...wrong]))) {
+  const hasLimit = world.random() < 0.25;
+  for (const each of await order(world, client, world.pick([...quoted, ...wrong, ...wrong]), hasLimit)) {
     if (world.random() < 0.1) world.unreported.push(each);
-    else if (isCalm(each.listing) && world.random() < 0.5) await fillAtLoss(world, each);
+    else if (!hasLimit && isCalm(each.listing) && world.random() < 0.5) await fillAtLoss(world, each);
     else await fill(each);
   }
 }

@@ -75,7 +75,7 @@ async function calm(world: World, listing: Listing): Promise<void> {
   await halt(world, listing);
   await givePrice(world, listing);
   for (const each of world.listings.filter((other) => !isCalm(other))) await recover(world, each);
-  if (world.hasMaxJump) await outlastDoubts(world);
+  await outlastDoubts(world);
   await world.read(3);
 }
 

@@ -1,11 +1,22 @@
 import { judgeLevels } from '../../../src/db/margin/levels';
 import { Client } from '../../nights/broker';
+import { MarginAccount } from '../market';
 import { fill, order, reportLateFills } from './client-steps';
 import { assess } from './judge';
 import { MINUTE_MS } from './clock';
 import { halt, liftHalt } from './operator-steps';
-import { FAR_FEEDS, isCalm, isHidden, isQuoted, isSound, isWrong, WRONG_FEEDS, type Listing } from './truth';
-import { MAX_JUMP, type Trade, type World } from './world';
+import {
+  FAR_FEEDS,
+  isCalm,
+  isHidden,
+  isQuoted,
+  isSound,
+  isWrong,
+  textOf,
+  WRONG_FEEDS,
+  type Listing,
+} from './truth';
+import type { Trade, World } from './world';
 
 /**
  * What happens to a symbol in the market and in the feed. No step leaves a wrong price that Tekil can't know to be doubtful, so the judge
@@ -40,9 +51,21 @@ const moveBack: Step = (world, listing) => {
   world.note(listing, 'moved back');
 };
 
-const gap: Step = (world, listing) => {
+export const gap: Step = (world, listing) => {
   moveBy(listing, world.pick([-0.1, -0.06, 0.07, 0.12]) / listing.marginRate);
-  if (world.hasMaxJump) listing.grace ??= 'running';
+  listing.grace ??= 'running';
+};
+
+/** Somebody trades at the new price, before or after the feed shows it. Then close-outs have no excuse. */
+const gapWithFill: Step = async (world, listing) => {
+  if (!isCalm(listing) || listing.price !== listing.shown) return gap(world, listing);
+  moveBy(listing, world.pick([-0.15, -0.06, 0.07, 0.15]) / listing.marginRate);
+  await world.read(world.pick([0, 1, 3]));
+  const trader = new MarginAccount(world.market);
+  for (const sign of ['', '-'])
+    await trader.trade(listing.symbol, `${sign}${listing.lotSize}`, textOf(listing.price));
+  await world.read(3);
+  world.events.push('gap with a fill');
 };
 
 export const loseQuotes: Step = (world, listing) => {
@@ -57,11 +80,13 @@ const quoteOneSide: Step = (world, listing) => {
 
 /** Unless it is a jump, Tekil can't know that the price is wrong. Then nothing but the levels sees it before the halt. */
 export const quoteWrongly: Step = async (world, listing) => {
-  const isJump = world.hasMaxJump && isSound(listing) && listing.grace !== 'overdue';
+  const isWatched = isSound(listing) && listing.grace !== 'overdue';
   // After a gap, a smaller error could look like the price's return.
   listing.feed = world.pick(isCalm(listing) ? WRONG_FEEDS : FAR_FEEDS);
   world.note(listing, listing.feed);
   await world.read(2);
+  // The share's largest jump is as large as the smaller errors.
+  const isJump = isWatched && (listing !== world.share || FAR_FEEDS.includes(listing.feed));
   if (isJump && world.random() < 0.75) return;
   await world.task('the levels', () => judgeLevels(world.pool));
   await halt(world, listing);
@@ -115,7 +140,7 @@ export async function outlastDoubts(world: World, unnoticed?: Listing): Promise<
     world.listings.filter((each) => isQuoted(each) && isWrong(each) && each !== unnoticed);
   for (const listing of world.some(listWrong(), 0.6))
     await world.pick([loseQuotes, loseQuotes, loseQuotes, closeMarket])(world, listing);
-  await world.clock.pass(MAX_JUMP.doubtMs);
+  await world.clock.pass(5 * MINUTE_MS);
   await world.read(2);
   for (const listing of listWrong()) await world.pick([loseQuotes, loseQuotes, halt])(world, listing);
   await world.read(1);
@@ -176,13 +201,23 @@ function stepsInTrouble(listing: Listing): Step[] {
 export function moveSoundPrices(world: World): void {
   for (const listing of world.some(world.listings.filter(isSound), 0.35)) {
     if (listing.price !== listing.shown) continue;
-    moveBy(listing, world.pick([-0.045, -0.03, -0.01, 0.01, 0.025, 0.045]) / listing.marginRate);
+    moveBy(listing, world.pick([-0.038, -0.03, -0.01, 0.01, 0.025, 0.038]) / listing.marginRate);
   }
 }
 
 export async function changeMarket(world: World, listing: Listing): Promise<void> {
   const steps = isSound(listing)
-    ? [loseQuotes, quoteOneSide, halt, close, gap, gap, ...Array<Step>(6).fill(quoteWrongly)]
+    ? [
+        loseQuotes,
+        quoteOneSide,
+        halt,
+        close,
+        gap,
+        gapWithFill,
+        gapWithFill,
+        quoteOneSide,
+        ...Array<Step>(6).fill(quoteWrongly),
+      ]
     : stepsInTrouble(listing);
   if (listing === world.share && isSound(listing)) steps.push(close, close, close, close);
   await world.pick(steps)(world, listing);

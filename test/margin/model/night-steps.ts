@@ -10,7 +10,7 @@ import type { World } from './world';
 
 async function endInDoubt(world: World, pair: Listing): Promise<void> {
   await quoteWrongly(world, pair);
-  if (world.hasMaxJump && world.random() < 0.8) await outlastDoubts(world);
+  if (world.random() < 0.8) await outlastDoubts(world);
   await world.endDay();
 }
 
@@ -20,7 +20,7 @@ async function endUnnoticed(world: World, pair: Listing): Promise<void> {
   world.note(pair, pair.feed);
   world.note(pair, 'wrong over the end of the day');
   await world.read(CLOSING_SAMPLES);
-  if (world.hasMaxJump) await outlastDoubts(world, pair);
+  await outlastDoubts(world, pair);
   await world.endDay();
   const remedies = [[halt], [halt, givePrice], [halt, recover], [loseQuotes, givePrice]];
   if (world.hasEarlierNight && FAR_FEEDS.includes(pair.feed)) remedies.push([recover], [recover]);

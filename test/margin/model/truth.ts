@@ -17,7 +17,7 @@ export interface Listing {
   shown?: number;
   feed: Feed;
   /**
-   * Only with a largest jump, after any trouble or gap: Tekil may hold close-outs back. It is `overdue` if the time of a doubt has passed
+   * After any trouble, or a gap without a fill: Tekil may hold close-outs back. It is `overdue` if the time of a doubt has passed
    * without sound quotes, so that the next three readings count at whatever price.
    */
   grace?: 'running' | 'overdue' | undefined;

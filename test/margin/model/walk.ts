@@ -3,10 +3,10 @@ import { createTestDatabase } from '../../support/test-database';
 import { fill, owe, reportLateFills, trade, withdraw } from './client-steps';
 import { crash } from './crash-steps';
 import { assess, judgeAnnouncement, judgeRest, judgeSale, type Change } from './judge';
-import { changeMarket, changeShare, moveSoundPrices, outlastDoubts } from './market-steps';
+import { changeMarket, changeShare, gap, moveSoundPrices, outlastDoubts } from './market-steps';
 import { bookNight, endDay } from './night-steps';
 import { listRemedies, setRate } from './operator-steps';
-import { isHidden, isSound, type Listing } from './truth';
+import { isCalm, isHidden, isSound, type Listing } from './truth';
 import { World } from './world';
 
 /** A client has at most one holding in each symbol, and a round closes one. */
@@ -31,6 +31,7 @@ const EXPECTED = [
   'payout beside a wrong price',
   'announced close-out beside a troubled price',
   'close-out after the time of a doubt',
+  'gap with a fill',
   'closed',
   "operator's price",
   'split',
@@ -90,7 +91,10 @@ async function walk(world: World, steps: number): Promise<void> {
 }
 
 async function passTime(world: World): Promise<void> {
-  if (!world.hasMaxJump || world.step % OUTLAST_EVERY !== 0) return;
+  if (world.step % OUTLAST_EVERY !== 0) return;
+  // Nobody trades after this gap, so only time ends its doubt.
+  for (const listing of world.some(world.listings.filter(isCalm), 0.5)) await gap(world, listing);
+  await world.read(2);
   await outlastDoubts(world);
   if (await closeOut(world)) world.events.push('close-out after the time of a doubt');
 }

@@ -10,12 +10,10 @@ import { seeded } from '../../support/seeded';
 import { publishAtOnce } from '../../support/transfers';
 import { MarginAccount, Market, SAMPLING } from '../market';
 import { CLOSED } from '../symbol-states';
-import { Clock, MINUTE_MS } from './clock';
+import { Clock } from './clock';
 import { isCalm, quoteOf, type Listing } from './truth';
 
 const CLIENTS = 5;
-/** No walk takes this long, so only the model's clock ends a doubt. */
-export const MAX_JUMP = { percent: '5', doubtMs: 15 * MINUTE_MS };
 
 function aListing(symbol: string, currency: string, price: number, marginRate: number): Listing {
   const state = { feed: 'sound', isHalted: false, isClosed: false, isGiven: false } as const;
@@ -67,7 +65,6 @@ export class World {
   step = 0;
   hasDayEnded = false;
   readonly clock: Clock;
-  readonly hasMaxJump: boolean;
   readonly hasEarlierNight: boolean;
   #gateMs = Date.now();
 
@@ -75,13 +72,12 @@ export class World {
     this.pool = market.pool;
     this.market = market;
     this.random = seeded(seed);
-    this.hasMaxJump = seed % 3 !== 0;
     this.hasEarlierNight = seed % 4 !== 0;
     this.clock = new Clock(this.pool, this.unreported);
   }
 
   get terms() {
-    return { ...SAMPLING, tradingDayEnd: this.clock.dayEnd, maxJump: this.hasMaxJump ? MAX_JUMP : undefined };
+    return { ...SAMPLING, tradingDayEnd: this.clock.dayEnd };
   }
 
   static async open(pool: Pool, seed: number): Promise<World> {
@@ -121,7 +117,7 @@ export class World {
   note(listing: Listing, trouble: string): void {
     listing.troubles.push(trouble);
     this.events.push(trouble);
-    if (this.hasMaxJump) listing.grace ??= 'running';
+    listing.grace ??= 'running';
   }
 
   fault(text: string): void {
