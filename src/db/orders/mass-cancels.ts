@@ -1,4 +1,4 @@
-import { noteOfMassCancel, type MassCancelBody } from '../../contracts/mass-cancels';
+import type { MassCancelBody } from '../../contracts/mass-cancels';
 import type { Sender } from '../../contracts/order-messages';
 import type { OpenOrderScope } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
@@ -14,7 +14,6 @@ import {
   listOpenOrders,
   listOrdersInDoubt,
   mayBeLive,
-  reachOf,
   type OpenOrder,
   type Sweep,
 } from './open-orders';
@@ -246,22 +245,6 @@ export async function listMassCancels(queryable: Queryable): Promise<MassCancelB
       order by ended_at is not null, id desc limit ${MAX_REQUESTS}`,
   });
   return rows.map(({ progress }) => progress);
-}
-
-/** Describes the running requests of operators that would cancel a new order of this account, symbol or venue. */
-export async function noteMassCancels(
-  queryable: Queryable,
-  { accountId, symbol, venue }: Partial<Record<'accountId' | 'symbol' | 'venue', string | undefined>>,
-): Promise<string[]> {
-  const rows = await allRows<{ progress: MassCancelBody }>(queryable, {
-    text: `
-      select ${PROGRESS} as "progress" from mass_cancels m
-      where cancel_id is null and ended_at is null and ${reachOf('m')} > clock_timestamp()
-        and not exists (select from jsonb_each_text($1::jsonb) asked where asked.value <> m.scope ->> asked.key)
-      order by id limit ${MAX_REQUESTS}`,
-    values: [{ accountId, symbol, venue }],
-  });
-  return rows.map(({ progress }) => noteOfMassCancel(progress));
 }
 
 /** Ends an operator's request. Returns false if it isn't running. */

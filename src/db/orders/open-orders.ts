@@ -53,8 +53,8 @@ export interface Sweep {
   readonly isRound: boolean;
 }
 
-/** A mass cancel concerns only what was accepted before this time. It can be set while a sweep is under way. */
-export const reachOf = (mass: string): string =>
+/** A mass cancel concerns only what was accepted before this time. */
+const reachOf = (mass: string): string =>
   `least((${mass}.scope ->> 'acceptedBefore')::timestamptz, ${mass}.ended_at, 'infinity')`;
 
 /** A client's request doesn't reach a closing order. */

@@ -19,7 +19,6 @@ import { Once } from '../once';
 import { draftOf, judgeRule } from '../valuation/change-checks';
 import { noteHalt, noteRule } from '../valuation/change-notes';
 import { judgeLiftedHalt } from '../valuation/lifted-halts';
-import { noteMassCancels } from '../orders/mass-cancels';
 import { asRequested, storeMembership, storeSources, withPlanTerms } from '../money/plan-terms';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
@@ -150,8 +149,7 @@ export async function changeTradingRule(
     notes.push('the reserve has no effect until funds is "cash"');
   if (once.replayed !== undefined)
     notes.unshift(...noteLiftedState(change.state, (await findRule(pool, change))?.state));
-  else if (change.state !== undefined)
-    notes.push(...(await (change.state === 'HALTED' ? noteHalt : noteMassCancels)(pool, change)));
+  else if (change.state === 'HALTED') notes.push(...(await noteHalt(pool, change)));
   const otherRules: ChangedTradingRule['otherRules'] = [];
   for (const member of membersOf(change)) otherRules.push(...(await listRivals(pool, rule, member)));
   return { ...rule, otherRules: otherRules.slice(0, MAX_OTHER_RULES), notes };
