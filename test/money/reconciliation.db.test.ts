@@ -268,7 +268,10 @@ test('a file without ids is imported twice and its fee is adopted over the API, 
     await openMarket(api.pool);
     const account = await FundedAccount.open(api.pool);
     await account.trade('ACME', '10', '100');
-    const [ann, bob] = [await api.client('ann', 'operator'), await api.client('bob', 'operator')];
+    const [ann, bob] = [
+      await api.client('ann', 'operator', { mayMoveMoney: true }),
+      await api.client('bob', 'operator', { mayMoveMoney: true }),
+    ];
     const post = (by: typeof ann, path: string, body: object) =>
       by.call('POST', `/v1/operator/${path}`, {
         headers: { 'content-type': 'application/json' },

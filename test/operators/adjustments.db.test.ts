@@ -12,7 +12,10 @@ describe('two operators', () => {
   let accountId: string;
   beforeAll(async () => {
     api = await startHttpApi();
-    [ann, bob] = [await api.client('ann', 'operator'), await api.client('bob', 'operator')];
+    [ann, bob] = [
+      await api.client('ann', 'operator', { mayMoveMoney: true }),
+      await api.client('bob', 'operator', { mayMoveMoney: true }),
+    ];
     const order = await anAcceptedOrder(api.pool);
     ({ accountId } = order.request);
     const fill = { source: 'LMAX', quantity: '4', executedAt: '2026-03-14T09:00:00Z' };

@@ -136,7 +136,7 @@ describe('a retry is recognised', () => {
     ['a flag that is not set', 'k', { allowCloseOut: false, exception: false }],
   ])('in spite of %s', async (_, key, spelling) => {
     const accountId = await anAccount();
-    const sender = await api.client(undefined, 'operator');
+    const sender = await api.client(undefined, 'operator', { mayMoveMoney: true });
     const change = { accountId, maxPosition: '5', reason };
     await call('PATCH', RULES, key, { ...change, ...spelling }, sender);
     await call('PATCH', RULES, 'correction', { ...change, maxPosition: '500' }, sender);

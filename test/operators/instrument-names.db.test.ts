@@ -20,7 +20,7 @@ describe('names of symbols', () => {
   const folder = mkdtempSync(join(tmpdir(), 'tekil-names-'));
   beforeAll(async () => {
     api = await startHttpApi();
-    operator = await api.client('ops', 'operator');
+    operator = await api.client('ops', 'operator', { mayMoveMoney: true });
   });
   afterAll(async () => {
     rmSync(folder, { recursive: true });

@@ -6,7 +6,7 @@ describe('decisions of operators', () => {
   let operator: HttpClient;
   beforeAll(async () => {
     api = await startHttpApi();
-    operator = await api.client('ops', 'operator');
+    operator = await api.client('ops', 'operator', { mayMoveMoney: true });
   });
   afterAll(() => api.stop());
 

@@ -21,7 +21,7 @@ describe('the operator API', () => {
             : Promise.resolve('order'),
       },
     });
-    operator = await api.client('ops', 'operator');
+    operator = await api.client('ops', 'operator', { mayMoveMoney: true });
   });
   afterAll(() => api.stop());
 

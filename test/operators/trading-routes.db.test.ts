@@ -14,7 +14,7 @@ describe('trading rules', () => {
   let operator: HttpClient;
   beforeAll(async () => {
     api = await startHttpApi();
-    operator = await api.client('ops', 'operator');
+    operator = await api.client('ops', 'operator', { mayMoveMoney: true });
   });
   afterAll(() => api.stop());
 

@@ -23,7 +23,7 @@ let api: HttpApi;
 let ops: HttpClient;
 beforeAll(async () => {
   api = await startHttpApi();
-  ops = await api.client('ops', 'operator');
+  ops = await api.client('ops', 'operator', { mayMoveMoney: true });
 });
 afterAll(() => api.stop());
 

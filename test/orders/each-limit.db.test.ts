@@ -68,7 +68,7 @@ let api: HttpApi;
 let operator: HttpClient;
 beforeAll(async () => {
   api = await startHttpApi();
-  operator = await api.client('desk', 'operator');
+  operator = await api.client('desk', 'operator', { mayMoveMoney: true });
 });
 beforeEach(() => api.pool.query('delete from trading_rules'));
 afterAll(() => api.stop());

@@ -108,7 +108,7 @@ describe('an order', () => {
 
   test('waits for an operator after five unanswered cancels, who can cancel it again or end it', async () => {
     const id = await aLiveOrder();
-    const operator = await system.client(undefined, 'operator');
+    const operator = await system.client(undefined, 'operator', { mayMoveMoney: true });
     const path = `/v1/operator/orders/${client.accountId}/${id}`;
     expect(await cancel(id)).toBe(202);
     await system.venue.awaitCommand(id, 'CANCEL', 3);

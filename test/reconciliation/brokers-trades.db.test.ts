@@ -35,7 +35,7 @@ function tekil(command: keyof typeof COMMANDS, line: string, by = 'ann') {
 }
 
 async function postAsOperator(path: string, body = {}) {
-  const operator = await api.client('ops', 'operator');
+  const operator = await api.client('ops', 'operator', { mayMoveMoney: true });
   return operator.call('POST', `/v1/operator/${path}`, {
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify({ reason: 'liquidated', ...body }),

@@ -20,8 +20,8 @@ describe('differences with the same cause', () => {
         },
       },
     });
-    ann = await api.client('ann', 'operator');
-    bob = await api.client('bob', 'operator');
+    ann = await api.client('ann', 'operator', { mayMoveMoney: true });
+    bob = await api.client('bob', 'operator', { mayMoveMoney: true });
   });
   afterAll(() => api.stop());
 

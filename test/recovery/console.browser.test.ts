@@ -10,7 +10,7 @@ import { startService } from '../support/service-process';
 import { database, lifecycle, lose, parts, pool, topics } from './stores';
 
 testWithBrowser('an operator applies and dismisses lost actions in the console', async () => {
-  const { key, keyId } = await createApiKey(pool, 'ann', 'operator');
+  const { key, keyId } = await createApiKey(pool, 'ann', 'operator', { mayMoveMoney: true });
   const setAll = async (state: 'HALTED' | 'ACTIVE'): Promise<void> => {
     for (const accountId of ['a', 'b', 'c', 'd'])
       await applyRuleChange(pool, { accountId, state, reason: 'margin' }, `api-key:${keyId}`);

@@ -213,7 +213,10 @@ test('operators decide through the API, but not before the recovery has finished
   });
   const api = await startHttpApi({}, { ...database, drop: () => Promise.resolve() });
   lifecycle.started('API', () => api.stop());
-  const [ops, observer] = [await api.client('ops', 'operator'), await api.client('eye', 'observer')];
+  const [ops, observer] = [
+    await api.client('ops', 'operator', { mayMoveMoney: true }),
+    await api.client('eye', 'observer'),
+  ];
   const apply = (number: unknown, client = ops) =>
     client.call('POST', '/v1/operator/recovery/decisions', {
       headers: { 'content-type': 'application/json' },

@@ -66,8 +66,8 @@ export async function setUpAccounts(release: RunningRelease): Promise<void> {
   await release.createKey('elsewhere', '--account', ACCOUNT, '--address', '10.1.0.0/16');
   await release.createKey('revoked', '--account', ACCOUNT);
   await release.createKey('fund', '--account', 'fund');
-  await release.createKey('operator', '--account', 'desk-1', '--scope', 'operator');
-  await release.createKey('second-operator', '--account', 'desk-2', '--scope', 'operator');
+  await release.createKey('operator', '--account', 'desk-1', '--scope', 'operator', '--funds');
+  await release.createKey('second-operator', '--account', 'desk-2', '--scope', 'operator', '--funds');
   await release.tekil('api-key', 'revoke', release.keys['revoked']?.split('_')[1] ?? '');
   await release.tekil('api-key', 'limit', '--account', ACCOUNT, '--requests-per-second', '500');
   await release.tekil('instruments', 'import', join(__dirname, 'instruments.csv'));
