@@ -303,7 +303,7 @@ describe('a stop', () => {
     },
   );
 
-  test('needs attention while its entry is moved beyond it', async () => {
+  test('refuses a move of its entry beyond it', async () => {
     await (await open()).submit(BRACKET);
     const attentionAt = async (limitPrice: string) => {
       const answer = await desk.tekil.post('/v1/orders/g:entry:1/replace', {
@@ -313,7 +313,7 @@ describe('a stop', () => {
       await desk.rest();
       return [answer.status, ...(await desk.attention())];
     };
-    expect([await attentionAt('90'), await attentionAt('96')]).toEqual([[202, 'stop_unworkable'], [202]]);
+    expect([await attentionAt('90'), await attentionAt('96')]).toEqual([[409], [202]]);
   });
 });
 

@@ -239,6 +239,37 @@ test.each([
   expect(await settle()).toEqual(orders);
 });
 
+type World = Awaited<ReturnType<typeof setup>>;
+
+test.each<[string, (world: World) => Promise<unknown>]>([
+  ['its entry is cancelled', ({ post }) => post('/v1/orders/g:entry:1/cancel')],
+  ['its entry expires', ({ report }) => report('g:entry:1', 'EXPIRED', { cumulativeQuantity: '4' })],
+  ['its take profit is cancelled', ({ post }) => post('/v1/orders/g:tp:1/cancel')],
+  ['all purchases are cancelled', ({ post }) => post('/v1/cancel-all', { cancelId: 'c', side: 'buy' })],
+  ['all but reducing orders are cancelled', ({ cancelAll }) => cancelAll({ keepReducing: true })],
+  ['trading is halted', ({ setState }) => setState('HALTED')],
+  [
+    'a TWAP beside it is cancelled',
+    ({ submit, post }) => submit(TWAP).then(() => post('/v1/order-groups/t/cancel')),
+  ],
+])('a bracket that has bought 4 keeps its stop if %s', async (_, happen) => {
+  const world = await setup();
+  await world.submit(BRACKET);
+  await world.report('g:entry:1', 'FILL', { quantity: '4' });
+  await world.settle();
+  await happen(world);
+  expect(await world.settle()).toContain('g:sl:1 4');
+});
+
+test('a fill that arrives after the cancel of an entry gets its stop', async () => {
+  const { submit, post, report, settle } = await setup();
+  await submit(BRACKET);
+  await post('/v1/orders/g:entry:1/cancel');
+  await settle();
+  await report('g:entry:1', 'FILL', { quantity: '4' });
+  expect(await settle()).toContain('g:sl:1 4');
+});
+
 describe('a group', () => {
   test('places nothing once the request is stored, although no sweep has reached it', async () => {
     const { submit, report, store, settle, read } = await setup();

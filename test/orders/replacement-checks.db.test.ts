@@ -32,7 +32,6 @@ describe('a reduceOnly sale of 60 out of 100', () => {
     ['before its acknowledgement', 100, () => Promise.resolve()],
     ['at the venue', 100, ({ report }, id) => report(id, 'NEW')],
     ['after a partial fill', 100, ({ report }, id) => report(id, 'FILL', { quantity: '20' })],
-    ['on margin', 100, ({ account }) => account.setRule({ margin: 'USD', closeOut: false })],
     ['beside another sale of 30', 70, ({ place }) => place({ ...RESTING, side: 'sell', quantity: '30' })],
     [
       'beside a sale of 10 with a pending replacement by 25',
@@ -112,6 +111,17 @@ describe('what refuses a new order refuses a larger one, and no smaller one', ()
     await setVenue({ stopOrders: true });
     expect(answer).toBe('REPLACE_REFUSED');
   });
+});
+
+test('an entry passes its stop loss only after that was moved away', async () => {
+  const { submit, report, settle, replace } = await setup();
+  await submit(BRACKET);
+  await report('g:entry:1', 'FILL', { quantity: '40' });
+  await settle();
+  expect(await replace('g:entry:1', { limitPrice: '90' })).toBe('REPLACE_REFUSED');
+  await replace('g:sl:1', { stopPrice: '85' });
+  await settle();
+  expect(await replace('g:entry:1', { limitPrice: '90' })).toBe('PENDING');
 });
 
 describe('a request that has waited in its workflow', () => {

@@ -1,4 +1,7 @@
+import { assert } from '../../domain/assert';
 import { isTerminal, type OrderKey, type ReplaceRequest } from '../../domain/order';
+import type { GroupRequest } from '../../domain/order-groups/group';
+import { movedEntryFaults, type ExitPrices } from '../../domain/order-groups/group-faults';
 import { checkedPrices, type Quote } from '../../domain/price';
 import { quoteOf, type GateVerdict } from '../../domain/quote-gate';
 import { MAX_REPLACEMENT_WAIT_MS, onlyShrinks, PRICES, type PresentTerms } from '../../domain/replacement';
@@ -63,9 +66,37 @@ async function judgeTerms(
   if (quote === undefined)
     return withClosedHours(connection, order.symbol, gate.reason ?? 'the quote gate is closed');
   const broken = await findBrokenRule(connection, order, request, quote, otherQuotes);
-  return broken === null || broken.code === 'UNQUOTED'
-    ? (broken ?? undefined)
-    : explainRefusal(connection, order, broken);
+  if (broken === null)
+    return order.role === 'entry' ? judgeEntry(connection, order, request, quote) : undefined;
+  return broken.code === 'UNQUOTED' ? broken : explainRefusal(connection, order, broken);
+}
+
+const lastExitPrice = (role: string, column: string): string => `(
+  select trim_scale(e.${column})::text from orders e
+  where (e.account_id, e.group_id, e.group_role) = (g.account_id, g.group_id, '${role}') order by e.id desc limit 1)`;
+
+/** The exits of a bracket must enclose its entry, as at its acceptance. */
+async function judgeEntry(
+  connection: PoolClient,
+  order: LockedOrder,
+  request: ReplaceRequest,
+  quote: Quote,
+): Promise<string | undefined> {
+  const row = await firstRow<ExitPrices & { group: GroupRequest }>(connection, {
+    text: `
+      select g.request as "group", ${lastExitPrice('stopLoss', 'stop_price')} as "stopPrice",
+             ${lastExitPrice('takeProfit', 'limit_price')} as "limitPrice"
+      from orders o join order_groups g using (account_id, group_id) where o.id = $1::bigint`,
+    values: [order.id],
+  });
+  assert(row?.group.entry !== undefined, 'an entry is stored with its group');
+  const entry = { ...row.group.entry };
+  for (const name of PRICES) {
+    const price = request[name] ?? order[name];
+    if (price !== null) entry[name] = price;
+  }
+  const faults = movedEntryFaults({ ...row.group, entry }, row, quote);
+  return faults.map(({ field, message }) => `${field} of its group ${message}`).join('; ') || undefined;
 }
 
 async function plannerRefusalOf(

@@ -81,6 +81,25 @@ function sideFaults(request: GroupRequest, quote: Quote): GroupFault[] {
   ];
 }
 
+/** The present prices of a bracket's exits. Null for one that it hasn't placed. */
+export type ExitPrices = Readonly<Record<'stopPrice' | 'limitPrice', string | null>>;
+
+/**
+ * Finds the exits that would trade at once after a move of the entry. An exit may be moved past the entry on purpose, so either its
+ * requested or its present price will do.
+ * @param moved the request with the entry's new prices
+ */
+export function movedEntryFaults(moved: GroupRequest, exits: ExitPrices, quote: Quote): GroupFault[] {
+  const { stopPrice, limitPrice } = exits;
+  const present = {
+    ...moved,
+    ...(stopPrice === null ? {} : { stopLoss: { stopPrice } }),
+    ...(limitPrice === null ? {} : { takeProfit: { limitPrice } }),
+  };
+  const faulty = new Set(sideFaults(moved, quote).map(({ field }) => field));
+  return sideFaults(present, quote).filter(({ field }) => faulty.has(field));
+}
+
 function startOf({ side, entry }: GroupRequest, quote: Quote): { price: Decimal; name: string } {
   const other = side === 'buy' ? 'sell' : 'buy';
   const market = marketPrice(entry === undefined ? other : side, quote);
