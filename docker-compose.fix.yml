@@ -1,7 +1,7 @@
 # Sends orders to a FIX venue instead of the simulated one. Needs a Docker Compose that knows "service:" build contexts.
 #
 #   export TEKIL_FIX_FOLDER=/etc/my-broker FIX_USERNAME=me FIX_PASSWORD=secret
-#   export QUOTE_SOURCE=fix QUOTE_FIX_SETTINGS_FILE=/etc/tekil/fix/quotes.json VENUE_CHECKS=main=60
+#   export QUOTE_SOURCE=fix QUOTE_FIX_SETTINGS_FILE=/etc/tekil/fix/quotes.json
 #   docker compose --file docker-compose.yml --file docker-compose.fix.yml up --build
 #
 # The containers see TEKIL_FIX_FOLDER as /etc/tekil/fix. It holds orders.json, the session's settings (docs/fix.md), and
@@ -58,11 +58,6 @@ services:
       - |
         node dist/src/cli/main.js bootstrap
         echo 'To get a key: docker compose --project-name tekil-fix exec order-api node dist/src/cli/main.js api-key create --account NAME --plan PLAN'
-
-  # Only you know which rate of status requests your venue allows: docs/order-checks.md.
-  order-worker:
-    environment:
-      VENUE_CHECKS:
 
   console:
     environment:

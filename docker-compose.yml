@@ -252,8 +252,8 @@ services:
     environment:
       <<: *environment
       TEMPORAL_METRICS_PORT: '9465'
-      # Checks of open orders per minute at the simulated venue.
-      VENUE_CHECKS: main=60
+      # Checks of open orders a minute, such as main=60. The default is 30: docs/order-checks.md.
+      VENUE_CHECKS:
 
   fill-bridge:
     <<: *tekil

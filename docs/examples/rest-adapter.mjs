@@ -66,7 +66,7 @@ function reportOf(event) {
 
 /**
  * Returns the order's events, and then its status. ACME keeps `orderId` through a replacement. If your venue enters a new order
- * instead, ask by the id of the last replacement that it has confirmed.
+ * instead, ask by the id of the last replacement that it has confirmed. After a 429 or any other error, the adapter kit asks again.
  */
 async function askAbout({ id, orderId }) {
   const askedAtMs = Date.now();

@@ -38,12 +38,14 @@ const venueChecksBody = z
         'The oldest confirmation of an open order, or the acceptance of one without any. Null if none is due.',
     }),
     fromRecords: z.boolean().meta({
-      description: "True if the venue can't be asked, so that its adapter answers from its own records.",
+      description:
+        "True if the venue can't be asked or states no total, so that no answer confirms an order.",
     }),
   })
   .meta({
     id: 'VenueChecks',
-    description: 'The checks of open orders. Absent unless the venue is in `VENUE_CHECKS`.',
+    description:
+      'The checks of open orders. Absent if `VENUE_CHECKS` gives the venue 0, or no order-worker runs.',
   });
 
 export type VenueChecks = z.output<typeof venueChecksBody>;
@@ -54,7 +56,7 @@ export const orderCheckBody = z
   })
   .meta({
     id: 'OrderCheck',
-    description: 'Absent unless the order is open, and its venue is in `VENUE_CHECKS`.',
+    description: 'Absent unless the order is open, and its venue is checked.',
   });
 
 export type OrderCheck = z.output<typeof orderCheckBody>;

@@ -66,7 +66,6 @@ export async function install(place: Place, lifecycle: Lifecycle) {
     VENUE_DATABASE_URL: postgres.urlOf('tekil_venue'),
     KAFKA_BROKERS: kafka.brokers,
     TEMPORAL_ADDRESS: temporal.address,
-    VENUE_CHECKS: 'main=60',
     VENUE_HEALTH_URLS: `main=http://127.0.0.1:${adapterPort}/readyz`,
     API_PORT: await aPort(),
     CONSOLE_PORT: await aPort(),

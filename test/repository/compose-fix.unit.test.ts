@@ -43,9 +43,9 @@ describe('docker-compose.fix.yml', () => {
     expect(read(dockerfile)).not.toMatch(/tekil[\w-]*:\d/);
   });
 
-  test('leaves the rate of checks at a real venue to the operator', () => {
+  test('keeps the default rate of checks, unless the operator sets one', () => {
     const checksIn = ({ services }: ComposeFile) => services['order-worker']?.environment?.['VENUE_CHECKS'];
-    expect([checksIn(plain), checksIn(fix)]).toEqual(['main=60', null]);
+    expect([checksIn(plain), checksIn(fix)]).toEqual([null, undefined]);
   });
 
   test('tells Prometheus about the adapter', () => {

@@ -44,7 +44,6 @@ beforeAll(async () => {
     symbols: { [TRADED]: 1.0845, [HELD]: 1.271 },
     env: {
       SAMPLE_INTERVAL_MS: '2000',
-      VENUE_CHECKS: 'main=1',
       TEMPORAL_SUBMISSION_ACCOUNTS: BUSY_ACCOUNT,
       TEMPORAL_SUBMISSION_TASK_QUEUE: randomUUID(),
     },

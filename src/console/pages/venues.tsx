@@ -68,7 +68,7 @@ export function Venues(): ReactElement {
 
 function oldestCheckText({ checks }: Venue): string {
   if (checks === undefined) return 'off';
-  return checks.fromRecords ? 'cannot be asked' : (checks.oldestCheckAt ?? 'none due');
+  return checks.fromRecords ? 'not confirmed by the venue' : (checks.oldestCheckAt ?? 'none due');
 }
 
 function OldestCheck({ venue }: { readonly venue: Venue }): ReactElement {

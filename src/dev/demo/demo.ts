@@ -208,7 +208,7 @@ async function loseFillReport(client: DemoClient, run: string): Promise<void> {
   step(7, 'The venue fills an order of 10, and loses the report of that fill.');
   const { data } = await client.operator.request('GET', '/v1/operator/venues');
   if (data?.venues.find(({ name }) => name === 'main')?.checks === undefined) {
-    console.log('   Skipped: this step needs checks of open orders, such as VENUE_CHECKS=main=60.');
+    console.log('   Skipped: this step needs the checks of open orders, which VENUE_CHECKS has turned off.');
     return;
   }
   await client.venue('PUT', '/v1/behaviour', { ...NORMAL, default: { pieces: 1, reportFills: false } });

@@ -147,8 +147,8 @@ async function nameUncheckedVenues(pool: Pool): Promise<NamedResult[]> {
     if (checks?.fromRecords === false) return [];
     const detail =
       checks === undefined
-        ? `open orders at ${name} are not checked; set VENUE_CHECKS in order-worker`
-        : `${name} takes no status requests, so its open orders are only compared with its adapter`;
+        ? `open orders at ${name} are not checked; VENUE_CHECKS gives it 0, or no order-worker runs`
+        : `${name} takes no status requests or states no totals, so its open orders are only compared with its adapter`;
     return [{ state: 'pending', name: 'checks', detail }];
   });
 }
