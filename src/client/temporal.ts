@@ -35,7 +35,7 @@ export interface SubmissionFields {
 export type SubmitOrderInput = Schemas['OrderRequest'] & SubmissionFields;
 export type SubmitOrderGroupInput = Schemas['OrderGroupRequest'] &
   SubmissionFields & {
-    /** What cancelling the workflow cancels. `entry` keeps the exits for what is filled. Default: `group`, with its exits. */
+    /** What cancelling the workflow cancels. `entry`, the default, keeps the exits for what is filled. `group` cancels them, too. */
     readonly cancels?: 'group' | 'entry';
   };
 
