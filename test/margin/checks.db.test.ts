@@ -110,6 +110,18 @@ describe('an order', () => {
     expect((await account.margin()).usedMargin).toBe('9988');
   });
 
+  test('with reduceOnly is not replaced by one that reverses the position, although the margin would do', async () => {
+    const account = await market.account('10000');
+    const bought = await account.accepted({ quantity: '10000' });
+    await account.report(bought.request.clientOrderId, 'FILL', { quantity: '10000', price: '1.1' });
+    const order = await account.accepted({ side: 'sell', quantity: '6000', reduceOnly: true });
+    expect(await account.replace(order, { quantity: '100000' })).toMatchObject({
+      status: 'REFUSED',
+      reason: expect.stringContaining('reduceOnly') as string,
+    });
+    expect(await account.replace(order, { quantity: '10000' })).toMatchObject({ status: 'PENDING' });
+  });
+
   test('needs margin for its commission, unless it only reduces', async () => {
     const account = await market.account('8800');
     await charge(account.accountId, '0.00003', '0', '0');
