@@ -55,11 +55,11 @@ describe.each(['setPrice', 'price set'])('%s', (way) => {
     expect(await requirePrice(desk.api.pool, 'ES')).toMatchObject({ price, source: 'operator' });
   });
 
-  test('fails and changes nothing if it is repeated after another price', async () => {
-    const set = (price: string) => desk.run(way, { symbol: 'ES', price, reason: way });
+  test('changes nothing if it is repeated after another price', async () => {
+    const set = (price: string) => desk.run(way, { symbol: 'ES', price, reason: way, idempotencyKey: price });
     await set('5000');
     await set('1250');
-    expect((await set('5000')).refusal).toContain('price stays 1250');
+    expect((await set('5000')).notes).toContain('not again now');
     expect(await requirePrice(desk.api.pool, 'ES')).toMatchObject({ price: '1250' });
   });
 });
