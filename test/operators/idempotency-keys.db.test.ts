@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
+import type { z } from 'zod';
 import { Tekil } from '../../src/client/tekil';
 import { storeReceipt } from '../../src/db/receipts';
 import { findRule } from '../../src/db/trading/trading-rules';
-import { keysInHeader } from '../../src/domain/retries';
+import { keysInHeader, withoutUnsetFlags } from '../../src/domain/retries';
 import { SUBJECTS } from '../../src/http/api';
 import type { Operation } from '../../src/http/operation';
 import { anOrder, startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
@@ -74,6 +75,15 @@ describe('every changing operation', () => {
     if (operation.idMember === undefined) return;
     expect(first).not.toEqual(refusal);
     expect(await withIdOf(7)).not.toEqual(refusal);
+  });
+
+  test('with a key takes `false` for absent, except where that turns something off', () => {
+    const switches = keyed.flatMap(({ body }) =>
+      Object.entries<z.ZodType>((body!.schema as z.ZodObject).shape)
+        .filter(([, field]) => field.safeParse(false).success)
+        .map(([name]) => [name, false] as const),
+    );
+    expect(withoutUnsetFlags(Object.fromEntries(switches))).toEqual({ closeOut: false, stopOrders: false });
   });
 
   test('that stores no key changes nothing, or has its subject in its path, for which a key counts', () => {
