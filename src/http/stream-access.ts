@@ -66,8 +66,7 @@ class StreamAccess {
       await sleep(CHECK_PAUSE_MS, undefined, { ref: false });
       if (this.#streams.size === 0) break;
       try {
-        // Unlike `end`, this also drops what a slow client hasn't read yet.
-        for (const { response } of await listLapsed(this.#queryable, [...this.#streams])) response.destroy();
+        for (const { response } of await listLapsed(this.#queryable, [...this.#streams])) cutOff(response);
       } catch (error) {
         // Nobody can revoke a key without the database, and prices don't need it.
         this.#logger.warn({ err: error }, 'checking the keys of open streams failed; will retry');
@@ -75,4 +74,10 @@ class StreamAccess {
     }
     this.#isChecking = false;
   }
+}
+
+/** A browser reports a broken connection as an error. But `end` would go on sending what a slow client hasn't read yet. */
+function cutOff(response: Response): void {
+  if (response.headersSent && response.writableLength === 0) response.end();
+  else response.destroy();
 }

@@ -30,8 +30,11 @@ const bearer = ({ key }: { readonly key: string }) => ({ authorization: `Bearer 
 async function open(path: string, headers: Readonly<Record<string, string>>, port = api.port) {
   const response = await fetch(`http://127.0.0.1:${port}${path}`, { headers });
   const stream = { path, status: response.status, hasEnded: false };
-  const end = () => (stream.hasEnded = true);
-  response.text().then(end, end);
+  // A broken connection doesn't count.
+  response.text().then(
+    () => (stream.hasEnded = true),
+    () => undefined,
+  );
   return stream;
 }
 

@@ -92,7 +92,7 @@ export class QuoteStreams {
   #send(listener: Listener, nowMs: number, heartbeat: string): void {
     const { response } = listener;
     const hasStalled = response.writableNeedDrain && nowMs - listener.writtenAtMs >= MAX_STALL_MS;
-    if (hasStalled || nowMs >= listener.endsAtMs) {
+    if (hasStalled || response.writableEnded || nowMs >= listener.endsAtMs) {
       this.#end(listener);
       return;
     }
