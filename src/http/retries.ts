@@ -17,7 +17,7 @@ import { ProblemError } from './responses';
  * - `id`: its body has an id that is used only once, in `idMember`. A key is tied to the first id that it comes with.
  * - `harmless`: it decides nothing, or nothing that a later request could take back. Its path or `idMember` names its subject.
  */
-export type Retry = 'key' | 'id' | 'harmless';
+type Retry = 'key' | 'id' | 'harmless';
 
 export const KEY_HEADER = 'Idempotency-Key';
 
