@@ -3,8 +3,9 @@ import type { Execution } from './execution';
 import { isTerminal, type OrderStatus } from './order';
 
 /**
- * An old report is dated before its order was accepted, so it probably belongs to an earlier order with the same id. It is booked like
- * any other, because a program may enter past trades as orders. But the order was sent, and the venue may work it whatever its status.
+ * An old report is dated before its order was accepted, so it probably belongs to an earlier order with the same id. If it has also
+ * arrived before the order, it stays parked. Otherwise it is booked, because the venue's clock may be wrong. But the order was sent, and
+ * the venue may work it whatever its status.
  *
  * Its status request, and a cancel of the ended order, leave through the outboxes, because the workflow has ended. So no timer
  * repeats them.

@@ -1,5 +1,7 @@
 import { applyAcknowledgements } from '../../src/db/executions/acknowledgements';
 import { bookExecutions } from '../../src/db/executions/apply-executions';
+import { findAlreadyHandled } from '../../src/db/executions/dedup';
+import { listKnownOrdersWithParked } from '../../src/db/executions/parked-executions';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { claimCommands } from '../../src/db/orders/planned-commands';
 import { storeOrder } from '../../src/db/orders/accept-order';
@@ -22,7 +24,7 @@ import type { Execution, ExecutionType } from '../../src/domain/execution';
 import type { OrderStatus } from '../../src/domain/order';
 import { api, BRACKET, setup as setupGroup } from '../order-groups/played-venues';
 import { TESTER } from '../support/author';
-import { anExecutionOf, anOrderCommand, applyTo, keyOf } from '../support/orders';
+import { anExecutionOf, anOrderCommand, applyTo, keyOf, verdictsOf } from '../support/orders';
 import { permutations } from '../support/permutations';
 import { secondText } from '../support/report-time';
 
@@ -52,7 +54,7 @@ async function publishCancels(
 }
 
 async function postAsOperator(path: string, body = {}): Promise<number> {
-  const operator = await api.client('ops', 'operator');
+  const operator = await api.client('ops', 'operator', { mayMoveMoney: true });
   const { status } = await operator.call('POST', `/v1/operator/${path}`, {
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify({ reason: 'a test', ...body }),
@@ -60,16 +62,20 @@ async function postAsOperator(path: string, body = {}): Promise<number> {
   return status;
 }
 
-/** An order to buy 10, for which these reports were parked. */
-async function setup(...parked: Report[]) {
+/** An order to buy 10, with these first reports. */
+async function setup(...first: Report[]) {
   const { pool } = api;
   const command = anOrderCommand({ symbol: 'ACME', type: 'limit', limitPrice: '100' });
   const key = keyOf(command);
   const report = (...reports: Report[]) =>
-    applyTo(pool, command, ...reports.map(([type, change]) => anExecutionOf(command, type, change)));
-  await report(...parked);
+    bookExecutions(pool, {
+      ...key,
+      executions: reports.map(([type, change]) =>
+        anExecutionOf(command, type, { ...(type === 'FILL' && { price: '100' }), ...change }),
+      ),
+    });
   await storeOrder(pool, command, {});
-  await bookExecutions(pool, { ...key, executions: [], includeParked: true });
+  await report(...first);
   return {
     command,
     key,
@@ -90,7 +96,39 @@ async function setup(...parked: Report[]) {
   };
 }
 
-describe.each(['was parked', 'follows its order'])('an old report that %s', (way) => {
+describe('an old report that was parked', () => {
+  test.each<Report>([OLD_FILL, old('CANCELLED'), old('NEW')])(
+    'stays parked beside a new order with its id, and so does its copy: %s',
+    async (type, change) => {
+      const { pool } = api;
+      const command = anOrderCommand({ symbol: 'ACME' });
+      const key = keyOf(command);
+      const [stale, early] = [anExecutionOf(command, type, change), anExecutionOf(command, 'FILL')];
+      await bookExecutions(pool, { ...key, executions: [stale, early] });
+      await storeOrder(pool, command, {});
+      await bookExecutions(pool, { ...key, executions: [], includeParked: true });
+      expect(await verdictsOf(bookExecutions(pool, { ...key, executions: [stale] }))).toEqual(['duplicate']);
+      expect((await findAlreadyHandled(pool, [hashExecution(stale)])).size).toBe(1);
+      expect(await listKnownOrdersWithParked(pool)).not.toContainEqual(key);
+      expect(await findOrder(pool, key)).toMatchObject({
+        status: 'PARTIALLY_FILLED',
+        cumulativeQuantity: '1',
+        attention: null,
+      });
+      const parked = await listSetAside(pool, { ...key, decided: false, limit: 10 });
+      expect(parked).toMatchObject([{ executionId: stale.executionId }]);
+
+      expect(await postAsOperator(`executions/${parked[0]!.id}/adopt`)).toBe(200);
+      expect(await listSetAside(pool, { ...key, decided: false, limit: 10 })).toEqual([]);
+      const { rowCount } = await pool.query('select from processed_events where event_id = $1', [
+        stale.executionId,
+      ]);
+      expect(rowCount).toBe(1);
+    },
+  );
+});
+
+describe('an old report that follows its order', () => {
   const OPEN = [OLD];
   const ENDED = [MAY_BE_LIVE, OLD];
   test.each<[string, Report, OrderStatus, string[], OrderStatus]>([
@@ -108,8 +146,7 @@ describe.each(['was parked', 'follows its order'])('an old report that %s', (way
     ['a refused cancel', old('CANCEL_REJECTED'), 'PENDING_NEW', OPEN, 'NEW'],
     ['a refused replacement', old('REPLACE_REJECTED'), 'PENDING_NEW', OPEN, 'NEW'],
   ])('is booked with attention and one status request: %s', async (_, first, status, reasons, ifLive) => {
-    const { report, state, commands } = await setup(...(way === 'was parked' ? [first] : []));
-    if (way !== 'was parked') await report(first);
+    const { report, state, commands } = await setup(first);
     expect(await state()).toEqual([status, ...reasons]);
     await report(['NEW'], LIVE);
     expect(await state()).toEqual([ifLive, ...(ifLive === 'FILLED' ? ENDED : OPEN)]);

@@ -1,5 +1,4 @@
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
-import { hasParkedExecutions } from '../../src/db/executions/parked-executions';
 import { REASONS } from '../../src/domain/attention';
 import { anAcknowledgement, anEvent } from '../support/execution-events';
 import { secondText } from '../support/report-time';
@@ -14,11 +13,11 @@ afterAll(() => system.stop());
 
 test.each([
   ['cancel', anAcknowledgement({ type: 'CANCELLED' }), 'NEW', REASONS.old_report],
-  ['fill', anEvent({ quantity: '10' }), 'FILLED', REASONS.may_be_live],
+  ['fill', anEvent({ quantity: '10', price: '1.08' }), 'FILLED', REASONS.may_be_live],
 ])(
   'the venue is asked about an order that an old %s has ended, and gets its cancel',
   async (_, old, status, attention) => {
-    const { venue, database } = system;
+    const { venue } = system;
     const client = await system.client();
     const body = aBody({ quantity: '10', type: 'limit', limitPrice: '1.08' });
     const id = body.clientOrderId;
@@ -30,11 +29,9 @@ test.each([
         const { json } = await client.request('GET', `/v1/orders/${id}`);
         return json['status'] === wanted && json['venueOrderId'] === 'V' && json;
       });
-    await venue.report({ ...old, ...key, executedAt: secondText(Date.now() - 5 * 86_400_000) });
-    await waitFor('the report to be parked', () => hasParkedExecutions(database.pool, key));
-
     await client.submit(body);
     await venue.awaitCommand(id, 'NEW_ORDER');
+    await venue.report({ ...old, ...key, executedAt: secondText(Date.now() - 5 * 86_400_000) });
     await report({ type: 'NEW' });
     const { attempt } = await venue.awaitCommand(id, 'STATUS_REQUEST');
     await report({ type: 'STATUS', orderStatus: 'LIVE', attempt, venueOrderId: 'V' });

@@ -2,6 +2,7 @@ import type { ApplyExecutionsCommand } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
 import { DependentBookingsError, movesPosition, nextSetLength } from '../../domain/booking-sets';
 import { hashExecution, type HashedExecution } from '../../domain/content-hash';
+import { isOld } from '../../domain/old-reports';
 import type { OrderKey } from '../../domain/order';
 import { lockOrderKey } from '../orders/accept-order';
 import { lockOrder, lockOrders, updateOrder, type LockedOrder } from '../orders/order-updates';
@@ -26,7 +27,7 @@ import {
   type ClaimedBatch,
   type OrderEffect,
 } from './order-effect';
-import { parkExecutions, takeParked } from './parked-executions';
+import { findStillParked, parkExecutions, takeParked } from './parked-executions';
 import { withReplacedFills } from './provisional-fills';
 
 interface BookingCommand extends ApplyExecutionsCommand {
@@ -146,11 +147,15 @@ async function checkBatch(
 ): Promise<CheckedBatch> {
   const parked = command.includeParked === true ? await takeParked(connection, command) : [];
   const hashed = [...parked, ...command.executions].map(hashExecution);
-  const executions = await withSymbolOfOrder(connection, order.symbol, hashed);
+  const isDecided = command.isDecided ?? false;
+  const old = isDecided ? [] : hashed.filter(({ execution }) => isOld(execution.executedAt, order));
+  const stillParked = await findStillParked(connection, order, old);
+  const due = hashed.filter((each) => !stillParked.includes(each));
+  const executions = await withSymbolOfOrder(connection, order.symbol, due);
   const wrongOrder = await findWrongOrder(connection, order, executions);
   const refused = new Set(wrongOrder.map(({ execution }) => execution));
   const own = executions.filter(({ execution }) => !refused.has(execution));
-  return { order, own, wrongOrder, isDecided: command.isDecided ?? false };
+  return { order, own, wrongOrder, stillParked, isDecided };
 }
 
 /** Claims the executions of all orders, and then locks their position if it exists and may change. */

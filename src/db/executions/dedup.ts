@@ -1,6 +1,7 @@
 import type { HashedExecution } from '../../domain/content-hash';
 import { executionIdentityText, type Execution, type ExecutionIdentity } from '../../domain/execution';
 import { allRows, type PoolClient, type Queryable } from '../pool';
+import { isDueParked } from './parked-executions';
 
 /**
  * Deduplication of executions, in three steps:
@@ -47,8 +48,7 @@ export async function findAlreadyHandled<E extends ExecutionContent>(
       from e join parked_executions k
         on (k.source, k.event_type, k.execution_id, k.content_hash)
          = (e.source, e.event_type, e.event_id, e.content_hash)
-      where k.decision_id is not null
-         or not exists (select from orders o where o.account_id = k.account_id and o.client_order_id = k.client_order_id offset 0)
+      where not ${isDueParked('k')}
       union all
       select e.number::integer
       from e join quarantined_events q

@@ -41,6 +41,8 @@ export interface CheckedBatch {
   readonly order: LockedOrder;
   readonly own: readonly HashedExecution[];
   readonly wrongOrder: readonly RefusedExecution[];
+  /** Copies of old reports that were parked before the order existed. */
+  readonly stillParked: readonly HashedExecution[];
   readonly isDecided: boolean;
 }
 
@@ -201,7 +203,7 @@ export function timelineDetail(execution: Execution): Record<string, unknown> {
   return detail;
 }
 
-function verdictsOf({ events, booked, conflicts, wrongOrder }: Applied): ExecutionVerdict[] {
+function verdictsOf({ events, booked, conflicts, wrongOrder, stillParked }: Applied): ExecutionVerdict[] {
   const conflicting = new Set(conflicts.map(({ execution }) => execution));
   const verdictOfClaimed = (execution: Execution): ExecutionVerdict['verdict'] => {
     if (conflicting.has(execution)) return 'conflict';
@@ -215,5 +217,6 @@ function verdictsOf({ events, booked, conflicts, wrongOrder }: Applied): Executi
       verdict: 'conflict' as const,
     })),
     ...wrongOrder.map(({ execution }) => ({ execution, verdict: 'wrong_order' as const })),
+    ...stillParked.map(({ execution }) => ({ execution, verdict: 'duplicate' as const })),
   ];
 }

@@ -1,8 +1,17 @@
 import { isCheckOrderId } from '../../domain/check-orders';
 import type { HashedExecution } from '../../domain/content-hash';
 import type { Execution } from '../../domain/execution';
+import { MAX_CLOCK_LAG_MS } from '../../domain/old-reports';
 import type { OrderKey } from '../../domain/order';
 import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
+
+/**
+ * SQL: true if a parked execution waits for an order that exists. One that is older than the order belongs to an earlier one with this
+ * id, so it stays parked for an operator.
+ */
+export const isDueParked = (parked: string): string => `(${parked}.decision_id is null and exists (
+  select from orders due where (due.account_id, due.client_order_id) = (${parked}.account_id, ${parked}.client_order_id)
+    and (${parked}.execution ->> 'executedAt')::timestamptz >= due.accepted_at - interval '${MAX_CLOCK_LAG_MS} ms' offset 0))`;
 
 /** Stores executions whose order doesn't exist yet. The caller must hold the lock on the order's key. */
 export async function parkExecutions(
@@ -45,22 +54,35 @@ async function discardTestExecutions(connection: PoolClient, key: OrderKey): Pro
   });
 }
 
-/**
- * Removes and returns an order's parked executions in the sequence of their arrival, except those that an operator has
- * decided about.
- */
+/** Removes and returns the executions that wait for an order, in the sequence of their arrival. */
 export async function takeParked(connection: PoolClient, key: OrderKey): Promise<Execution[]> {
   const rows = await allRows<{ execution: Execution }>(connection, {
     text: `
       with taken as (
-        delete from parked_executions
-        where account_id = $1::text and client_order_id = $2::text and decision_id is null
+        delete from parked_executions p
+        where account_id = $1::text and client_order_id = $2::text and ${isDueParked('p')}
         returning sequence, execution
       )
       select execution as "execution" from taken order by sequence`,
     values: [key.accountId, key.clientOrderId],
   });
   return rows.map((row) => row.execution);
+}
+
+/** Returns those of an order's executions that are copies of one which stays parked. */
+export async function findStillParked(
+  queryable: Queryable,
+  key: OrderKey,
+  executions: readonly HashedExecution[],
+): Promise<HashedExecution[]> {
+  if (executions.length === 0) return [];
+  const rows = await allRows<{ hash: string }>(queryable, {
+    text: `
+      select encode(content_hash, 'hex') as "hash" from parked_executions p
+      where account_id = $1::text and client_order_id = $2::text and decision_id is null and not ${isDueParked('p')}`,
+    values: [key.accountId, key.clientOrderId],
+  });
+  return executions.filter(({ contentHash }) => rows.some(({ hash }) => hash === contentHash));
 }
 
 /** Returns true if executions of this order wait for it, which means that a venue knows it. */
@@ -77,6 +99,6 @@ export function listKnownOrdersWithParked(queryable: Queryable): Promise<OrderKe
   return allRows<OrderKey>(queryable, {
     text: `
       select distinct account_id as "accountId", client_order_id as "clientOrderId"
-      from parked_executions join orders using (account_id, client_order_id) where decision_id is null`,
+      from parked_executions p where ${isDueParked('p')}`,
   });
 }
