@@ -4,16 +4,22 @@ import type { DifferenceBody } from '../../src/contracts/differences';
 import type { PublishedAction } from '../../src/contracts/published';
 import { decide } from '../../src/db/executions/operator-decisions';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
+import { lockAccounts } from '../../src/db/money/balances';
 import { createApiKey } from '../../src/db/operators/api-keys';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import { findPosition } from '../../src/db/positions/positions';
 import { decideDifference } from '../../src/db/reconciliation/differences';
 import { replayOf, type ReplayParts } from '../../src/db/recovery/replays';
+import { importInstruments } from '../../src/db/trading/instruments';
 import { inTransaction } from '../../src/db/transaction';
 import { readPayload } from '../../src/kafka/parse-execution';
 import { adoptByTwo, database, importLines, loseAdoption, recheck } from '../reconciliation/statements';
+import { TESTER } from '../support/author';
 import { send, startHttpApi, type HttpApi } from '../support/http-api';
-import { FundedAccount, openMarket } from './funded-account';
+import { anExecutionOf, applyTo } from '../support/orders';
+import { countLockWaits } from '../support/test-database';
+import { waitFor } from '../support/wait-for';
+import { anInstrument, FULL, FundedAccount, openMarket } from './funded-account';
 import { aFee, deliverMovements } from './movements';
 
 beforeAll(() => openMarket(database.pool));
@@ -144,6 +150,61 @@ describe('a spot position and its base currency', () => {
     );
     await account.adjust('BTCUSDT', { kind: 'FEE', quantity: '-0.01' });
     expect(await both()).toEqual(['0.19', '0.09']);
+  });
+});
+
+describe('a split beside an open order', () => {
+  const SALE = { symbol: 'ACME', side: 'sell', quantity: '100', type: 'limit', limitPrice: '11' } as const;
+  const SPLIT = { kind: 'SPLIT', ratio: '1:10' } as const;
+  const RENAMING = { kind: 'RENAMING', newSymbol: 'RENAMED' } as const;
+  const book = async (terms: Partial<AdjustmentRequest>, request = aRequest(terms)) => {
+    await proposeAdjustment(database.pool, request, 'ann');
+    await decideAdjustment(database.pool, { id: request.id, isBooked: true, reason: 'checked', by: 'bob' });
+  };
+  beforeEach(async () => {
+    await importInstruments(database.pool, [anInstrument('RENAMED', FULL)], TESTER);
+    await account.trade('ACME', '100', '10');
+  });
+
+  test('is refused until the order has ended, whatever waits in other symbols and accounts', async () => {
+    const sale = await account.accepted(SALE);
+    await account.accepted({ symbol: 'CALL' });
+    await (await FundedAccount.open(database.pool)).accepted({ symbol: 'ACME' });
+    const request = aRequest(SPLIT);
+    await expect(book({}, request)).rejects.toThrow(
+      `before the split: ${sale.request.clientOrderId}. Cancel`,
+    );
+    expect(await held('ACME')).toBe('100');
+    await applyTo(database.pool, sale, anExecutionOf(sale, 'CANCELLED'));
+    await book({}, request);
+    expect(await held('ACME')).toBe('10');
+  });
+
+  test('is refused if the order has the earlier name of the symbol', async () => {
+    await account.accepted(SALE);
+    await book(RENAMING);
+    await expect(book({ ...SPLIT, symbol: 'RENAMED' })).rejects.toThrow('open orders of');
+  });
+
+  test('refuses the renaming that it has waited for', async () => {
+    await account.accepted(SALE);
+    await book({ ...SPLIT, symbol: 'RENAMED', at: new Date(Date.now() - 1).toISOString() });
+    await expect(book(RENAMING)).rejects.toThrow('open orders of');
+  });
+
+  test('is refused if the order is being checked against the old position', async () => {
+    const { pool } = database;
+    await account.setRule({ funds: 'cash' });
+    const waiting = await inTransaction(pool, async (connection) => {
+      await lockAccounts(connection, [account.accountId]);
+      const sale = account.accepted(SALE);
+      await waitFor('the order to wait', async () => (await countLockWaits(pool)) === 1);
+      const split = book(SPLIT).then(() => 'booked', String);
+      await waitFor('the split to wait', async () => (await countLockWaits(pool)) === 2);
+      return { sale, split };
+    });
+    await waiting.sale;
+    expect(await waiting.split).toContain('open orders of');
   });
 });
 

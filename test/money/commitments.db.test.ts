@@ -144,11 +144,7 @@ describe('with a position at two venues', () => {
     const lack = { code: 'INSUFFICIENT_FUNDS', available: '10', allowedQuantity: '10' };
     expect(await account.refused(sell(11, { venue: 'main' }))).toMatchObject(lack);
     const order = await account.accepted(sell(10, { venue: 'main' }));
-    await applyTo(
-      pool,
-      order,
-      anExecutionOf(order, 'FILL', { source: 'MAIN', quantity: '4', price: String(account.quote.bid) }),
-    );
+    await applyTo(pool, order, anExecutionOf(order, 'FILL', { source: 'MAIN', quantity: '4', price: '1.2' }));
     expect(await account.replace(order, { quantity: '11' })).toMatchObject({
       reason: '6 of the position is available, and the order needs 7; up to 10 is possible',
     });

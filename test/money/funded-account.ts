@@ -9,7 +9,7 @@ import { bookMovements } from '../../src/db/executions/movements';
 import { decideTransfer } from '../../src/db/money/transfers';
 import { createApiKey } from '../../src/db/operators/api-keys';
 import type { Pool } from '../../src/db/pool';
-import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
+import { proposeAdjustment } from '../../src/db/positions/adjustments';
 import { verifyPositions } from '../../src/db/positions/verify-positions';
 import { findPublicationState, recordChecked } from '../../src/db/books';
 import { importInstruments } from '../../src/db/trading/instruments';
@@ -19,6 +19,7 @@ import { TESTER } from '../support/author';
 import { LimitedAccount } from '../support/limited-account';
 import { anExecutionOf, applyTo } from '../support/orders';
 import { aVerdict } from '../support/quote-source';
+import { bookBesideOrders } from '../support/splits';
 
 export const FULL = { settlement: 'full', moneyDecimals: '2' } as const;
 export const PROFIT = { settlement: 'profit', moneyDecimals: '2' } as const;
@@ -120,7 +121,7 @@ export class FundedAccount extends LimitedAccount {
   async adjust(symbol: string, terms: object): Promise<void> {
     const request = { id: randomUUID(), accountId: this.accountId, symbol, reason: 'a test', ...terms };
     await proposeAdjustment(this.#pool, adjustmentRequestBody.parse(request), 'ann');
-    await decideAdjustment(this.#pool, { id: request.id, isBooked: true, reason: 'checked', by: 'bob' });
+    await bookBesideOrders(this.#pool, request.id, this.accountId);
   }
 
   async available(): Promise<string> {

@@ -16,7 +16,7 @@ describe('two operators', () => {
       await api.client('ann', 'operator', { mayMoveMoney: true }),
       await api.client('bob', 'operator', { mayMoveMoney: true }),
     ];
-    const order = await anAcceptedOrder(api.pool);
+    const order = await anAcceptedOrder(api.pool, { quantity: '4' });
     ({ accountId } = order.request);
     const fill = { source: 'LMAX', quantity: '4', executedAt: '2026-03-14T09:00:00Z' };
     await applyTo(api.pool, order, anExecutionOf(order, 'FILL', fill));

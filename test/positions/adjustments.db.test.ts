@@ -2,7 +2,7 @@ import { adjustmentRequestBody, type AdjustmentBody } from '../../src/contracts/
 import type { PositionDifference } from '../../src/contracts/maintenance';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { bookSet } from '../../src/db/executions/apply-executions';
-import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
+import { proposeAdjustment } from '../../src/db/positions/adjustments';
 import { findPositionsByTrade } from '../../src/db/positions/day-positions';
 import {
   findPosition,
@@ -16,6 +16,7 @@ import type { Execution } from '../../src/domain/execution';
 import type { OrderRequest } from '../../src/domain/order';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { seeded } from '../support/seeded';
+import { bookBesideOrders } from '../support/splits';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { QUERIES, type Row } from '../torture/checker/evidence';
 import {
@@ -50,7 +51,7 @@ describe('adjustments of positions', () => {
     const id = `a-${(entered += 1)}`;
     const request = { id, accountId, symbol, reason: 'a test', ...change };
     await proposeAdjustment(database.pool, adjustmentRequestBody.parse(request), 'ann');
-    return decideAdjustment(database.pool, { id, isBooked: true, reason: 'checked', by: 'bob' });
+    return bookBesideOrders(database.pool, id, accountId);
   };
   const differences = async (accountId: string): Promise<PositionDifference[]> => {
     const found: PositionDifference[] = [];
@@ -203,8 +204,7 @@ describe('adjustments of positions', () => {
     await applyTo(database.pool, first, ...earlier);
     const random = seeded(36);
     const pick = <T>(values: readonly T[]): T => values[Math.floor(random() * values.length)]!;
-    const session = async (): Promise<void> => {
-      const order = await anOrder({ accountId });
+    const session = async (order: AcceptOrderCommand): Promise<void> => {
       for (let step = 0; step < 6; step += 1) {
         const size = String(1 + Math.floor(random() * 1_000) / 100);
         const price = String(1 + Math.floor(random() * 100) / 100);
@@ -224,7 +224,8 @@ describe('adjustments of positions', () => {
         }
       }
     };
-    await Promise.all(Array.from({ length: 20 }, session));
+    const orders = await Promise.all(Array.from({ length: 20 }, () => anOrder({ accountId })));
+    await Promise.all(orders.map(session));
 
     const read = async (text: string): Promise<Row[]> =>
       (await database.pool.query<Row>(text)).rows.filter(

@@ -1,7 +1,7 @@
 import { adjustmentRequestBody } from '../../src/contracts/adjustments';
 import type { PositionDifference } from '../../src/contracts/maintenance';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
-import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
+import { proposeAdjustment } from '../../src/db/positions/adjustments';
 import { findPosition, type PositionRow } from '../../src/db/positions/positions';
 import { verifyPositions } from '../../src/db/positions/verify-positions';
 import { decimal, decimalText, ZERO } from '../../src/domain/decimal';
@@ -9,6 +9,7 @@ import type { Execution } from '../../src/domain/execution';
 import type { OrderRequest } from '../../src/domain/order';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { seeded } from '../support/seeded';
+import { bookBesideOrders } from '../support/splits';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 const SYMBOLS = ['EUROLD', 'EURNEW', 'EURLAST'] as const;
@@ -34,7 +35,7 @@ describe('after a renaming', () => {
     const id = `a-${(entered += 1)}`;
     const request = { id, accountId, symbol, reason: 'a test', ...terms };
     await proposeAdjustment(database.pool, adjustmentRequestBody.parse(request), 'ann');
-    await decideAdjustment(database.pool, { id, isBooked: true, reason: 'checked', by: 'bob' });
+    await bookBesideOrders(database.pool, id, accountId);
   };
   const held = (accountId: string, symbol: string): Promise<PositionRow | undefined> =>
     findPosition(database.pool, { accountId, symbol });

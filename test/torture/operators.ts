@@ -30,15 +30,18 @@ export async function adjustPositions(
 ): Promise<void> {
   const terms = TERMS.filter(({ kind }) => withSplits || kind !== 'SPLIT');
   const path = '/v1/operator/adjustments';
-  const enterCopies = (...[client, at, body]: readonly [ApiClient, string, object]): Promise<unknown> =>
-    Promise.all(Array.from({ length: COPIES }, () => enter(client, at, body, 200)));
+  const enterCopies = (client: ApiClient, at: string, body: object, statuses = [200]): Promise<unknown> =>
+    Promise.all(Array.from({ length: COPIES }, () => enter(client, at, body, statuses)));
   for (let count = 0; !isFinishing(); count += 1) {
     const id = `adjustment-${count}`;
     // All terms for one account, then for the next.
     const accountId = accountIds[Math.floor(count / terms.length) % accountIds.length];
     const adjustment = { id, accountId, symbol: SYMBOL, reason: 'a test', ...terms[count % terms.length] };
     await enterCopies(proposing, path, adjustment);
-    await enterCopies(booking, `${path}/${id}/book`, { reason: 'checked' });
+    // A split is refused beside open orders. Discarding it is refused if it was booked.
+    const isSplit = adjustment.kind === 'SPLIT';
+    await enterCopies(booking, `${path}/${id}/book`, { reason: 'checked' }, isSplit ? [200, 409] : [200]);
+    if (isSplit) await enter(booking, `${path}/${id}/discard`, { reason: 'orders are open' }, [200, 409]);
     await sleep(PAUSE_MS);
   }
 }

@@ -18,6 +18,7 @@ import { AdjustmentRefusedError, bookAdjustment, type Terms } from './book-adjus
 import { alignTerms } from './change-terms';
 import { listFeesInKind, listLaterFeesInKind, type DuePosition } from './fees-in-kind';
 import { listAwaitedSplits, listSymbolsAt } from './renamings';
+import { refuseSplitBesideOrders } from './split-orders';
 import { listFurtherHolders } from './venue-positions';
 
 interface AdjustmentRow extends Omit<AdjustmentBody, keyof Terms | 'source' | 'at'> {
@@ -182,6 +183,7 @@ async function prepareBooking(connection: PoolClient, { id, by }: AdjustmentDeci
   // A fee that is being booked either counts here, or finds the split.
   await lockMovements(connection, [accountId]);
   const awaited = await listAwaitedSplits(connection, bodyOf(row));
+  await refuseSplitBesideOrders(connection, bodyOf(row), awaited);
   for (const due of [...awaited.map((split) => split.at), at ?? undefined]) {
     const key = { accountId, symbol };
     for (const each of due === undefined ? [symbol] : await listSymbolsAt(connection, key, due))

@@ -1,4 +1,7 @@
 import { findFunds } from '../../../src/db/money/balances';
+import { markOrderSeen } from '../../../src/db/orders/attention';
+import { REASONS } from '../../../src/domain/attention';
+import { TESTER } from '../../support/author';
 import type { MarginAccount } from '../market';
 import { assess, judgeOrder, judgePayout } from './judge';
 import { isCalm, isHidden, isQuoted, textOf, type Listing } from './truth';
@@ -41,6 +44,13 @@ async function fillAtLoss(world: World, accepted: Trade): Promise<void> {
   const { client, listing, quantity, price } = accepted;
   const loss = price * 0.15;
   await fill({ ...accepted, price: price + Math.sign(quantity) * loss });
+  // It may be worse than its limit.
+  await markOrderSeen(
+    world.pool,
+    { accountId: client.accountId, clientOrderId: accepted.id },
+    REASONS.impossible_price,
+    TESTER,
+  );
   await client.transfer('DEPOSIT', (Math.abs(quantity) * loss).toFixed(2), { currency: listing.currency });
   await world.read(1);
 }
