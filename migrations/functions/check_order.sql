@@ -56,6 +56,9 @@ begin
   -- Unlike the limits, the cash check also applies to an order that reduces a position.
   if rule.reserve_percent is not null then
     perform pg_advisory_xact_lock(hashtextextended(account, 3));
+    if traded_side = 'buy' and limit_price is null then
+      cost := steady_cost(counted, cost);
+    end if;
     shortage := lacking_funds(
       account, counted, traded_side, new_quantity, cost, rule.reserve_percent, replaced_order, filled, closable, terms);
     if shortage ->> 'code' = 'INVALID_FOR_SYMBOL' then

@@ -70,8 +70,10 @@ language sql stable as $body$
           select r.*, max(r.attempt) filter (where r.status = 'REPLACED') over () as confirmed from order_replacements r
           where r.account_id = account and r.client_order_id = c.client_order_id and r.status in ('REPLACED', 'PENDING', 'UNANSWERED')
         ) r
-        where r.attempt >= coalesce(r.confirmed, 0)) end) as cost
-  ) highest
+        where r.attempt >= coalesce(r.confirmed, 0)) end) as quoted
+  ) highest, lateral (
+    select case when is_open and side = 'buy' and limit_price is null then steady_cost(c.symbol, quoted) else quoted end as cost
+  ) steady
   -- Without it, a column would be calculated once for each use, and a caller's condition could be evaluated on a malformed payload.
   offset 0
 $body$;

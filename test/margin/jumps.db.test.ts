@@ -5,7 +5,7 @@ import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { requirePrice, setPrice } from '../../src/db/valuation/operator-prices';
 import { samplePrices } from '../../src/services/tasks/margin-prices';
-import { anInstrument, PROFIT } from '../money/funded-account';
+import { anInstrument, FULL, PROFIT } from '../money/funded-account';
 import { Client } from '../nights/broker';
 import { TESTER } from '../support/author';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -59,6 +59,24 @@ describe('a wrong price that lasts two minutes', () => {
     await market.hold();
     expect(await account.transfer('WITHDRAWAL', '1201')).toBe('refused');
     expect(await account.transfer('WITHDRAWAL', '1200')).toBe('booked');
+  });
+
+  test('gives a cash account no buying power, from its first tick on', async () => {
+    await importInstruments(market.pool, [anInstrument('SHARE', FULL)], TESTER);
+    await market.hold({ SHARE: '100' });
+    const account = await market.account('10000', {
+      margin: null,
+      closeOut: false,
+      funds: 'cash',
+      reservePercent: '0',
+    });
+    market.quote({ SHARE: '10' });
+    const buy = (quantity: string) => ({ symbol: 'SHARE', quantity });
+    expect(await account.refused(buy('1000'))).toMatchObject({ required: '100000', allowedQuantity: '100' });
+    await showForTwoMinutes({});
+    await account.accepted(buy('60'));
+    expect(await account.refused(buy('60'))).toMatchObject({ available: '4000', allowedQuantity: '40' });
+    await account.accepted({ ...buy('400'), type: 'limit', limitPrice: '10' });
   });
 
   test('is a jump also if it is the first after a split', async () => {
