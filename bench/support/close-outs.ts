@@ -12,8 +12,8 @@ import { withCost, type CalibratedRig } from './settling';
 
 const SYMBOL = 'GBPUSD';
 const CALLERS = 6;
-/** An account with 1,000 buys 10,000 at 1.25. At 1.16, its equity is 100 against a maintenance margin of 290. */
-const TERMS = { deposit: '1000', quantity: '10000', marginRate: '0.05', price: 1.25, crash: 1.16 };
+/** An account with 1,450 buys 10,000 at 1.25. At 1.15, which is no jump, its equity is 450 against a maintenance margin of 575. */
+const TERMS = { deposit: '1450', quantity: '10000', marginRate: '0.1', price: 1.25, crash: 1.15 };
 
 export const CLOSE_OUT = {
   orders: 'closing orders at the venue',

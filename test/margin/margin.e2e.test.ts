@@ -228,3 +228,16 @@ test('a jump beyond the largest one pages and sells nothing', async () => {
   await account.until('/v1/margin', { equity: '10000', level: 'OK' });
   expect(account.sells()).toEqual([]);
 });
+
+test('without a setting, a gap of 15 % closes out as soon as a stop has filled in it', async () => {
+  await worker.stop();
+  worker = await system.start('order-worker');
+  const [account, other] = [await setupLong(), await setup()];
+  const stop = await other.place({ side: 'sell', quantity: '1000', stopPrice: '1.05' });
+  quote(0.935);
+  await awaitSamples(5);
+  expect(account.sells()).toEqual([]);
+  await fill(stop, '0.934');
+  await account.got(FIRST);
+  expect(account.sells()).toEqual([`${FIRST} 200000`]);
+});

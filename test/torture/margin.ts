@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import Big from 'big.js';
 import { pollUntil } from '../../src/platform/repeat';
@@ -18,7 +19,7 @@ import {
 } from './margin-accounts';
 import type { QuoteTape } from './quote-tape';
 
-/** The venue trades every symbol at this price, whatever the feed says. */
+/** The venue fills every market order at this price, whatever the feed says. */
 const CALM = '1.08';
 const HALF_SPREAD = '0.0001';
 /** What a unit gains at each price. The hard symbol loses most, so it is the first to be closed. */
@@ -27,6 +28,8 @@ const NO_QUOTE = { bid: '0', ask: '0' };
 /** A price needs two samples to count, and a level and a closing order follow within the next two. */
 const SAMPLES = { settle: 2, act: 4 };
 const PLACE_AGAIN_MS = 1_000;
+/** Faults can hold up the fill that confirms a gap. Every fourth look sends another order. */
+const CONFIRMATION = { timeoutMs: 60_000, intervalMs: 500, looksPerOrder: 4 };
 
 export const FIRST_PRICES = Object.fromEntries(
   [SYMBOL, ...MARGIN.symbols, ...Object.keys(NIGHT_SYMBOLS)].map((symbol) => [symbol, Number(CALM)]),
@@ -38,20 +41,23 @@ interface Stage extends Desk {
   readonly halts: Halt[];
   /** Receives the requests for which the market doesn't wait. */
   readonly requests: Promise<unknown>[];
+  /** An account without margin, whose fills show that a gap is real. */
+  readonly witness: ApiClient;
 }
 
 /**
  * Opens margin accounts, shows them wrong prices, and then moves the price against them, until `signal` aborts. The last gap stays,
  * so each close-out that is due has all the time that the system needs to come to rest.
  */
-export async function tradeOnMargin(parts: Omit<Stage, 'market' | 'requests'>): Promise<void> {
+export async function tradeOnMargin(parts: Omit<Stage, 'market' | 'requests' | 'witness'>): Promise<void> {
   const { signal, tape } = parts;
   const isOver = (): boolean => signal.aborted;
   const play = async (market: Market): Promise<void> => {
-    const stage: Stage = { ...parts, market, requests: [] };
+    const stage: Stage = { ...parts, market, requests: [], witness: await parts.system.client() };
     for (let turn = 0; !isOver(); turn += 1) {
       calmMarkets(tape, [market]);
       await awaitSamples(stage, SAMPLES.settle + 1);
+      await Promise.all([market.symbol, market.hard].map((symbol) => confirm(stage, symbol, 'calm')));
       if (isOver()) break;
       const clients = await openAccounts(stage, turn);
       // Not each time, because accounts that it closes out by mistake would hide the other faults.
@@ -62,6 +68,9 @@ export async function tradeOnMargin(parts: Omit<Stage, 'market' | 'requests'>): 
     calmMarkets(tape, [market]);
     await Promise.all(stage.requests);
     holdGap(stage);
+    const last = { ...stage, signal: new AbortController().signal };
+    await confirm(last, market.symbol, 'gap');
+    await confirm(last, market.hard, 'hardGap');
   };
   await Promise.all(MARKETS.map(play));
 }
@@ -72,10 +81,14 @@ export function calmMarkets(tape: QuoteTape, markets: readonly Market[] = MARKET
       tape.hold(symbol, quoteAt(market, 'calm'));
 }
 
-function quoteAt({ side }: Market, gain: keyof typeof GAINS): Quote {
-  const mid = Big(GAINS[gain])
+function midAt({ side }: Market, gain: keyof typeof GAINS): Big {
+  return Big(GAINS[gain])
     .times(side === 'buy' ? '1' : '-1')
     .plus(CALM);
+}
+
+function quoteAt(market: Market, gain: keyof typeof GAINS): Quote {
+  const mid = midAt(market, gain);
   return { bid: mid.minus(HALF_SPREAD).toFixed(), ask: mid.plus(HALF_SPREAD).toFixed() };
 }
 
@@ -103,6 +116,22 @@ async function awaitSamples(stage: Stage, count: number): Promise<void> {
     for (const row of rows ?? []) seen.add(JSON.stringify(row));
     return stage.signal.aborted || seen.size >= count || undefined;
   }, PATIENCE);
+}
+
+/** Trades at a price that the feed shows, until Tekil is certain of it. */
+async function confirm(stage: Stage, symbol: string, gain: keyof typeof GAINS): Promise<void> {
+  const { market, witness, signal } = stage;
+  const limitPrice = midAt(market, gain).toFixed();
+  const terms = { symbol, side: Big(limitPrice).lt(CALM) ? 'sell' : 'buy', type: 'limit', limitPrice };
+  const certain = `select from margin_prices where symbol = $1 and price = $2 and history -> 'hasJumped' is null`;
+  let looks = 0;
+  await pollUntil(async () => {
+    if (signal.aborted || (await peek(stage, certain, symbol, limitPrice))?.length === 1) return true;
+    if (looks % CONFIRMATION.looksPerOrder === 0)
+      await stage.submit(witness, anOrder(market, `witness-${randomUUID()}`, '1', terms));
+    looks += 1;
+    return undefined;
+  }, CONFIRMATION);
 }
 
 async function show(stage: Stage, quote: Quote, samples: number): Promise<void> {
@@ -188,8 +217,11 @@ async function haltForGap(stage: Stage, { stubborn }: Clients): Promise<void> {
   await awaitSamples(stage, 1);
   holdGap(stage);
   await awaitSamples(stage, SAMPLES.settle + 1);
-  const [toMs, resumedMs] = await set('ACTIVE');
-  halts.push({ symbol, askedMs, fromMs, toMs, resumedMs });
+  await confirm(stage, market.hard, 'hardGap');
+  const [toMs] = await set('ACTIVE');
+  // Until then, the jump holds close-outs back as the halt did.
+  await confirm(stage, symbol, 'gap');
+  halts.push({ symbol, askedMs, fromMs, toMs, resumedMs: Date.now() });
 }
 
 /** The clients trade while they are closed out. A last lone tick meets the accounts that nothing has closed. */

@@ -1,4 +1,5 @@
 import Big from 'big.js';
+import { MARGIN } from '../checker/money';
 import type { Habit, Habits, Quirk, Traits } from './habits';
 import type { Act, Ledger, LedgerOrder, LedgerTrade, Silence, Terms } from './ledger';
 
@@ -90,7 +91,7 @@ export class Exchange {
   enter(id: string, terms: Terms): Promise<void> {
     const order: Order = {
       ...{ id, currentId: id, uncounted: '0', venueOrderId: `V${this.#orders.length + 1}` },
-      ...{ terms, quantity: terms.quantity, price: `${MARKET_PRICE}0${this.habits.upTo(9)}` },
+      ...{ terms, quantity: terms.quantity, price: priceOf(terms, this.habits.upTo(9)) },
       ...{ status: 'ENTERING', trades: [], traded: '0', cancelsReceived: 0, isCancelRefused: false },
     };
     this.#orders.push(order);
@@ -342,6 +343,11 @@ export class Exchange {
     this.#clockMs = Math.max(this.#clockMs + 1, Date.now());
     return new Date(this.#clockMs).toISOString();
   }
+}
+
+/** Margin symbols trade at an order's limit, so that a fill can confirm a gap of their feed. */
+function priceOf({ symbol, limitPrice }: Terms, lastDigit: number): string {
+  return (MARGIN.symbols.includes(symbol) ? limitPrice : undefined) ?? `${MARKET_PRICE}0${lastDigit}`;
 }
 
 function isMarketable({ side, limitPrice = MARKET_PRICE, stopPrice = MARKET_PRICE }: Terms): boolean {
