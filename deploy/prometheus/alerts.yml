@@ -358,7 +358,7 @@ groups:
         expr: max by (installation) (tekil_jumped_prices) > 0
         labels: { severity: page }
         annotations:
-          summary: 'The prices of {{ $value }} symbols have jumped, and close accounts out unless they return'
+          summary: 'The prices of {{ $value }} symbols have jumped, and count after a fill near them or five minutes'
           action: Find them with `tekil price list`, and halt each symbol whose price is wrong.
           runbook: docs/margin.md#a-price-has-jumped
 

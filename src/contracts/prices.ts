@@ -23,7 +23,7 @@ export const priceBody = z
     high: amountField.nullable(),
     source: z.enum(PRICE_SOURCES).nullable().meta({
       description:
-        "`close`: the market's last minute, or else its last hour. `afterHours`: quotes since the close, because that minute had none.",
+        "`close`: the market's last minute. `afterHours`: quotes since the close, because that minute had none.",
     }),
     pricedAt: utcField.nullable().meta({ description: 'The time of its last reading.' }),
     converts: z
@@ -31,8 +31,7 @@ export const priceBody = z
       .nullable()
       .meta({ description: 'The currencies that it converts, such as `GBP/USD`.' }),
     jumpedAt: utcField.optional().meta({
-      description:
-        'The time of a step beyond `MARGIN_MAX_JUMP_PERCENT`: for five minutes, and while it is in doubt.',
+      description: 'The time of a step beyond the largest jump: for five minutes, and while it is in doubt.',
     }),
   })
   .meta({ id: 'ValuationPrice' });
