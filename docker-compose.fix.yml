@@ -59,6 +59,11 @@ services:
         node dist/src/cli/main.js bootstrap
         echo 'To get a key: docker compose --project-name tekil-fix exec order-api node dist/src/cli/main.js api-key create --account NAME --plan PLAN'
 
+  # Another rate than 30 checks of open orders a minute, such as main=60: docs/order-checks.md.
+  order-worker:
+    environment:
+      VENUE_CHECKS:
+
   console:
     environment:
       FIX_ADAPTER_URLS: http://fix-adapter:9464

@@ -252,8 +252,6 @@ services:
     environment:
       <<: *environment
       TEMPORAL_METRICS_PORT: '9465'
-      # Checks of open orders a minute, such as main=60. The default is 30: docs/order-checks.md.
-      VENUE_CHECKS:
 
   fill-bridge:
     <<: *tekil

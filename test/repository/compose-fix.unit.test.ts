@@ -45,7 +45,7 @@ describe('docker-compose.fix.yml', () => {
 
   test('keeps the default rate of checks, unless the operator sets one', () => {
     const checksIn = ({ services }: ComposeFile) => services['order-worker']?.environment?.['VENUE_CHECKS'];
-    expect([checksIn(plain), checksIn(fix)]).toEqual([null, undefined]);
+    expect([checksIn(plain), checksIn(fix)]).toEqual([undefined, null]);
   });
 
   test('tells Prometheus about the adapter', () => {
