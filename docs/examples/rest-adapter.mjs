@@ -105,8 +105,6 @@ const adapter = await startVenueAdapter({
   remembersEndedOrders: false,
   // A charge must be negative.
   reportsFees: true,
-  // This adapter takes every order, so it must not trade beside another one.
-  exclusive: true,
   send,
 });
 for (const signal of ['SIGINT', 'SIGTERM']) {

@@ -58,7 +58,6 @@ export async function runFixAdapter(): Promise<void> {
       login: fixLoginOf(config),
       address: await openFixAddress(lifecycle, config, settings, logger),
       source,
-      exclusive: true,
       groupId: config.FIX_GROUP_ID,
       databaseUrl,
       engineDatabaseUrl: engineDatabase.url,

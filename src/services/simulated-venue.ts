@@ -44,7 +44,6 @@ export async function runSimulatedVenue(): Promise<void> {
       keepEndedOrdersMs: config.VENUE_KEEP_ENDED_ORDERS_MS,
       kafka: { ...kafkaServers(config), topicPrefix: config.KAFKA_TOPIC_PREFIX, executionTopic },
       lastQuote: (symbol) => feed.lastQuote(symbol),
-      exclusive: true,
       commission: config.VENUE_COMMISSION,
       publish,
       readRecords: () =>

@@ -109,6 +109,8 @@ async function startWatched(
     kafka: { brokers: stage.topics.brokers, topicPrefix: stage.topics.prefix },
     logger: pino({ level: 'warn' }, { write: (line) => logged.push(line) }),
     onFatal: (error) => fatal.push(String(error)),
+    // The adapters of a stage share its topics.
+    exclusive: false,
     ...options,
     source,
     groupId,

@@ -16,7 +16,8 @@ const order = aCommand();
 const { clientOrderId } = order;
 const question = { ...order, command: 'STATUS_REQUEST' } as const;
 const cancel = { ...order, command: 'CANCEL' } as const;
-const exclusive = true;
+/** The kit's default, in the place of the stage's. */
+const exclusive = undefined;
 /** Such an adapter would act on "unknown order" at once. */
 const RELIABLE = { refusesRepeatedIds: true, remembersEndedOrders: true, maxEntryDelayMs: 0 };
 

@@ -49,6 +49,7 @@ async function startAdapter(groupId: string, send: Send, { executionTopic, ...de
   const sent: IdentifiedCommand[] = [];
   const adapter = await startVenueAdapter({
     ...declared,
+    exclusive: false,
     source: 'TEST',
     groupId,
     databaseUrl: database.url,
@@ -280,7 +281,7 @@ describe('a venue adapter on the kit', () => {
     expect(typesOf(await awaitExecutions(4))).toEqual(['NEW', 'FILL', 'SET_ASIDE', 'FILL']);
     expect(textsOf()).toHaveLength(4);
     const { rows } = await database.pool.query(
-      `select fault, raw from ${groupId}.reports where event is null order by number`,
+      `select fault, raw from ${groupId}.reports where event is null and statement is null order by number`,
     );
     expect(rows).toEqual([
       { fault: 'no command has the id "a stranger"', raw: expect.stringContaining('"10.0"') as string },

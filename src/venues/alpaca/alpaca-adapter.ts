@@ -40,7 +40,6 @@ export async function startAlpacaAdapter(options: AlpacaAdapterOptions): Promise
     // Alpaca promises that only while the first order is active.
     refusesRepeatedIds: false,
     maxEntryDelayMs: settings.ALPACA_MAX_ENTRY_DELAY_MS,
-    exclusive: true,
     send: (command, report) => send(command, report),
   });
   const progress = await claimJournal(kit, alpacaAccountId);

@@ -42,7 +42,7 @@ export interface VenueAdapterOptions {
   readonly orderTypes?: readonly VenueCommand['type'][] | undefined;
   /** The times in force that the adapter can send. Other orders are rejected. Default: all. */
   readonly timesInForce?: readonly VenueCommand['timeInForce'][] | undefined;
-  /** True if the adapter must not start beside another one that takes the same commands. Default: false. */
+  /** False for adapters that divide the orders. By default, none starts beside another that takes the same commands. */
   readonly exclusive?: boolean | undefined;
   /** The time for which ended orders stay in the journal. Default: 90 days, or Infinity if 0.3.0 or earlier created it. */
   readonly keepEndedOrdersMs?: number | undefined;
@@ -78,7 +78,7 @@ const declarations = z.object({
   maxEntryDelayMs: duration.default(DEFAULT_ENTRY_DELAY_MS),
   orderTypes: listOf(VENUE_ORDER_TYPES),
   timesInForce: listOf(TIMES_IN_FORCE),
-  exclusive: flag,
+  exclusive: boolean.default(true),
   keepEndedOrdersMs: z.union([duration, z.literal(Infinity)], { error: DURATION_MESSAGE }).optional(),
 });
 
