@@ -39,7 +39,7 @@ export const venueSettings = {
       abort: true,
     })
     .optional(),
-  /** The number of open orders that are checked with each venue in a minute, e.g. main=60,b=30; see docs/order-checks.md. */
+  /** Checks of open orders a minute, e.g. main=60,b=10. A venue that isn't named gets 30, and 0 turns them off; see docs/order-checks.md. */
   VENUE_CHECKS: z
     .string()
     .transform((text) =>
