@@ -1,5 +1,10 @@
 import fc from 'fast-check';
 import { judgeCheck, type Difference, type StatedOrder } from '../../src/domain/order-checks';
+import { orderStateOf, type VenueReport } from '../../src/venues/kit';
+import { declarationsOf } from '../../src/venues/kit/adapter-options';
+import type { OrderRecord } from '../../src/venues/kit/journal';
+import { ReportBatch } from '../../src/venues/kit/report-batch';
+import { anIdentifiedCommand } from '../support/venue-commands';
 
 /** A model of one order: a venue that trades and ends it, reports that are late or lost, and outages of both sides. */
 
@@ -154,6 +159,76 @@ test('a live order is never asked about while it is called cancelled, and has at
       const { mayHaveEnded, isWronglyConfirmed, hasAttention, differs, requests } = runLive(story);
       expect([mayHaveEnded, isWronglyConfirmed, hasAttention]).toEqual([false, false, differs]);
       expect(requests).toBeLessThanOrEqual(story.fills.length + 1);
+    }),
+    { numRuns: 1_000 },
+  );
+});
+
+/** A venue whose fills have one price and no totals. Its stream is late or loses them, and its answers may give them other ids. */
+const listingStories = fc.record({
+  steps: fc.array(fc.constantFrom('trade', 'trade', 'wait', 'stream', 'lose', 'answer'), { maxLength: 14 }),
+  hasTwoIds: fc.boolean(),
+  isStreamTimed: fc.boolean(),
+});
+
+test('the kit never books more than was traded, and all of it after an answer, whether that or the stream comes first', () => {
+  const command = anIdentifiedCommand({ quantity: '100' });
+  const { id } = command;
+  fc.assert(
+    fc.property(listingStories, ({ steps, hasTwoIds, isStreamTimed }) => {
+      const journal = { commands: [command], executions: [], statements: [], fees: [], questions: [] };
+      const order = {
+        ...command,
+        ...journal,
+        state: 'doubtful',
+        isOpen: true,
+        isIncomplete: false,
+        isForeign: false,
+      } as OrderRecord;
+      const batch = new ReportBatch(declarationsOf({ source: 'TEST' }), () => 0);
+      const trades: VenueReport[] = [];
+      let [nowMs, streamed] = [Date.parse(command.sentAt), 0];
+      const now = () => new Date(nowMs).toISOString();
+      const acts = {
+        trade: () =>
+          trades.push({
+            id,
+            type: 'FILL',
+            executionId: `T${trades.length}`,
+            quantity: '4',
+            price: '1',
+            executedAt: now(),
+          }),
+        wait: () => (nowMs += 2_000),
+        lose: () => (streamed = Math.min(streamed + 1, trades.length)),
+        stream: () => {
+          const fill = trades[streamed];
+          if (fill !== undefined)
+            batch.add(isStreamTimed ? fill : { ...fill, executedAt: undefined }, order, now());
+          acts.lose();
+        },
+        answer: () => {
+          const listed = trades.map((fill, index) =>
+            hasTwoIds ? { ...fill, executionId: `L${index}` } : fill,
+          );
+          const status = {
+            id,
+            type: 'STATUS',
+            orderStatus: 'LIVE',
+            cumulativeQuantity: String(4 * trades.length),
+          } as const;
+          const call = [...listed, status].map((each) => ({ ...each, askedAtMs: nowMs }));
+          for (const report of call) batch.add(report, order, now(), call);
+        },
+      };
+      const excess = () => orderStateOf(order).filled.toNumber() - 4 * trades.length;
+      for (const step of steps) {
+        nowMs += 1;
+        acts[step]();
+        expect(excess()).toBeLessThanOrEqual(0);
+      }
+      acts.answer();
+      expect(excess()).toBe(0);
     }),
     { numRuns: 1_000 },
   );
