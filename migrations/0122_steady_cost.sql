@@ -2,6 +2,15 @@
 
 -- Up Migration
 
+-- What a buy without a limit may pay for one unit. If its quote has jumped down, the venue may still be at the price before the jump.
+create or replace function steady_cost(traded text, cost numeric) returns numeric language plpgsql stable as $body$
+begin
+  return coalesce((
+    select steady from stored_price(traded) m, cast(m.history ->> 'steadyPrice' as numeric) steady
+    where steady - cost > (m.history ->> 'largestJump')::numeric), cost);
+end
+$body$;
+
 -- Returns null if an order, or its replacement by an order with other terms, fits its instrument and agrees with all rules.
 -- Otherwise returns the code of the refusal and its facts, with the largest quantity that would be accepted. Without a
 -- quantity, returns what limits it most. UNQUOTED: the check must be repeated with the quote of another symbol.
@@ -221,13 +230,4 @@ language sql stable as $body$
   ) steady
   -- Without it, a column would be calculated once for each use, and a caller's condition could be evaluated on a malformed payload.
   offset 0
-$body$;
-
--- What a buy without a limit may pay for one unit. If its quote has jumped down, the venue may still be at the price before the jump.
-create or replace function steady_cost(traded text, cost numeric) returns numeric language plpgsql stable as $body$
-begin
-  return coalesce((
-    select steady from stored_price(traded) m, cast(m.history ->> 'steadyPrice' as numeric) steady
-    where steady - cost > (m.history ->> 'largestJump')::numeric), cost);
-end
 $body$;
