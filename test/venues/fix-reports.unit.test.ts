@@ -107,7 +107,6 @@ describe.each([{ numbers: 'keep' }, RESTART])('with %j', (line) => {
     ['a replacement that nobody has asked for', '0', ['150=5|39=0|38=12'], 'quantity 12 instead of 10'],
     ['a rounded order', '0', ['150=0|39=0|38=10.0|44=1.084'], 'limit price 1.084'],
     ['an order that is filled too early', '6', [`32=6|14=6|38=6|151=0|${TEN}`], 'filled at 6 of 10'],
-    ['a refused status request', '0', ['35=3|372=H|373=2|58=bad tag'], 'trades may be missing: bad tag'],
   ])('%s: %s is filled, and a person is called', (_, filled, texts, fault) => {
     expect(after(texts, line)).toMatchObject({ status: 'LIVE', filled, faults: oneFault(fault) });
   });
@@ -142,6 +141,11 @@ describe.each([{ numbers: 'keep' }, RESTART])('with %j', (line) => {
       'a status with a lower total',
       [FOUR, '150=I|39=0|14=0'],
       { reports: [{ type: 'STATUS', cumulativeQuantity: '0' }] },
+    ],
+    [
+      'a refused status request',
+      ['35=j|372=H|380=8|58=throttled'],
+      { doubt: expect.stringContaining('trades may be missing: throttled') as string },
     ],
     ['a notice with a lower total', [FOUR, '150=D|14=0'], { reports: [{ cumulativeQuantity: '0' }] }],
     ['a notice that the order is filled', ['150=D|39=2'], { reports: [{ orderStatus: 'FILLED' }] }],

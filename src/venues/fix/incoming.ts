@@ -337,8 +337,9 @@ function translateReject(message: FixMessage, context: OrderContext, dialect: Di
   const isAnswer = refusedType === undefined ? mayBeAnswer(message, context, dialect) : refusedType === 'H';
   if (!isAnswer) return rejection(message, context.command, context);
   if (saysUnknown(message, dialect) || message.get(380) === UNKNOWN_ID) return unknownOrder(message, context);
-  const fault = `the venue refuses the status request, so trades may be missing: ${message.reason ?? 'no reason given'}`;
-  return { reports: [], isAnswer, fault };
+  // The venue may only be throttling, so the kit asks again. A doubt's text counts once, so it has the day.
+  const doubt = `the venue refuses the status request on ${String(message.get(52)).slice(0, 8)}, so trades may be missing: ${message.reason ?? 'no reason given'}`;
+  return { reports: [], isAnswer, doubt };
 }
 
 /** A question has the id of an order or a replacement, never that of a cancel. No venue refuses a new order because it is unknown. */
