@@ -134,7 +134,7 @@ export function addTermOptions(set: Command): Command {
     )
     .option(
       '--stop-withdrawals <when>',
-      '"always", or "while_negative": while any balance of the account is negative; "none" allows them again',
+      '"always" refuses withdrawals and outgoing transfers; "none" allows them again',
     )
     .option(
       '--reserve-percent <number>',

@@ -6,12 +6,6 @@ import { fieldName, tradingStateText } from './words';
 
 type Rule = Schemas['TradingRule'];
 
-/** When a rule stops withdrawals. */
-export const WITHDRAWAL_STOPS: Readonly<Record<string, string>> = {
-  always: 'always',
-  while_negative: 'while a balance is negative',
-};
-
 /** A rule that restricts nothing is over, so it isn't worth a line. */
 export function restricts(rule: Rule): boolean {
   return rule.state !== 'ACTIVE' || rule.note !== undefined || limitsText(rule) !== '';
@@ -32,9 +26,7 @@ export function limitsText(rule: Partial<Rule>): string {
     ...limits,
     ...(rule.funds === undefined ? [] : ['cash check']),
     ...(rule.reservePercent === undefined ? [] : [`reserve ${rule.reservePercent} %`]),
-    ...(rule.stopWithdrawals === undefined
-      ? []
-      : [`withdrawals stopped ${WITHDRAWAL_STOPS[rule.stopWithdrawals]}`]),
+    ...(rule.stopWithdrawals === undefined ? [] : ['withdrawals stopped always']),
     ...marginTexts(rule),
     ...venues,
     ...(rule.ownTerms ?? []).map((name) => `own ${fieldName(name).toLowerCase()}`),

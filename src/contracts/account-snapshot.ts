@@ -11,7 +11,7 @@ const snapshotBalance = z
     ...balanceBody.shape,
     payable: amountField.meta({
       description:
-        'What can be withdrawn. 0 while withdrawals are stopped. A position without a good price counts as lost.',
+        "What can be withdrawn, rounded down to the currency's smallest unit. 0 while withdrawals are stopped. A position without a good price counts as lost.",
     }),
     lastSequence: z
       .int()

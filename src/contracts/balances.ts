@@ -39,8 +39,12 @@ export const fundsBody = balanceBody
   .pick({ balance: true, reserved: true, available: true })
   .extend({
     payable: amountField.meta({
-      description: 'What is available, as far as the margin allows a withdrawal.',
+      description: "What can be withdrawn, rounded down to the currency's smallest unit.",
     }),
+    stopped: z
+      .string()
+      .optional()
+      .meta({ description: 'Why no money may leave the account. Left out if it may.' }),
     missing: z
       .string()
       .nullable()

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Sender } from './order-messages';
 import type { Side } from '../domain/order';
 import { TERM_NAMES } from '../domain/plans';
-import { ORDER_LIMITS, TRADING_STATES, WITHDRAWAL_STOPS } from '../domain/trading-rules';
+import { ORDER_LIMITS, TRADING_STATES } from '../domain/trading-rules';
 import {
   accountIdField,
   allowCloseOutField,
@@ -75,9 +75,8 @@ export const tradingRuleBody = z
     reservePercent: amountField
       .optional()
       .meta({ description: 'What the cash check adds to the price for fees and slippage.' }),
-    stopWithdrawals: z.enum(WITHDRAWAL_STOPS).optional().meta({
-      description:
-        'Refuses withdrawals and transfers from the account: `always`, or `while_negative`, while any of its balances is negative.',
+    stopWithdrawals: z.enum(['always']).optional().meta({
+      description: 'Refuses all withdrawals and transfers from the account.',
     }),
     margin: z.string().optional().meta({
       description:
@@ -263,7 +262,15 @@ export const tradingRuleChangeBody = z
     }),
     funds: choiceField(['cash']).nullable().exactOptional(),
     reservePercent: percentField.nullable().exactOptional(),
-    stopWithdrawals: choiceField(WITHDRAWAL_STOPS).nullable().exactOptional(),
+    stopWithdrawals: z
+      .enum(['always', 'while_negative'], { error: 'must be "always"' })
+      .transform((stop) => (stop === 'always' ? stop : null))
+      .nullable()
+      .exactOptional()
+      .meta({
+        description:
+          '`while_negative` is the same as null: without margin, a negative balance always stops withdrawals.',
+      }),
     margin: currencyField.nullable().exactOptional().meta({
       description: 'Excludes `funds`. Null also removes `closeOut`, `marginPrice` and `marginCheck`.',
     }),

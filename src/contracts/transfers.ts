@@ -32,7 +32,10 @@ const terms = {
 export const transferRequestBody = z
   .strictObject({
     ...terms,
-    amount: decimalField.meta({ description: 'Above zero. That of a `CORRECTION` can be negative.' }),
+    amount: decimalField.meta({
+      description:
+        "Above zero, and a multiple of the currency's smallest unit. That of a `CORRECTION` can be negative.",
+    }),
     allowCloseOut: allowCloseOutField,
     reason: reasonField,
   })

@@ -8,6 +8,7 @@ import type { PoolClient } from '../db/pool';
 import { importInstruments, listInstruments } from '../db/trading/instruments';
 import { applyWithPlan } from '../db/trading/trading-rules';
 import { decimal, decimalOfDouble, ZERO } from '../domain/decimal';
+import { roundPayable } from '../domain/payments';
 import { UNCHECKED } from '../domain/plans';
 import { AlpacaHttp } from '../venues/alpaca/http';
 import { readInstrument, trialQuantity, trialSymbol } from '../venues/alpaca/instruments';
@@ -93,7 +94,8 @@ export async function enterPaperAccount(
       { accountId: DEMO_ACCOUNT, plan: UNCHECKED, reason: AUTHOR.reason },
       AUTHOR.by,
     );
-  if (!isNew || decimal(cash).lte(ZERO)) return;
-  const deposit = { kind: 'DEPOSIT', transferId: 'first-USD', currency: 'USD', amount: cash } as const;
+  const amount = roundPayable({ available: cash, payable: cash }, 'USD');
+  if (!isNew || decimal(amount).lte(ZERO)) return;
+  const deposit = { kind: 'DEPOSIT', transferId: 'first-USD', currency: 'USD', amount } as const;
   await decideTransfer(connection, { ...deposit, accountId: DEMO_ACCOUNT, reason: AUTHOR.reason }, AUTHOR.by);
 }

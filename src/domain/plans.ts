@@ -1,5 +1,3 @@
-import type { WITHDRAWAL_STOPS } from './trading-rules';
-
 /** How an account gets the terms of its plan. They are copied into its own rule, where an operator can change them. */
 
 /** The built-in plan, whose orders need neither money nor margin. */
@@ -8,7 +6,7 @@ export const UNCHECKED = 'unchecked';
 export interface AccountTerms {
   readonly funds: 'cash' | null;
   readonly reservePercent: string | null;
-  readonly stopWithdrawals: (typeof WITHDRAWAL_STOPS)[number] | null;
+  readonly stopWithdrawals: 'always' | null;
   readonly margin: string | null;
   readonly closeOut: boolean;
   readonly marginPrice: 'higher' | null;
@@ -30,8 +28,13 @@ export const TERM_NAMES = Object.keys(NO_TERMS) as readonly (keyof AccountTerms)
 /** These say what kind of account a plan is for, and never change. */
 export const FIXED_TERMS = ['margin', 'funds'] as const;
 
-/** Picks the terms of a rule or a change. One that is left out isn't set. */
+/** Picks the terms of a rule, a change or an audit entry. One that is left out isn't set. An old entry's weaker stop is none. */
 export function termsIn(source: object = {}): AccountTerms {
+  const terms = membersIn(source);
+  return terms.stopWithdrawals === 'always' ? terms : { ...terms, stopWithdrawals: null };
+}
+
+function membersIn(source: object): AccountTerms {
   return eachTerm((name) => Reflect.get(source, name) ?? NO_TERMS[name]);
 }
 
@@ -49,7 +52,7 @@ export function withCloseOut<T extends Partial<Pick<AccountTerms, 'margin' | 'cl
 }
 
 export function joinedTerms({ stopWithdrawals: own }: AccountTerms, plan: AccountTerms): AccountTerms {
-  return { ...plan, stopWithdrawals: own === 'always' ? own : (plan.stopWithdrawals ?? own) };
+  return { ...plan, stopWithdrawals: own ?? plan.stopWithdrawals };
 }
 
 /** The terms that a plan can change, and that an account can have of its own. */
@@ -57,9 +60,6 @@ export const FOLLOWED_TERMS = TERM_NAMES.filter((name) => !FIXED_TERMS.some((fix
 
 /** The source of a term that no change of the plan reaches. */
 export const OWN = 'own';
-
-/** The source of a stop that joining has raised to the plan's `always`. The account's own one returns when that ends. */
-const OWN_BENEATH = 'own while_negative';
 
 /**
  * Where each term of an account comes from: `OWN`, or else the plan's value when it was last copied. Version 0.7.0 reads the same
@@ -85,36 +85,25 @@ export function followsPlan({ plan }: StoredMember): boolean {
 /** Reads an account's rule. Version 0.7.0 stores no `OWN`, so a term that differs from its source is the account's own, too. */
 export function membershipOf(rule: StoredMember = {}): Membership {
   const terms = termsIn(rule);
-  const stored: Sources = followsPlan(rule) ? termsIn(rule.sources ?? {}) : NO_TERMS;
+  const stored: Sources = followsPlan(rule) ? membersIn(rule.sources ?? {}) : NO_TERMS;
   const sourceOf = (name: keyof AccountTerms): unknown => {
     const [value, source] = [terms[name], stored[name]];
     if (!FOLLOWED_TERMS.includes(name)) return source;
-    if (name === 'stopWithdrawals' && value === null) return isOwn(source) ? null : source;
-    return value === source || (source === OWN_BENEATH && value === 'always') ? source : OWN;
+    if (name === 'stopWithdrawals' && value === null) return source === OWN ? null : source;
+    return value === source ? source : OWN;
   };
   return { terms, sources: eachTerm(sourceOf) };
 }
 
-function isOwn(source: unknown): boolean {
-  return source === OWN || source === OWN_BENEATH;
-}
-
 export function ownTermsOf({ sources }: Membership): string[] {
-  return FOLLOWED_TERMS.filter((name) => isOwn(sources[name]));
+  return FOLLOWED_TERMS.filter((name) => sources[name] === OWN);
 }
 
 /** Joining replaces all terms of an account, but lifts no stop of withdrawals. */
 export function joinPlan(member: Membership, plan: AccountTerms): Membership {
   const terms = joinedTerms(member.terms, plan);
-  const stop = terms.stopWithdrawals;
-  const source = member.sources.stopWithdrawals;
-  const withStop = (stopWithdrawals: Sources['stopWithdrawals']): Membership => ({
-    terms,
-    sources: { ...plan, stopWithdrawals },
-  });
-  if (stop !== plan.stopWithdrawals) return withStop(OWN);
-  if (!isOwn(source)) return withStop(stop);
-  return withStop(stop === member.terms.stopWithdrawals ? source : OWN_BENEATH);
+  const isOwn = terms.stopWithdrawals !== plan.stopWithdrawals || member.sources.stopWithdrawals === OWN;
+  return { terms, sources: isOwn ? { ...plan, stopWithdrawals: OWN } : plan };
 }
 
 /**
@@ -134,11 +123,7 @@ export function sourcesAfter({ terms, sources }: Membership, change: object, pla
 
 /** Gives an account each term that its plan has changed, unless it has its own. Repeating it changes nothing. */
 export function followPlan({ terms, sources }: Membership, plan: AccountTerms): Membership {
-  const due = FOLLOWED_TERMS.filter((name) => !isOwn(sources[name]) && sources[name] !== plan[name]);
+  const due = FOLLOWED_TERMS.filter((name) => sources[name] !== OWN && sources[name] !== plan[name]);
   const copies = Object.fromEntries(due.map((name) => [name, plan[name]]));
-  const regainsStop = sources.stopWithdrawals === OWN_BENEATH && plan.stopWithdrawals !== 'always';
-  return {
-    terms: { ...terms, ...copies, ...(regainsStop && { stopWithdrawals: 'while_negative' }) },
-    sources: { ...sources, ...copies, ...(regainsStop && { stopWithdrawals: OWN }) },
-  };
+  return { terms: { ...terms, ...copies }, sources: { ...sources, ...copies } };
 }

@@ -18,9 +18,6 @@ export const ORDER_LIMITS = [
 
 export type OrderLimit = (typeof ORDER_LIMITS)[number];
 
-/** When a rule lets no money leave an account: always, or while any of its balances is negative. */
-export const WITHDRAWAL_STOPS = ['always', 'while_negative'] as const;
-
 /** What an account with the cash check lacks for an order. */
 interface Shortage {
   readonly code: 'INSUFFICIENT_FUNDS';

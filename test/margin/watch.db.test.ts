@@ -74,6 +74,7 @@ describe('an account is valued', () => {
   test('when an instrument begins to convert one of its balances', async () => {
     const account = await market.accountA();
     await market.accountA();
+    await importInstruments(pool, [anInstrument('SMI', { ...PROFIT, quoteCurrency: 'CHF' })], TESTER);
     await account.transfer('DEPOSIT', '5', { currency: 'CHF' });
     await judgeLevels(pool);
     await importInstruments(pool, [anInstrument('CHFUSD', { ...PROFIT, baseCurrency: 'CHF' })], TESTER, {

@@ -72,6 +72,18 @@ class Story {
     if (symbol === 'BTCUSDT') this.balances.BTC += quantity * 1_000;
   }
 
+  /** An account that owes coins or shares pays nothing out. */
+  async avoidDebts(): Promise<void> {
+    for (const currency of ['USDT', 'BTC'] as const) {
+      await this.#account.transfer('DEPOSIT', textOf(CAPITAL), { currency });
+      this.balances[currency] += CAPITAL;
+    }
+    for (const symbol of ['ACME', 'CALL'] as const) {
+      await this.#account.trade(symbol, '100', '100');
+      this.#pay(symbol, 100, 100_000);
+    }
+  }
+
   fee(): void {
     const movementId = randomUUID();
     const last = this.#upTo(3);
@@ -92,7 +104,7 @@ class Story {
       [own, 'TRANSFER', -1, { toAccountId: other.accountId }],
       [other, 'TRANSFER', 1, { toAccountId: own.accountId }],
     ] as const) {
-      const [transferId, amount] = [randomUUID(), this.#upTo(900_000)];
+      const [transferId, amount] = [randomUUID(), 10 * this.#upTo(90_000)];
       this.steps.push(() => sender.transfer(kind, textOf(amount), { transferId, ...change }));
       this.balances.USD += sign * amount;
     }
@@ -121,6 +133,7 @@ export function testStories(seeds: readonly number[]): void {
       const story = new Story(account, seed);
       for (const each of [account, other]) await each.transfer('DEPOSIT', textOf(CAPITAL));
       story.balances.USD = CAPITAL;
+      await story.avoidDebts();
       let futures = 0;
       for (let round = 0; round < 4; round += 1) {
         for (const symbol of ['ACME', 'CALL', 'BTCUSDT'] as const) await story.trade(symbol);

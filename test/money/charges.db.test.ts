@@ -60,9 +60,7 @@ test.each([
 
 test('a mistyped currency is refused', async () => {
   await send();
-  expect((await send({ chargeId: 'c2', currency: 'UDS' })).body).toContain(
-    'must be one of the account (USD)',
-  );
+  expect((await send({ chargeId: 'c2', currency: 'UDS' })).body).toContain('none has UDS');
 });
 
 test('a charge is answered once it is published, alike by the API, the client and the command', async () => {

@@ -67,13 +67,10 @@ testWithBrowser(
     await begin('Change trading state or limits', {
       'Cash check': 'cash',
       'Cash reserve': '1',
-      'Stop withdrawals': 'while_negative',
+      'Stop withdrawals': 'always',
     });
     await finish();
-    await page
-      .getByText('cash check, reserve 1 %, withdrawals stopped while a balance is negative')
-      .first()
-      .waitFor();
+    await page.getByText('cash check, reserve 1 %, withdrawals stopped always').first().waitFor();
     await account.accepted({ type: 'limit', limitPrice: '5', quantity: '2' });
     await see('USD 9,586.50 1,010.00 8,576.50');
   },

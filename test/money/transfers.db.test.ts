@@ -71,8 +71,9 @@ describe('a transfer', () => {
 
   test.each([
     ['WITHDRAWAL', '1000', 201, '0', '0'],
-    ['WITHDRAWAL', '1000.000000000000000001', 409, '1000', '0'],
-    ['TRANSFER', '0.00000001', 201, '999.99999999', '0.00000001'],
+    ['WITHDRAWAL', '1000.01', 409, '1000', '0'],
+    ['TRANSFER', '0.01', 201, '999.99', '0.01'],
+    ['TRANSFER', '0.001', 400, '1000', '0'],
     ['TRANSFER', '1001', 409, '1000', '0'],
     ['CORRECTION', '-1500.5', 201, '-500.5', '0'],
     ['CORRECTION', '99999999999999999999', 201, '100000000000000000999', '0'],
@@ -225,9 +226,8 @@ describe('a rule that stops withdrawals', () => {
     await send({ transferId: 'loss', kind: 'CORRECTION', amount: '-5000' });
   });
 
-  test('while a balance is negative refuses for good, and ends with the debt', async () => {
-    expect((await withdraw('unchecked')).status).toBe(201);
-    expect((await setRule('while_negative')).out).toContain('ACTIVE  stopWithdrawals while_negative');
+  test('is not needed while a balance is negative: that refuses for good, and ends with the debt', async () => {
+    expect((await setRule('while_negative')).out).not.toContain('stopWithdrawals');
     const refusal = await withdraw('first');
     const reason = 'withdrawals are stopped while a balance is negative: -5000 USD';
     expect(refusal).toMatchObject({

@@ -312,15 +312,18 @@ testWithBrowser(
   },
 );
 
-testWithBrowser('a withdrawal warns of missing funds, and a fraction of a cent gets a question', async () => {
+testWithBrowser('a withdrawal warns of missing funds, and a fraction of a cent is refused', async () => {
   const { accountId } = await system.client();
-  const { dialog, begin, finish, see } = await visit(`/accounts/${accountId}`);
+  const { dialog, begin, submit, finish, see } = await visit(`/accounts/${accountId}`);
   await begin('Deposit', { Amount: '10.005', Currency: 'USD', Reference: 'wire-2' });
-  await finish('10.005 has more decimals than USD, which has 2');
+  await submit();
+  await see('must be a multiple of 0.01 USD');
+  await dialog.getByLabel('Amount').fill('10');
+  await finish();
   await begin('Withdraw', { Amount: '9000', Currency: 'USD', Reference: 'wire-3' });
   await see('That exceeds the 10.00 USD that can be withdrawn');
-  await dialog.getByLabel('Amount').fill('10.005');
-  await see('from 10.005 to 0.00');
+  await dialog.getByLabel('Amount').fill('10');
+  await see('from 10.00 to 0.00');
   await changeTradingRule(
     system.database.pool,
     { accountId, stopWithdrawals: 'always', reason: 'a test' },

@@ -1,9 +1,15 @@
+import { randomUUID } from 'node:crypto';
 import { Tekil } from '../../src/client/tekil';
 import { numberMoneyEntries } from '../../src/db/money/money-events';
+import { findClosedHolders } from '../../src/db/operators/close-account';
+import { importInstruments } from '../../src/db/trading/instruments';
 import { inTransaction } from '../../src/db/transaction';
+import { TESTER } from '../support/author';
+import { publishAtOnce } from '../support/transfers';
 import { countLockWaits } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
-import { aClient, desk, market, pool, succeed } from './plan-desk';
+import { anInstrument, FULL, FundedAccount, openMarket } from '../money/funded-account';
+import { aClient, desk, market, pool, refusalOf, succeed } from './plan-desk';
 
 async function setup(plan?: string, deposit?: string) {
   const account = await aClient(plan, deposit);
@@ -69,7 +75,7 @@ test('nothing is payable under a stop of withdrawals, below the margin, or witho
   await account.trade('EURUSD', '10000', '1.1');
   await account.setRule({ stopWithdrawals: 'always' });
   expect(await payable()).toBe('0');
-  await account.setRule({ stopWithdrawals: 'while_negative' });
+  await account.setRule({ stopWithdrawals: null });
   expect(await payable()).toBe('5');
   await market.hold({ EURUSD: '1.099' });
   expect(await payable()).toBe('0');
@@ -104,4 +110,123 @@ test('a client reads the margin rate, commission and swap of its own plan', asyn
     { long: '0', short: '0' },
   ]);
   expect(await termsOf('pro', 'UNKNOWN')).toEqual([undefined, undefined, undefined]);
+});
+
+async function aPayer(plan: string | null, deposit: string) {
+  await openMarket(pool);
+  await publishAtOnce(pool);
+  await succeed('setPlan', { plan: 'cash', funds: 'cash' });
+  const account = await FundedAccount.open(pool);
+  const { accountId } = account;
+  await account.setRule({ plan });
+  await account.transfer('DEPOSIT', deposit);
+  const observer = await desk.api.client('risk', 'observer');
+  const funds = async (currency = 'USD') =>
+    (await observer.get(`/v1/operator/balances/${accountId}/${currency}`)).json;
+  return { account, accountId, funds };
+}
+
+describe('an account pays nothing out', () => {
+  test('without terms', async () => {
+    const { account, funds } = await aPayer(null, '100');
+    expect(await account.transfer('WITHDRAWAL', '1')).toBe('refused');
+    expect(await funds()).toMatchObject({ payable: '0', stopped: expect.stringContaining('plan') as string });
+    await account.setRule({ plan: 'unchecked' });
+    expect(await account.transfer('WITHDRAWAL', '100')).toBe('booked');
+  });
+
+  test.each(['cash', 'unchecked'])(
+    'on the plan %s while a fill has overdrawn another currency',
+    async (plan) => {
+      const { account } = await aPayer(plan, '10000');
+      await importInstruments(
+        pool,
+        [anInstrument('EUR.SPOT', { ...FULL, baseCurrency: 'EUR', settlement: 'spot' })],
+        TESTER,
+      );
+      await account.trade('EUR.SPOT', '9000', '1.1', { price: '1.13' });
+      const other = await aClient('pro');
+      const payOut = async () => [
+        await account.transfer('WITHDRAWAL', '8000', { currency: 'EUR' }),
+        await account.transfer('TRANSFER', '1000', { currency: 'EUR', toAccountId: other.accountId }),
+      ];
+      expect(await account.balances()).toEqual({ EUR: '9000', USD: '-170' });
+      expect(await payOut()).toEqual(['refused', 'refused']);
+      await account.transfer('DEPOSIT', '170');
+      await account.report('-0.004');
+      expect(await payOut()).toEqual(['booked', 'booked']);
+    },
+  );
+
+  test.each([
+    ['unchecked', 'ACME', 'is short ACME'],
+    ['cash', 'ACME', 'is short ACME'],
+    ['cash', 'ES', 'holds ES'],
+  ])('on the plan %s until it has bought %s back', async (plan, symbol, reason) => {
+    const { account, funds } = await aPayer('unchecked', '1');
+    await account.trade(symbol, '-1000', '100');
+    await account.setRule({ plan });
+    expect(await funds()).toMatchObject({ payable: '0', stopped: expect.stringContaining(reason) as string });
+    for (const amount of ['100000', '1'])
+      expect(await account.transfer('WITHDRAWAL', amount)).toBe('refused');
+    await account.trade(symbol, '1000', '100');
+    expect(await account.transfer('WITHDRAWAL', '1')).toBe('booked');
+  });
+});
+
+test('a margin account pays out what its equity covers, although a balance is negative', async () => {
+  const { account, tekil } = await setup('pro', '1000');
+  await account.transfer('CORRECTION', '-61400', { currency: 'JPY' });
+  const payable = (await tekil.account()).balances.find(({ currency }) => currency === 'USD')?.payable;
+  expect(payable).toBe('590.66');
+  expect(await account.transfer('WITHDRAWAL', '590.67')).toBe('refused');
+  expect(await account.transfer('WITHDRAWAL', '590.66')).toBe('booked');
+});
+
+describe.each(['transfer', 'charge'])('a %s', (way) => {
+  const send = (accountId: string, currency: string, amount: string, id = randomUUID()) =>
+    refusalOf(way, {
+      accountId,
+      currency,
+      ...(way === 'charge'
+        ? { chargeId: id, kind: 'FEE', debit: amount }
+        : { transferId: id, kind: 'WITHDRAWAL', amount }),
+    });
+
+  test('has whole cents or yen, and a currency that is in use; a coin has any decimals', async () => {
+    const { account, accountId } = await aPayer('unchecked', '100');
+    expect(await send(accountId, 'USD', '0.141666666666666667')).toMatch(
+      /(amount|debit) must be a multiple of 0.01 USD/,
+    );
+    expect(await send(accountId, 'JPY', '0.5')).toContain('must be a multiple of 1 JPY');
+    for (const currency of ['UDS', 'NOK']) {
+      expect(await send(accountId, currency, '500')).toContain(`none has ${currency}`);
+      await expect(account.transfer('DEPOSIT', '500', { currency })).rejects.toThrow(`none has ${currency}`);
+    }
+    await account.transfer('DEPOSIT', '1.000000000000000001', { currency: 'BTC' });
+    expect(await send(accountId, 'BTC', '0.000000000000000001')).toBeUndefined();
+    expect(await account.balances()).toEqual({ BTC: '1', USD: '100' });
+  });
+
+  test('can take a balance whole, whatever its currency and its decimals, and its retry is no error', async () => {
+    const { account, accountId } = await aPayer('unchecked', '100');
+    await account.report('0.004');
+    await account.report('500', { currency: 'XYZ' });
+    const id = randomUUID();
+    for (let attempt = 0; attempt < 2; attempt += 1)
+      expect(await send(accountId, 'USD', '100.004', id)).toBeUndefined();
+    expect(await send(accountId, 'XYZ', '500')).toBeUndefined();
+    expect(await account.balances()).toEqual({ USD: '0', XYZ: '0' });
+  });
+});
+
+test('an account that has withdrawn what is payable can be closed with its dust', async () => {
+  const { account, accountId, funds } = await aPayer('cash', '100');
+  await account.report('0.014');
+  expect(await funds()).toMatchObject({ available: '100.014', payable: '100.01' });
+  await account.transfer('WITHDRAWAL', '100');
+  expect(await refusalOf('closeAccount', { accountId })).toContain('a balance of 0.014 USD');
+  await account.transfer('WITHDRAWAL', '0.01');
+  await succeed('closeAccount', { accountId });
+  expect(await findClosedHolders(pool)).toBeUndefined();
 });

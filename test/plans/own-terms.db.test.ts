@@ -1,4 +1,6 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { MIGRATIONS_DIRECTORY } from '../../src/db/migrations';
 import { applyPlanEdit } from '../../src/db/plans/plans';
 import { inTransaction } from '../../src/db/transaction';
 import { termsIn } from '../../src/domain/plans';
@@ -33,18 +35,14 @@ test('an account keeps its close-out off while that of its plan goes off and on'
 
 test("an operator's stop of withdrawals outlasts that of the plan, also if it was set before joining", async () => {
   await changePlan({ stopWithdrawals: 'always' });
-  const [member, joiner, debtor] = [await aClient('pro', '10'), await aClient(), await aClient()];
+  const [member, joiner, follower] = [await aClient('pro', '10'), await aClient(), await aClient()];
   for (const account of [member, joiner]) await account.setRule({ stopWithdrawals: 'always' });
-  await debtor.setRule({ stopWithdrawals: 'while_negative' });
   await succeed('setDefaultPlan', { plan: 'pro', existing: 'pro' });
-  expect(await ruleOf(debtor)).toMatchObject({ stopWithdrawals: 'always' });
+  expect(await ruleOf(follower)).toMatchObject({ stopWithdrawals: 'always' });
   await changePlan({ stopWithdrawals: null });
   expect(await member.transfer('WITHDRAWAL', '1')).toBe('refused');
   expect(await ruleOf(joiner)).toMatchObject({ stopWithdrawals: 'always' });
-  expect(await ruleOf(debtor)).toMatchObject({ stopWithdrawals: 'while_negative' });
-  expect(await changePlan({ stopWithdrawals: 'always' })).toContain(
-    `does not reach ${debtor.accountId}, whose`,
-  );
+  expect(await ruleOf(follower)).not.toHaveProperty('stopWithdrawals');
 });
 
 test("a lifted stop lasts until the plan's stop changes, also if that change is interrupted", async () => {
@@ -97,3 +95,37 @@ test('the migration marks the accounts that a waiting change of version 0.7.0 sp
   expect(await ruleOf(spared)).toMatchObject({ ownTerms: ['closeOut'] });
   expect(await ruleOf(other)).toMatchObject({ closeOut: true });
 });
+
+test.each([
+  ['while_negative', 'while_negative', 'while_negative', [undefined, undefined, 'always']],
+  ['while_negative', 'always', 'own', ['always', 'always', 'always']],
+  ['always', 'while_negative', 'own', [undefined, undefined, 'always']],
+  ['always', 'always', 'own while_negative', ['always', undefined, 'always']],
+  [null, 'while_negative', 'own', [undefined, undefined, 'always']],
+])(
+  'the stored stops %s of a plan and %s of its account, from %s, are migrated',
+  async (ofPlan, own, source, expected) => {
+    const account = await aClient('pro');
+    await pool.query(
+      'alter table trading_rules drop constraint trading_rules_stop_withdrawals_check, add constraint trading_rules_stop_withdrawals_check check (true)',
+    );
+    const stop = `jsonb_build_object('stopWithdrawals', $1::text)`;
+    await pool.query(`update plans set terms = terms || ${stop} where name = 'pro'`, [ofPlan]);
+    await pool.query(
+      `update trading_rules set plan_terms = plan_terms || ${stop}, stop_withdrawals = $2 where plan = 'pro'`,
+      [source, own],
+    );
+    const file = readdirSync(MIGRATIONS_DIRECTORY).find((name) => name.endsWith('_withdrawal_stops.sql'))!;
+    await pool.query(readFileSync(join(MIGRATIONS_DIRECTORY, file), 'utf8'));
+    const stops = [];
+    for (const change of [
+      { marginCheck: 'strict' },
+      { stopWithdrawals: null },
+      { stopWithdrawals: 'always' },
+    ]) {
+      await changePlan(change);
+      stops.push((await ruleOf(account))?.stopWithdrawals);
+    }
+    expect(stops).toEqual(expected);
+  },
+);

@@ -8,7 +8,7 @@ import { TESTER } from '../support/author';
 import { seeded } from '../support/seeded';
 
 const { by, reason } = TESTER;
-const STOPS = [null, 'while_negative', 'always'] as const;
+const STOPS = [null, 'always'] as const;
 const VALUES = {
   stopWithdrawals: STOPS,
   reservePercent: [null, '1', '5'],

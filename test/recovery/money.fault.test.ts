@@ -198,9 +198,8 @@ test('terms and the cash check are in force again without a confirmation', async
 });
 
 test('a stop of withdrawals comes back with its refusals, and its removal waits for an operator', async () => {
-  const setRule = (stopWithdrawals: 'always' | 'while_negative' | null) =>
+  const setRule = (stopWithdrawals: 'always' | null) =>
     changeTradingRule(pool, { accountId: 'acme', stopWithdrawals, reason: 'agreed' }, 'ann');
-  await setRule('while_negative');
   let first;
   await lose(async () => {
     await setRule('always');

@@ -1895,7 +1895,7 @@ create table trading_rules (
   constraint trading_rules_reason_check CHECK (((length(reason) >= 1) AND (length(reason) <= 1000))),
   constraint trading_rules_reserve_percent_check CHECK (((reserve_percent >= (0)::numeric) AND (reserve_percent <= (100)::numeric))),
   constraint trading_rules_state_check CHECK ((state = ANY (ARRAY['ACTIVE'::text, 'REDUCE_ONLY'::text, 'HALTED'::text]))),
-  constraint trading_rules_stop_withdrawals_check CHECK (((stop_withdrawals IS NULL) OR ((stop_withdrawals = ANY (ARRAY['always'::text, 'while_negative'::text])) AND (account_id <> ''::text) AND (symbol = ''::text)))),
+  constraint trading_rules_stop_withdrawals_check CHECK (((stop_withdrawals IS NULL) OR ((stop_withdrawals = 'always'::text) AND (account_id <> ''::text) AND (symbol = ''::text)))),
   constraint trading_rules_symbol_check CHECK ((length(symbol) <= 32))
 );
 CREATE INDEX trading_rules_changed_at ON public.trading_rules USING btree (changed_at);
@@ -1929,7 +1929,7 @@ comment on column trading_rules.exceptions is 'The state and limits of this rule
 comment on column trading_rules.venues is 'The venues for new orders, the preferred one first. Null: the list of a more general rule, or main';
 comment on column trading_rules.funds is 'cash: the account must be able to pay for its orders. Null: no check';
 comment on column trading_rules.reserve_percent is 'What the cash check adds to the price for fees and slippage';
-comment on column trading_rules.stop_withdrawals is 'When no money may leave the account: always, or while any of its balances is negative. Null: never';
+comment on column trading_rules.stop_withdrawals is 'Always, if an operator lets no money leave the account';
 comment on column trading_rules.margin_currency is 'Makes it a margin account. A restore can leave it beside funds, and then both checks apply';
 comment on column trading_rules.margin_rate is 'Replaces the rate of instruments that have one. The most specific rule counts';
 comment on column trading_rules.min_margin_rate is 'No rule and no instrument undercuts it';

@@ -26,7 +26,11 @@ export async function depositMoney(system: TestSystem, accountId: string) {
     ...{ symbol: SYMBOL, baseCurrency: 'EUR', quoteCurrency: 'USD', lotSize: '1', tickSize: '0.0001' },
     ...{ minQuantity: '1', maxQuantity: '1000000', settlement: 'spot', moneyDecimals: '2' },
   });
-  await importInstruments(pool, [instrument], TESTER);
+  await importInstruments(
+    pool,
+    [instrument, { ...instrument, symbol: 'EURCHF', quoteCurrency: 'CHF' }],
+    TESTER,
+  );
   const bank = await system.client('bank', 'read', { mayMoveMoney: true });
   const send = (change: Partial<TransferRequest>) =>
     bank.request('POST', '/v1/operator/transfers', aDeposit({ accountId, currency: 'CHF', ...change }));
@@ -39,6 +43,8 @@ export async function depositMoney(system: TestSystem, accountId: string) {
   const withdrawals = ['400', '700'].map(
     (amount) => ({ transferId: amount, kind: 'WITHDRAWAL', amount }) as const,
   );
+  // An account that owes dollars would pay out nothing.
+  await answerTo({ transferId: 'dollars', currency: 'USD', amount: '100000' });
   const answers = [await answerTo({})];
   return {
     /** One withdrawal is booked and one refused, and the venue charges financing. */
@@ -58,7 +64,7 @@ export async function depositMoney(system: TestSystem, accountId: string) {
       expect(await Promise.all(['CHF', 'EUR', 'USD'].map(balanceIn))).toEqual([
         '598.5',
         String(bought),
-        String((-108 * bought) / 100),
+        String((10_000_000 - 108 * bought) / 100),
       ]);
     },
   };

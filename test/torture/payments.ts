@@ -18,7 +18,7 @@ const ROUNDS = [
   (accountId: string) => [
     { kind: 'TRANSFER', accountId, toAccountId: SAVINGS, amount: '100' },
     { kind: 'TRANSFER', accountId: SAVINGS, toAccountId: accountId, amount: '3.5' },
-    { kind: 'CORRECTION', accountId, amount: '-0.007' },
+    { kind: 'CORRECTION', accountId, amount: '-0.07' },
   ],
   (accountId: string) => [
     { kind: 'WITHDRAWAL', accountId: SAVINGS, amount: '90' },
@@ -59,6 +59,7 @@ export async function setUpSymbols(pool: Pool): Promise<void> {
 export async function setUpMoney(system: TestSystem, checkedId: string): Promise<ApiClient> {
   const { reason, by } = TESTER;
   await changeTradingRule(system.database.pool, { accountId: checkedId, funds: 'cash', reason }, by);
+  await changeTradingRule(system.database.pool, { accountId: SAVINGS, funds: 'cash', reason }, by);
   return system.client(SAVINGS, 'read', { mayMoveMoney: true });
 }
 

@@ -16,16 +16,7 @@ import { AccountField, AllowCloseOut, Amount, Options, Text } from '../fields';
 import { changeRule, CloseOuts, Seen } from '../halt';
 import { useAwaited } from '../known';
 import { Age, Badge, Card, Data, Title } from '../parts';
-import {
-  appliedTo,
-  limitOf,
-  limitsText,
-  reasonText,
-  restricts,
-  ruleText,
-  venuesOf,
-  WITHDRAWAL_STOPS,
-} from '../rules';
+import { appliedTo, limitOf, limitsText, reasonText, restricts, ruleText, venuesOf } from '../rules';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
 import { fieldName, TRADING_STATES, tradingStateLabel, tradingStateText } from '../words';
@@ -259,8 +250,8 @@ function LimitFields(): ReactElement {
         label={fieldName('stopWithdrawals')}
         name="stopWithdrawals"
         none="unchanged"
-        options={[...Object.keys(WITHDRAWAL_STOPS), 'none']}
-        nameOf={(stop) => WITHDRAWAL_STOPS[stop] ?? 'never'}
+        options={['always', 'none']}
+        nameOf={(stop) => (stop === 'none' ? 'never' : stop)}
       />
     </>
   );

@@ -3,7 +3,7 @@ import { CHARGE_KINDS, WRITE_OFF_PREFIX } from '../../domain/money';
 import { boundedMoney } from '../../domain/money-text';
 import { Action, amountIn, filledIn, textIn } from '../action';
 import { api, sendTransfer, useLive, useMayMoveMoney, type Answer, type Booking } from '../api';
-import { useCurrencies, useOwnRules, usePositions } from '../books';
+import { useCurrencies, usePositions } from '../books';
 import { PATIENT, useMargin, type Client } from '../client';
 import { useToday } from '../clock';
 import { AccountField, Amount, closeOutConsent, Options, Text } from '../fields';
@@ -75,18 +75,6 @@ function useIsBooked({ accountId, currency, transferId, kind: wanted }: Terms): 
   );
 }
 
-/** Says why the account's rule would refuse a payment. That refusal would use up the reference. */
-function stopText(
-  rule: Schemas['TradingRule'] | undefined,
-  balances: readonly Schemas['Balance'][],
-): string | undefined {
-  if (rule?.stopWithdrawals === 'always') return 'Withdrawals are stopped, so it will be refused.';
-  const debt = balances.find(({ balance }) => isNegative(balance));
-  return rule?.stopWithdrawals === undefined || debt === undefined
-    ? undefined
-    : `Withdrawals are stopped while the balance in ${debt.currency} is negative, so it will be refused.`;
-}
-
 function useBalances(accountId: string): readonly Schemas['Balance'][] {
   const query = { accountId, limit: MAX_CURRENCIES };
   const read = () => api.GET('/v1/operator/balances', { params: { query } });
@@ -102,7 +90,6 @@ function Outcome(terms: Terms): ReactNode {
   const funds = useAwaited(
     useLive(['funds', params], () => api.GET('/v1/operator/balances/{accountId}/{currency}', { params })),
   );
-  const stop = stopText(useAwaited(useOwnRules({ accountId }))?.rules[0], useBalances(accountId));
   if (useIsBooked(terms)) return `${transferId} is already booked, so nothing will move.`;
   if (funds === undefined) return '';
   const { balance } = funds;
@@ -110,10 +97,16 @@ function Outcome(terms: Terms): ReactNode {
     ? `If the reference is new, it takes the balance from ${exactMoney(balance, currency)} to ${exactMoney((isCredit ? add : difference)(balance, amount), currency)}.`
     : '';
   if (kind !== 'WITHDRAWAL' && kind !== 'TRANSFER') return change;
-  return stop === undefined ? payout(funds, terms, change) : warning(stop);
+  return payout(funds, terms, change);
 }
 
-function payout({ payable, missing }: Schemas['Funds'], { amount, currency }: Terms, change: string) {
+/** A refusal would use up the reference. */
+function payout(
+  { payable, missing, stopped }: Schemas['Funds'],
+  { amount, currency }: Terms,
+  change: string,
+) {
+  if (stopped !== undefined) return warning(`${stopped.replace(/^w/, 'W')}, so it will be refused.`);
   if (missing !== null) return warning(`Nothing can be withdrawn without ${missing}.`);
   const most = availableText(isNegative(payable) ? '0' : payable, currency);
   return isAmount(amount) && isNegative(difference(payable, amount))
@@ -197,7 +190,7 @@ function Move({
       preview={(form) => (
         <Known>{known.includes(termsIn(form).currency) ? <Outcome {...termsIn(form)} /> : null}</Known>
       )}
-      question={(form) => moneyDoubt(termsIn(form), known) ?? referenceDoubt(termsIn(form))}
+      question={(form) => referenceDoubt(termsIn(form))}
       onDone={onDone}
       run={(reason, form) => send(termsIn(form), reason, form)}
     >

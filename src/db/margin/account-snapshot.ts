@@ -1,10 +1,11 @@
 import type { AccountSnapshot } from '../../contracts/account-snapshot';
 import { assert } from '../../domain/assert';
 import { decimal, ZERO } from '../../domain/decimal';
+import { roundPayable } from '../../domain/payments';
 import { planByKey } from '../../platform/postgres-pool';
 import { findFunds, listBalances } from '../money/balances';
+import { findStop } from '../money/payment-checks';
 import { currencyOf, multiplierOf } from '../money/terms';
-import { findStop } from '../money/transfers';
 import { allRows, firstRow, rfc3339, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { readMargin } from './accounts';
@@ -71,6 +72,6 @@ function listValuedPositions(queryable: Queryable, accountId: string): Promise<A
 }
 
 async function findPayable(queryable: Queryable, accountId: string, currency: string): Promise<string> {
-  const { payable } = await findFunds(queryable, accountId, currency);
+  const payable = roundPayable(await findFunds(queryable, accountId, currency), currency);
   return decimal(payable).gt(ZERO) ? payable : '0';
 }

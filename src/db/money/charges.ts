@@ -5,12 +5,13 @@ import { decimal, decimalText, type Decimal } from '../../domain/decimal';
 import { CHARGE_PREFIX } from '../../domain/money';
 import { recordAction } from '../audit-log';
 import { findPublicationState } from '../books';
-import { FieldRefusedError, requireAccount } from '../known-names';
+import { requireAccount } from '../known-names';
 import { Once } from '../once';
 import { watchAccount } from '../valuation/change-checks';
 import { firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { findFunds, lockAccounts } from './balances';
 import { postFirmMovements } from './firm-movements';
+import { requirePayment } from './payment-checks';
 import {
   awaitDecision,
   noteDryRun,
@@ -23,7 +24,7 @@ const CONTENT = ['kind', 'currency', 'debit', 'credit', 'reason'] as const;
 
 /**
  * Books a charge unless its id is known, and waits up to `waitMs` for it to be published. Funds aren't checked.
- * @throws {UnknownNameError}
+ * @throws {FieldRefusedError}
  */
 export async function chargeAccount(
   pool: Pool,
@@ -43,8 +44,9 @@ export async function chargeAccount(
     const { books } = await findPublicationState(connection);
     if (books !== 'complete') return { step: books, notes: noteDryRun(once, books) };
     await requireAccount(connection, accountId);
-    await requireCurrency(connection, request);
     const { balance } = await findFunds(connection, accountId, terms.currency);
+    const field = terms.credit === undefined ? 'debit' : 'credit';
+    await requirePayment(connection, { ...request, field, change: changeOf(request), balance });
     const id = randomUUID();
     await recordAction(connection, {
       id,
@@ -64,23 +66,6 @@ export async function chargeAccount(
   const outcome = await awaitDecision(request, CONTENT, () => findCharge(pool, request), waitMs);
   if (outcome.kind !== 'published') return outcome;
   return { kind: 'booked', charge: outcome.stored.body, replayed: step === 'repeated' };
-}
-
-/** A balance in a mistyped currency has no price, and would leave the account without an equity. @throws {FieldRefusedError} */
-async function requireCurrency(queryable: Queryable, { accountId, currency }: ChargeRequest): Promise<void> {
-  const unknown = await firstRow<{ held: string }>(queryable, {
-    text: `
-      select string_agg(currency, ', ' order by currency) as "held"
-      from (select currency from balances where account_id = $1::text
-            union select margin_currency from trading_rules where account_id = $1::text) own
-      having bool_and(currency <> $2::text) and not exists (select from instruments where $2::text in (base_currency, quote_currency))`,
-    values: [accountId, currency],
-  });
-  if (unknown !== undefined)
-    throw new FieldRefusedError(
-      'currency',
-      `must be one of the account (${unknown.held}), or of an instrument`,
-    );
 }
 
 /** Locks the account of a charge. Returns false if its id is used. */

@@ -3,8 +3,8 @@ import type { BooksState } from '../../contracts/system-state';
 import type { TransferBody, TransferDecision, TransferRequest } from '../../contracts/transfers';
 import { decimal, decimalText, type Decimal } from '../../domain/decimal';
 import { PAYOUT_KINDS } from '../../domain/money';
+import { roundPayable } from '../../domain/payments';
 import { recordAction } from '../audit-log';
-import { findImpossibleFill } from '../executions/impossible-fills';
 import { requireAccount, UnknownNameError } from '../known-names';
 import { LOCKS, shared } from '../locks';
 import { Once } from '../once';
@@ -14,6 +14,7 @@ import { findPublicationState } from '../books';
 import { atomically, type Database } from '../transaction';
 import { findDoubtfulSymbols, findFunds, lockAccounts, type PayableFunds } from './balances';
 import { postEntries } from './entries';
+import { findStop, requirePayment } from './payment-checks';
 import {
   awaitDecision,
   noteDryRun,
@@ -48,7 +49,7 @@ interface Unvalued {
 
 /**
  * Decides a transfer unless its id is known, and waits up to `waitMs` for the decision to be published.
- * @throws {UnknownNameError}
+ * @throws {FieldRefusedError}
  */
 export async function transferMoney(
   pool: Pool,
@@ -80,7 +81,7 @@ export async function transferMoney(
 
 /**
  * Books or refuses a new transfer. Returns the state of the books, or the missing price, if that allows neither.
- * @throws {UnknownNameError}
+ * @throws {FieldRefusedError}
  */
 export function decideTransfer(
   database: Database,
@@ -98,6 +99,13 @@ export function decideTransfer(
     await requireAccounts(connection, request);
     const funds = await findFunds(connection, accountId, currency);
     const { balance, missing } = funds;
+    await requirePayment(connection, {
+      accountId,
+      currency,
+      field: 'amount',
+      change: changeOf(request),
+      balance,
+    });
     const decision = await judge(connection, request, funds);
     const isRefused = decision.refusedAvailable !== null;
     if (isRefused && missing !== null && decision.stopped === undefined) return { kind: 'unvalued', missing };
@@ -155,25 +163,8 @@ async function judge(
   const doubtful = decimal(payable).lt(available)
     ? await findDoubtfulSymbols(queryable, request.accountId, request.currency)
     : undefined;
-  return { request, refusedAvailable: payable, ...(doubtful === undefined ? {} : { doubtful }) };
-}
-
-/** Says why no money may leave an account now. Undefined if its trading rule allows it. */
-export async function findStop(queryable: Queryable, accountId: string): Promise<string | undefined> {
-  const doubt = await findImpossibleFill(queryable, accountId);
-  if (doubt !== undefined) return `withdrawals are stopped while ${doubt}`;
-  const rule = await firstRow<{ stop: string; debts: string | null }>(queryable, {
-    text: `
-      select stop_withdrawals as "stop",
-             (select string_agg(trim_scale(balance) || ' ' || currency, ', ' order by currency)
-              from balances where account_id = $1::text and balance < 0) as "debts"
-      from trading_rules where account_id = $1::text and symbol = '' and stop_withdrawals is not null`,
-    values: [accountId],
-  });
-  if (rule?.stop === 'always') return 'withdrawals are stopped';
-  return rule?.debts == null
-    ? undefined
-    : `withdrawals are stopped while a balance is negative: ${rule.debts}`;
+  const refusedAvailable = roundPayable({ available, payable }, request.currency);
+  return { request, refusedAvailable, ...(doubtful === undefined ? {} : { doubtful }) };
 }
 
 /** Locks the accounts of a transfer. Returns false if its id is used. */

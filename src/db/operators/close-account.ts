@@ -1,5 +1,6 @@
 import type { ClosedHolders } from '../../contracts/risks';
 import { ACCOUNT_ID } from '../../domain/order';
+import { smallestUnits } from '../../domain/payments';
 import { lockSubject, type Author } from '../audit-log';
 import { requireCheckedBooks } from '../books';
 import { requireAccount, UnknownNameError } from '../known-names';
@@ -29,9 +30,13 @@ export class AccountNotEmptyError extends Error {
 
 const IS_NOT_SPOT = `not exists (select from instrument_terms t where t.symbol = p.symbol and t.settlement = 'spot')`;
 
-/** SQL for what accounts hold, in words. A spot position counts by its balances, and a flat one can be opposed at two venues. */
+/**
+ * SQL for what accounts hold, in words. A spot position counts by its balances, and a flat one can be opposed at two venues.
+ * Its first parameter has the smallest units: nobody can pay less.
+ */
 const HOLDINGS = `
-  select account_id, concat('a balance of ', trim_scale(balance), ' ', currency) as thing from balances where balance <> 0
+  select account_id, concat('a balance of ', trim_scale(balance), ' ', currency) as thing
+  from balances where balance <> 0 and abs(balance) >= coalesce(($1::jsonb ->> currency)::numeric, 0)
   union all
   select account_id, concat('a position of ', trim_scale(quantity), ' ', symbol) from positions p where quantity <> 0 and ${IS_NOT_SPOT}
   union all
@@ -110,13 +115,13 @@ async function requireEmpty(
 ): Promise<void> {
   const rows = await allRows<{ thing: string }>(queryable, {
     text: `
-      select thing as "thing" from (${HOLDINGS}) h where account_id = $1::text
+      select thing as "thing" from (${HOLDINGS}) h where account_id = $2::text
       union
-      select case when is_open then 'the open order ' || client_order_id else 'outstanding fills of ' || symbol end from commitments($1::text)
+      select case when is_open then 'the open order ' || client_order_id else 'outstanding fills of ' || symbol end from commitments($2::text)
       union
-      select 'the live group ' || group_id from order_groups where account_id = $1::text and status in ('WAITING', 'OPEN')
+      select 'the live group ' || group_id from order_groups where account_id = $2::text and status in ('WAITING', 'OPEN')
       order by 1`,
-    values: [accountId],
+    values: [smallestUnits(), accountId],
   });
   const things = [...others, ...rows.map(({ thing }) => thing)];
   if (things.length > 0) throw new AccountNotEmptyError(things);
@@ -130,6 +135,7 @@ export async function findClosedHolders(queryable: Queryable): Promise<ClosedHol
       from trading_rules join (${HOLDINGS}) h using (account_id)
       where closed_at is not null and (select min(account_id) from trading_rules where closed_at is not null) is not null
       group by account_id, closed_at order by closed_at desc limit ${NAMED_ACCOUNTS}`,
+    values: [smallestUnits()],
   });
   return rows[0] && { count: rows[0].count, first: rows.map(({ count, ...holder }) => holder) };
 }

@@ -160,13 +160,13 @@ export async function noteWeakerStops(queryable: Queryable, plan: string): Promi
   const rows = await allRows<{ id: string }>(queryable, {
     text: `
       select r.account_id as "id" from plans p join trading_rules r on r.plan = p.name
-      where p.name = $1::text and coalesce(r.stop_withdrawals, 'none') not in ('always', p.terms ->> 'stopWithdrawals')
+      where p.name = $1::text and r.stop_withdrawals is null
       order by r.account_id`,
     values: [plan],
   });
   const ids = rows.map(({ id }) => id);
   if (ids.length === 0) return [];
   return [
-    `this stop of withdrawals does not reach ${namesOf(ids, MAX_NAMED)}, whose own is weaker or was lifted. Change that with "tekil trading set"`,
+    `this stop of withdrawals does not reach ${namesOf(ids, MAX_NAMED)}, for which it was lifted. Change that with "tekil trading set"`,
   ];
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { PublishedAction } from '../../contracts/published';
-import { OTHER_TERMS, tradingRuleBody } from '../../contracts/trading';
+import { OTHER_TERMS, tradingRuleBody, tradingRuleChangeBody } from '../../contracts/trading';
 import { FOLLOWED_TERMS, followsPlan, membershipOf, OWN, sourcesAfter } from '../../domain/plans';
 import { ORDER_LIMITS } from '../../domain/trading-rules';
 import { subjectOfScope } from '../audit-log';
@@ -11,7 +11,10 @@ import { merge, present, type Setting, type Values } from './setting';
 import { stricterTerm, type RuleTerm } from './stricter';
 
 const RULE_MEMBERS = ['state', ...ORDER_LIMITS, ...OTHER_TERMS] as const;
-const publishedRule = z.object(tradingRuleBody.shape).partial().required({ state: true });
+const publishedRule = z
+  .object({ ...tradingRuleBody.shape, stopWithdrawals: tradingRuleChangeBody.shape.stopWithdrawals })
+  .partial()
+  .required({ state: true });
 const publishedSources = z.record(z.string(), z.union([z.string(), z.boolean(), z.null()]));
 
 function termsOf(

@@ -97,7 +97,7 @@ function noteUnchecked({ plan, funds }: TradingRuleChange, traders: readonly Tra
     );
   if (funds != null && holding !== '')
     notes.push(
-      `the cash check doesn't cover some positions of ${holding}. These can only be reduced, and their losses hold back no withdrawal`,
+      `the cash check doesn't cover some positions of ${holding}. These can only be reduced, and stop withdrawals until they are closed`,
     );
   return notes;
 }

@@ -185,22 +185,20 @@ async function endTwap(client: DemoClient, groupId: string): Promise<string> {
 }
 
 async function sendDepositFiveTimes(client: DemoClient, run: string): Promise<void> {
-  step(6, 'A payment system sends the same deposit of 10000 CHF five times at once.');
+  step(6, 'A payment system sends the same deposit of 10000 USD five times at once.');
   const payments = await client.connectPayments();
-  // No fill or fee of the other steps is in this currency.
-  const terms = { kind: 'DEPOSIT', currency: 'CHF', amount: '10000', reason: 'the demo' } as const;
+  const terms = { kind: 'DEPOSIT', currency: 'USD', amount: '10000', reason: 'the demo' } as const;
   const deposit = { ...terms, transferId: `demo-${run}`, accountId: client.system.accountId };
-  const readBalance = async (): Promise<string> => {
-    const { data } = await client.tekil.request('GET', '/v1/balances');
-    return data?.balances.find(({ currency }) => currency === terms.currency)?.balance ?? '0';
-  };
-  const before = await readBalance();
   const answers = await Promise.all(Array.from({ length: 5 }, () => payments.transfer(deposit)));
   const texts = new Set(answers.map(({ transfer }) => JSON.stringify(transfer)));
   check('All five get the same 201.', texts.size === 1 && answers[0]?.transfer !== undefined, answers);
   const { refusal } = await payments.transfer({ ...deposit, amount: '1000' });
   check('The same id with another amount is refused with 422.', refusal?.status === 422, refusal);
-  const moved = decimalText(decimal(await readBalance()).minus(before));
+  // Late fees of the other steps can move the balance, too.
+  const params = { path: { currency: terms.currency } };
+  const { data } = await client.tekil.request('GET', '/v1/balances/{currency}/entries', { params });
+  const entries = data?.entries.filter(({ reference }) => reference === deposit.transferId) ?? [];
+  const moved = entries.map(({ amount }) => amount).join(' + ');
   check('The balance has grown by 10000, not by 50000.', moved === terms.amount, moved);
 }
 

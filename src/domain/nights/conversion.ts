@@ -13,9 +13,14 @@ const MINOR_UNITS: ReadonlyMap<string, number> = new Map([
   ['IQD', 3],
 ]);
 
+/** The decimals that ISO 4217 gives a currency; undefined for a coin. */
+export function minorUnitsOf(currency: string): number | undefined {
+  return MINOR_UNITS.get(currency) ?? isoPlacesOf(currency);
+}
+
 /** The decimals of a currency's smallest unit. `quoted` is the most that an instrument in that currency has. */
 export function decimalsOf(currency: string, quoted: number | null): number {
-  return MINOR_UNITS.get(currency) ?? isoPlacesOf(currency) ?? quoted ?? COIN_DECIMALS;
+  return minorUnitsOf(currency) ?? quoted ?? COIN_DECIMALS;
 }
 
 /** `needed` has the decimals by currency. A night that has stored none converts with any. */

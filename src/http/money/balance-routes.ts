@@ -3,9 +3,11 @@ import { balancePageBody, entryPageBody, fundsBody } from '../../contracts/balan
 import { accountIdField, currencyField, fieldFaults, pageQuery } from '../../contracts/fields';
 import { allPositionsQuery } from '../../contracts/operator-views';
 import { findFunds, listBalances } from '../../db/money/balances';
+import { findStop } from '../../db/money/payment-checks';
 import { listEntries, type BalanceKey } from '../../db/money/entries';
 import type { Pool } from '../../db/pool';
 import { decimal, ZERO } from '../../domain/decimal';
+import { roundPayable } from '../../domain/payments';
 import { accountOf } from '../authentication';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
@@ -80,14 +82,16 @@ export const OPERATOR_BALANCE_OPERATIONS = {
     route: 'GET /v1/operator/balances/{accountId}/{currency}',
     permission: 'observe',
     summary: "Get an account's balance, and how much of it can be withdrawn",
-    description: 'A trading rule can stop withdrawals all the same.',
     params: balancePath,
     answer: { schema: fundsBody },
     async handle({ pool }, { params }) {
       const { accountId, currency } = checked(params);
       const funds = await findFunds(pool, accountId, currency);
+      const stopped = await findStop(pool, accountId);
+      if (stopped !== undefined) return { ...funds, payable: '0', stopped };
+      const payable = roundPayable(funds, currency);
       // In the answer, `missing` means that nothing can be withdrawn.
-      return decimal(funds.payable).gt(ZERO) ? { ...funds, missing: null } : funds;
+      return { ...funds, payable, missing: decimal(payable).gt(ZERO) ? null : funds.missing };
     },
   }),
   listAccountEntries: operation({

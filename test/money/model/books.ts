@@ -168,6 +168,16 @@ export class Books {
     return toCents(profit * this.future.multiplier);
   }
 
+  /** True if it owes shares, a coin, or at least a cent. */
+  owes(): boolean {
+    const isShort = (asset: Asset): boolean => asset.base === undefined && this.heldAgainst(asset, 1) > 0;
+    return (
+      this.assets.some(isShort) ||
+      ['USD', 'EUR'].some((currency) => this.balance(currency) <= -10) ||
+      ['USDT', 'BTC'].some((currency) => this.balance(currency) < 0)
+    );
+  }
+
   available(currency: string, orders = this.orders): number {
     const reserved = orders.map((order) => {
       const { asset, sign, terms, requested } = order;

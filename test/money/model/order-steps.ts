@@ -154,8 +154,10 @@ export const explainOrder: Step = async (world) => {
 export const withdraw: Step = async (world) => {
   const currency = world.pick(['USD', 'USDT', 'BTC'])!;
   const available = world.books.available(currency);
-  const amount = world.pick([Math.max(available, 0) + 1, world.upTo(3) * 1_000])!;
+  const unit = currency === 'USD' ? 10 : 1;
+  const tooMuch = unit * (Math.floor(Math.max(available, 0) / unit) + 1);
+  const amount = world.pick([tooMuch, world.upTo(3) * 1_000])!;
   const outcome = await world.account.transfer('WITHDRAWAL', textOf(amount), { currency });
-  expect(outcome).toBe(amount <= available ? 'booked' : 'refused');
+  expect(outcome).toBe(amount <= available && !world.books.owes() ? 'booked' : 'refused');
   if (outcome === 'booked') world.books.payments.push({ currency, amount: -amount });
 };
