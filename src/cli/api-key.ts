@@ -21,6 +21,7 @@ import { jsonOption, printList, printOne, tableOption, type OutputOptions, type 
 import { keyed, keyOption } from './retries';
 import {
   accountOption,
+  allowCloseOutOption,
   databaseUrlOption,
   operatorOption,
   optionalReasonOption,
@@ -39,6 +40,7 @@ interface CreateOptions extends ActionOptions {
   readonly funds?: boolean;
   readonly backend?: readonly BackendRight[];
   readonly plan?: string;
+  readonly allowCloseOut?: boolean;
   readonly days?: number;
   readonly address?: string[];
 }
@@ -55,32 +57,7 @@ interface LimitOptions extends ActionOptions {
 /** `tekil api-key create|list|rotate|revoke|limit` */
 export function registerApiKey(program: Command): void {
   const group = program.command('api-key');
-  group
-    .command('create')
-    .description('create a key and print it; it cannot be printed again')
-    .addOption(accountOption('account that the key belongs to').makeOptionMandatory())
-    .addOption(
-      new Option('--scope <scope>', 'what the key may do; an observer sees all accounts and changes nothing')
-        .choices(API_KEY_SCOPES)
-        .default('trade'),
-    )
-    .option('--operator', 'the same as --scope operator: everything in all accounts, except moving money')
-    .addOption(
-      new Option(
-        '--funds',
-        'may also move the money of all accounts; the default scope is then read',
-      ).implies({ scope: 'read' }),
-    )
-    .addOption(backendOption())
-    .option('--plan <plan>', 'the plan that the account joins, instead of the default')
-    .option('--days <days>', 'number of days after which the key expires', positiveNumber)
-    .option('--address <network...>', 'only allow these addresses or networks, e.g. 10.1.0.0/16', network)
-    .addOption(optionalReasonOption())
-    .addOption(operatorOption())
-    .addOption(databaseUrlOption())
-    .addOption(jsonOption())
-    .addOption(keyOption())
-    .action(keyed(create));
+  addCreate(group);
   group
     .command('list')
     .description('list keys by id, including revoked ones')
@@ -124,6 +101,39 @@ export function registerApiKey(program: Command): void {
     .action(keyed(limit));
 }
 
+function addCreate(group: Command): void {
+  group
+    .command('create')
+    .description('create a key and print it; it cannot be printed again')
+    .addOption(accountOption('account that the key belongs to').makeOptionMandatory())
+    .addOption(
+      new Option('--scope <scope>', 'what the key may do; an observer sees all accounts and changes nothing')
+        .choices(API_KEY_SCOPES)
+        .default('trade'),
+    )
+    .option(
+      '--operator',
+      'the same as --scope operator: everything in all accounts, except what needs --funds',
+    )
+    .addOption(
+      new Option(
+        '--funds',
+        'may also move money, and raise what any account can spend; the default scope is then read',
+      ).implies({ scope: 'read' }),
+    )
+    .addOption(backendOption())
+    .option('--plan <plan>', 'the plan that the account joins, instead of the default')
+    .addOption(allowCloseOutOption())
+    .option('--days <days>', 'number of days after which the key expires', positiveNumber)
+    .option('--address <network...>', 'only allow these addresses or networks, e.g. 10.1.0.0/16', network)
+    .addOption(optionalReasonOption())
+    .addOption(operatorOption())
+    .addOption(databaseUrlOption())
+    .addOption(jsonOption())
+    .addOption(keyOption())
+    .action(keyed(create));
+}
+
 function backendOption(): Option {
   return new Option('--backend <rights>', `a key for your own backend, with any of ${BACKEND_RIGHTS.join()}`)
     .argParser(backendRights)
@@ -146,6 +156,7 @@ async function create(options: CreateOptions, once: Once): Promise<void> {
     backend: options.backend,
     expiresAt: days === undefined ? null : new Date(Date.now() + days * 24 * HOUR_MS),
     plan: options.plan,
+    allowCloseOut: options.allowCloseOut,
     addresses: address ?? null,
     mayMoveMoney: options.funds === true,
   };

@@ -113,7 +113,7 @@ export function addStatementListCommands(group: Command): void {
     );
   group
     .command('withdraw')
-    .description('undo the import of a statement; importing it again undoes this')
+    .description('undo the import of a statement; its open breaks wait for a second operator')
     .argument('<id>', 'id from the list of statements')
     .addOption(reasonOption())
     .addOption(operatorOption())
@@ -128,6 +128,7 @@ export function addStatementListCommands(group: Command): void {
             if (withdrawn === undefined) throw new Error(`there is no statement ${id}`);
             return withdrawn;
           });
+          printNotes(statement.notes ?? []);
           printOne({ json }, statement, describeStatement);
         }),
       ),

@@ -26,8 +26,13 @@ export function lacksOrder({ executionId, accountId, clientOrderId }: Difference
   return executionId !== null && (accountId === null || clientOrderId === null);
 }
 
-export function canAdopt({ kind, money }: Difference): boolean {
-  return kind !== 'MISSING_THERE' && money?.kind !== 'BALANCE';
+export function canAdopt({ kind, money, proposal }: Difference): boolean {
+  return proposal?.superseded !== true && kind !== 'MISSING_THERE' && money?.kind !== 'BALANCE';
+}
+
+/** Every operator can propose an adoption, but its approval needs the right to move money. */
+export function mayAdopt(proposal: Subject['proposal'], mayMoveMoney: boolean): boolean {
+  return mayMoveMoney || proposal?.decision !== 'adopt';
 }
 
 const AMOUNTS = {
@@ -74,6 +79,8 @@ export function decisionText(difference: Difference, nameOf: NameOf): string {
   }
   if (settledAt !== null) return `gone since ${minuteText(settledAt)}`;
   if (proposal === null) return 'open';
+  if (proposal.superseded === true)
+    return `${nameOf(proposal.by)} has withdrawn or replaced its statement: ${proposal.reason}`;
   return `${nameOf(proposal.by)} proposes to ${proposal.decision} it${termsText(proposal)}: ${proposal.reason}`;
 }
 
@@ -84,8 +91,9 @@ function termsText({ kind, price }: Partial<Proposal>): string {
 }
 
 /** Why the differences of a group exist, as far as Tekil knows. */
-export function causeText({ kind, bookedAs, isAdoptable, moneyKind }: DifferenceGroup): string {
+export function causeText({ kind, bookedAs, isAdoptable, moneyKind, proposal }: DifferenceGroup): string {
   const text = breakText(kind, moneyKind);
+  if (proposal?.superseded === true) return `${text}: its statement was withdrawn or replaced`;
   if (moneyKind != null) return text;
   if (bookedAs !== null) return `${text}: it is booked under ${bookedAs}`;
   return isAdoptable || kind === 'MISSING_THERE' ? text : `${text}: the statement names no order for it`;

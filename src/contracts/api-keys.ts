@@ -1,6 +1,13 @@
 import { z } from 'zod';
 import { API_KEY_SCOPES, PERMISSIONS } from '../domain/api-key-scopes';
-import { accountIdField, choiceField, planNameField, reasonField, utcField } from './fields';
+import {
+  accountIdField,
+  allowCloseOutField,
+  choiceField,
+  planNameField,
+  reasonField,
+  utcField,
+} from './fields';
 
 /** The bodies of `/v1/api-key` and `/v1/operator/api-keys`. */
 
@@ -80,6 +87,7 @@ export const newApiKeyBody = z
       .max(3_650, DAYS_MESSAGE)
       .exactOptional()
       .meta({ description: 'The number of days after which the key expires.' }),
+    allowCloseOut: allowCloseOutField,
     reason: reasonField,
   })
   .meta({ id: 'NewApiKey' });

@@ -73,6 +73,10 @@ const proposalBody = z
       .optional()
       .meta({ description: 'For a position: the kind of the adjustment.' }),
     price: amountField.optional().meta({ description: 'For a position: that of the adjustment.' }),
+    superseded: z.boolean().optional().meta({
+      description:
+        'True if the proposer has withdrawn or replaced the statement that showed it; otherwise absent. It can only be accepted.',
+    }),
     consentBy: z.string().optional().meta({ description: 'The second operator.' }),
     consentReason: z.string().optional(),
     consentAt: utcField.optional(),
@@ -143,7 +147,11 @@ const differenceGroupBody = z
         'False if the trades lack an order, are booked under another source, or are missing in the statement.',
     }),
     proposal: z
-      .strictObject({ decision: z.enum(DIFFERENCE_DECISIONS), by: z.string() })
+      .strictObject({
+        decision: z.enum(DIFFERENCE_DECISIONS),
+        by: z.string(),
+        superseded: proposalBody.shape.superseded,
+      })
       .nullable()
       .meta({ description: 'What one operator has proposed for all of them.' }),
     foundAt: utcField.meta({ description: 'When the oldest one was found.' }),

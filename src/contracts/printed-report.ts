@@ -25,20 +25,18 @@ export interface PrintedTable {
 
 /** What a statement shows that isn't part of a report. */
 export interface PrintContext {
-  /** Names the operator who has closed the day. */
-  readonly nameOf: (by: string) => string;
   /** Undefined for a symbol without an instrument. */
   readonly tickSizeOf: (symbol: string) => string | undefined;
 }
 
-/** Tables without rows are left out. */
-export function printedReport(report: ShownReport, { nameOf, tickSizeOf }: PrintContext): PrintedReport {
+/** Prints nothing that `clientReport` takes out, whoever has read the report. Tables without rows are left out. */
+export function printedReport(report: ShownReport, { tickSizeOf }: PrintContext): PrintedReport {
   const prices = pricesOf(report, tickSizeOf);
-  const { accountId, day, month, lastEnded, valuation = lastEnded?.valuation, open } = report;
+  const { accountId, day, month, lastEnded, valuation = lastEnded?.valuation } = report;
   const balances = (report.balances ?? []).map(itemisedBalance);
   return {
     title: `Statement of ${accountId}, ${month ?? day}`,
-    lines: linesOf({ ...report, valuation }, nameOf),
+    lines: linesOf({ ...report, valuation }),
     tables: [
       ...(valuation === undefined ? [] : summaryTables(valuation, lastEnded?.day)),
       ...positionTables(report, prices),
@@ -51,29 +49,25 @@ export function printedReport(report: ShownReport, { nameOf, tickSizeOf }: Print
       ...tradeTables(report, prices),
       entryTable(balances),
       orderTable(report, prices),
-      differenceTable(open),
     ].filter(({ rows }) => rows.length > 0),
   };
 }
 
-function stateOf({ closed, coveredBy }: ShownReport, nameOf: PrintContext['nameOf']): string {
+function stateOf({ closed, coveredBy }: ShownReport): string {
   if (coveredBy !== undefined)
     return `Not closed separately: the next closed statement is that of ${coveredBy}.`;
   if (closed === null) return 'Not closed yet: this can still change.';
-  const by = closed.by === undefined ? '' : ` by ${nameOf(closed.by)}`;
-  return `Closed${by} at ${clock(closed.at)}.`;
+  return `Closed at ${clock(closed.at)}.`;
 }
 
-function linesOf(report: ShownReport, nameOf: PrintContext['nameOf']): string[] {
-  const { from, to, replaces = [], valuation, open } = report;
-  const waiting = open?.adjustments ?? 0;
+function linesOf(report: ShownReport): string[] {
+  const { from, to, replaces = [], valuation } = report;
   return [
-    `${clock(from)} to ${clock(to)} UTC. ${stateOf(report, nameOf)}`,
+    `${clock(from)} to ${clock(to)} UTC. ${stateOf(report)}`,
     ...replaces.map(
       ({ day, closedAt }) =>
         `The statement of ${day} was made again after a restore. It replaces the one closed at ${clock(closedAt)}, and may differ from it.`,
     ),
-    ...(waiting === 0 ? [] : [`${waiting} proposed ${nounFor(waiting, 'adjustment')}: not booked yet.`]),
     ...(valuation?.missing === undefined
       ? []
       : [`The account can't be valued without ${valuation.missing}.`]),
@@ -155,8 +149,6 @@ function positionTables({ month, realisedProfits, positions }: ShownReport, pric
         swap === undefined || month !== undefined
           ? ''
           : `${swap.rate} ${swap.unit === 'points' ? 'points' : '% a year'}, ${swap.days} ${nounFor(swap.days, 'day')}`,
-      'The broker says': ({ broker = [] }) =>
-        broker.map(({ source, quantity }) => `${figure(quantity)} (${source})`).join(', '),
     }),
   ];
 }
@@ -189,7 +181,6 @@ function tradeTables({ day, month, trades, changes }: ShownReport, prices: Price
       '#Price': ({ symbol, price }) => prices.exact(symbol, price),
       Id: ({ id }) => id,
       'Of the trade': amendedTrade,
-      Reason: ({ reason }) => reason,
       'Of an earlier day': earlierDay,
     }),
   ];
@@ -296,26 +287,8 @@ function orderTable({ openOrders, open, to }: ShownReport, prices: Prices): Prin
   });
 }
 
-function differenceTable(open: ShownReport['open']): PrintedTable {
-  return table('Open differences with statements', open?.differences ?? [], {
-    Kind: ({ kind }) => kindText(kind),
-    Source: ({ source }) => source,
-    Symbol: ({ symbol }) => symbol,
-    Execution: ({ executionId }) => executionId,
-    '#Theirs': ({ theirs }) => figure(theirs?.quantity),
-    '#Ours': ({ ours }) => figure(ours?.quantity),
-  });
-}
-
 /** Columns that may take several lines, so that a table fits on the paper. */
-const LONG_TEXTS: ReadonlySet<string> = new Set([
-  'Order',
-  'Execution',
-  'Of the trade',
-  'Id',
-  'Reason',
-  'The broker says',
-]);
+const LONG_TEXTS: ReadonlySet<string> = new Set(['Order', 'Execution', 'Of the trade', 'Id']);
 
 /** Columns whose name begins with # contain figures. One that is empty in all rows is left out. */
 function table<Row>(

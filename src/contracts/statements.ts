@@ -327,10 +327,10 @@ export const statementBody = z
         'Fills after this time, up to `coversTo`, must be in the statement. Null if it has no trades.',
     }),
     coversTo: utcField.nullable(),
-    notes: z
-      .array(z.string())
-      .optional()
-      .meta({ description: 'Only in the answer to an import: warnings, such as what was not compared.' }),
+    notes: z.array(z.string()).optional().meta({
+      description:
+        'Only in the answer to an import or a withdrawal: warnings, such as what was not compared.',
+    }),
     importedBy: z.string(),
     importedAt: utcField,
     withdrawal: z

@@ -7,6 +7,10 @@ export function operatorOfKey(keyId: string): string {
   return `${KEY_PREFIX}${keyId}`;
 }
 
+export function isOperatorOfKey(by: string): boolean {
+  return by.startsWith(KEY_PREFIX);
+}
+
 /**
  * Returns true if the operator who wants to approve something is the one who has proposed it. All keys of an account are one person,
  * and so is that account's name on the command line, in either case.
@@ -18,11 +22,7 @@ export async function isSamePerson(
 ): Promise<boolean> {
   const keys = await allRows<{ keyId: string; accountId: string }>(queryable, {
     text: 'select key_id as "keyId", account_id as "accountId" from api_keys where key_id = any ($1::text[])',
-    values: [
-      [proposedBy, approvedBy]
-        .filter((by) => by.startsWith(KEY_PREFIX))
-        .map((by) => by.slice(KEY_PREFIX.length)),
-    ],
+    values: [[proposedBy, approvedBy].filter(isOperatorOfKey).map((by) => by.slice(KEY_PREFIX.length))],
   });
   const nameOf = (by: string): string =>
     (keys.find(({ keyId }) => operatorOfKey(keyId) === by)?.accountId ?? by).trim().toLowerCase();

@@ -37,7 +37,14 @@ export const CHANGES_BY_NEED: Readonly<Record<FundsNeed, readonly string[]>> = {
     'closeAccount',
     'reopenAccount',
   ],
-  sometimes: ['changeTradingRule', 'adoptDifference', 'adoptDifferences', 'createApiKey', 'decideLostAction'],
+  sometimes: [
+    'changeTradingRule',
+    'adoptDifference',
+    'adoptDifferences',
+    'createApiKey',
+    'decideLostAction',
+    'markOrderSeen',
+  ],
   never: [
     // They restrict, or end a restriction. The account's terms and limits still apply.
     'changeVenue',
@@ -53,7 +60,6 @@ export const CHANGES_BY_NEED: Readonly<Record<FundsNeed, readonly string[]>> = {
     'closePositionAsOperator',
     // They change no balance, position or reservation on an operator's word.
     'askVenue',
-    'markOrderSeen',
     'proposeAdjustment',
     'discardAdjustment',
     'importStatement',

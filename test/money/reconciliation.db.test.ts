@@ -3,7 +3,6 @@ import { registerReconcile } from '../../src/cli/reconcile';
 import type { StatementCash, StatementEntry } from '../../src/contracts/statement-lines';
 import type { StatementFormat } from '../../src/contracts/statements';
 import { groupDifferences } from '../../src/db/reconciliation/differences';
-import { withdrawStatement } from '../../src/db/reconciliation/statements';
 import {
   adoptByTwo,
   database,
@@ -12,8 +11,8 @@ import {
   PERIOD,
   recheck,
   tradeOf,
+  withdrawByTwo,
 } from '../reconciliation/statements';
-import { TESTER } from '../support/author';
 import { startHttpApi } from '../support/http-api';
 import { anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { fixReportTime } from '../support/report-time';
@@ -100,7 +99,7 @@ describe('the fees of a fill', () => {
     await expect(state(lines, { compareMoney: true })).rejects.toThrow('line 1: in which currency is -2?');
     const { id } = await state(lines);
     expect(await open()).toHaveLength(3);
-    await withdrawStatement(database.pool, { id, ...TESTER });
+    await withdrawByTwo(id);
     expect(await open()).toEqual([]);
   });
 

@@ -53,7 +53,7 @@ const text = async (path: string, format = 'page') => (await own.get(`/v1/${path
 const today = () => tradingDayOf(Date.now(), tradingDayEnd);
 
 function rowsOf(report: Report, title: string): object[] {
-  const { tables } = printedReport(report, { nameOf: String, tickSizeOf: () => undefined });
+  const { tables } = printedReport(report, { tickSizeOf: () => undefined });
   const { columns, rows } = tables.find((each) => each.title === title)!;
   return rows.map((row) => Object.fromEntries(columns.map(({ name }, index) => [name, row[index]])));
 }

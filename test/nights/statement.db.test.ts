@@ -63,7 +63,7 @@ async function aClient(day = TUE): Promise<Client> {
 }
 
 function table(report: DayReport, title: string): string[] {
-  const { tables } = printedReport(report, { nameOf: String, tickSizeOf: () => undefined });
+  const { tables } = printedReport(report, { tickSizeOf: () => undefined });
   const { columns, rows } = tables.find((each) => each.title === title)!;
   return [columns.map(({ name }) => name), ...rows].map((row) => row.join('|'));
 }

@@ -37,10 +37,7 @@ test.each(['trading set', 'api-key create', 'plan default'])(
     const join = { plan: 'pro', ...(way === 'plan default' ? { existing: 'pro' } : { accountId }) };
     const refusal = await refusalOf(way, join);
     expect(refusal).toMatch(new RegExp(`would cancel open orders of .*${accountId}`));
-    const consenting = way === 'api-key create' ? 'trading set' : way;
-    expect(await succeed(consenting, { ...join, allowCloseOut: true })).toContain(
-      'Tekil cancels open orders of',
-    );
+    expect(await succeed(way, { ...join, allowCloseOut: true })).toContain('Tekil cancels open orders of');
   },
 );
 

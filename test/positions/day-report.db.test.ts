@@ -3,6 +3,7 @@ import { registerStatement } from '../../src/cli/statement';
 import type { MonthReport } from '../../src/contracts/day-report';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { closeDay } from '../../src/db/reconciliation/day-reports';
+import { importStatementFile } from '../../src/db/reconciliation/import-statement-file';
 import { listOpenDays } from '../../src/db/reconciliation/open-days';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
@@ -73,11 +74,11 @@ describe('the end of a day', () => {
       open: { orders: [{ accountId: 'acme' }] },
     });
     await fill({ executionId: 'LATE', quantity: '5', price: '1', executedAt: '2026-03-12T16:00:00Z' });
-    await fill({ executionId: 'NEXT', quantity: '5', price: '1', executedAt: '2026-03-13T16:00:00Z' });
+    await fill({ executionId: MARKUP, quantity: '5', price: '1', executedAt: '2026-03-13T16:00:00Z' });
     const correction = { refExecutionId: first.executionId, quantity: '8', price: '1' };
     await applyTo(api.pool, order, anExecutionOf(order, 'CORRECT', { ...correction, executionId: 'C-1' }));
     const fee = { id: 'fee', accountId: 'acme', symbol: 'EURUSD', kind: 'FEE', quantity: '-1' } as const;
-    await proposeAdjustment(api.pool, { ...fee, at: '2026-03-13T17:00:00Z', reason: MARKUP }, 'ann');
+    await proposeAdjustment(api.pool, { ...fee, at: '2026-03-13T17:00:00Z', reason: 'our mistake' }, 'ann');
     await decideAdjustment(api.pool, { id: 'fee', isBooked: true, reason: 'yes', by: 'bob' });
 
     expect(await report('2026-03-12')).toEqual(closed.json);
@@ -88,7 +89,7 @@ describe('the end of a day', () => {
       positions: [{ opening: { quantity: '10' }, closing: { quantity: '17' }, realisedProfit: '-1' }],
       trades: [
         { executionId: 'LATE', day: '2026-03-12' },
-        { executionId: 'NEXT', day: '2026-03-13' },
+        { executionId: MARKUP, day: '2026-03-13' },
       ],
       changes: [
         { type: 'CORRECT', id: 'C-1', refExecutionId: FORMULA, quantity: '8', day: '2026-03-12' },
@@ -113,7 +114,20 @@ describe('the end of a day', () => {
     const page = await printed('2026-03-13', 'page');
     expect(page).toContain('&lt;img src=x&gt;');
     expect(page).not.toContain(MARKUP);
-    expect(page).toContain('Closed by ops at');
+  });
+
+  test("an operator's page is that of the client, without the firm's breaks, names and reasons", async () => {
+    const content =
+      'executionId,accountId,symbol,side,quantity,price,executedAt\nTHEIRS,acme,EURUSD,buy,1,1,2026-03-16T15:00:00Z';
+    const file = () => [Buffer.from(content)];
+    await importStatementFile(api.pool, { source: 'PRIME', name: 'a.csv', file, importedBy: 'ann' });
+    expect(await report('2026-03-16')).toMatchObject({ open: { differences: [{ source: 'PRIME' }] } });
+    const client = await api.client('acme', 'read');
+    for (const day of ['2026-03-13', '2026-03-16']) {
+      const page = await printed(day, 'page');
+      expect(page).not.toMatch(/PRIME|THEIRS|\bops\b|our mistake/);
+      expect(page).toBe((await client.get(`/v1/days/${day}?format=page`)).body);
+    }
   });
 
   const month = async (name: string, accountId = 'acme') =>
@@ -129,7 +143,7 @@ describe('the end of a day', () => {
       positions: [{ opening: { quantity: '0' }, closing: { quantity: '20' }, realisedProfit: '-1' }],
       changes: [{ id: 'C-1' }, { id: 'fee' }],
     });
-    expect(idsIn(open)).toEqual([FORMULA, 'LATE', 'NEXT', 'FRIDAY']);
+    expect(idsIn(open)).toEqual([FORMULA, 'LATE', MARKUP, 'FRIDAY']);
     await close('2026-03-31');
     const closed = await month('2026-03');
     await fill({ executionId: 'AFTER', quantity: '1', price: '1', executedAt: '2026-03-30T16:00:00Z' });
@@ -174,7 +188,7 @@ describe('the end of a day', () => {
     for (const format of ['page', 'csv']) await runTekil(registerStatement, [...command.split(' '), format]);
     const [page, csv] = write.mock.calls.flat();
     write.mockRestore();
-    expect(page).toMatch(/2026-02<.*Closed by tester.*>-900\.00<.*>-400\.00<.*>300\.00</s);
+    expect(page).toMatch(/2026-02<.*Closed at.*>-900\.00<.*>-400\.00<.*>300\.00</s);
     expect(csv).toMatch(/^CASH_CLOSING,2026-02,.*,-400$/m);
   });
 

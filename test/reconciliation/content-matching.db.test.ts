@@ -3,7 +3,6 @@ import type { StatementTrade, TradeEntry } from '../../src/contracts/statement-l
 import { firstRow } from '../../src/db/pool';
 import { recheckDifferences } from '../../src/db/reconciliation/compare-statements';
 import { decideDifference } from '../../src/db/reconciliation/differences';
-import { withdrawStatement } from '../../src/db/reconciliation/statements';
 import { changeInstrumentNames } from '../../src/db/trading/instrument-names';
 import { inTransaction } from '../../src/db/transaction';
 import type { Execution } from '../../src/domain/execution';
@@ -19,6 +18,7 @@ import {
   openDifferences,
   PERIOD,
   recheck,
+  withdrawByTwo,
 } from './statements';
 
 /** Some seconds after 14:31. */
@@ -144,7 +144,7 @@ describe('trades without an execution id', () => {
     expect(await open()).toEqual(['MISSING_HERE 15', 'MISSING_HERE 35']);
     await fill(15.1);
     expect(await open()).toEqual(['MISSING_HERE 35']);
-    await withdrawStatement(database.pool, { id, ...TESTER });
+    await withdrawByTwo(id);
     expect(await open()).toEqual([]);
   });
 
@@ -161,7 +161,7 @@ describe('trades without an execution id', () => {
     expect(wrong).toContain('MISSING_HERE 05');
     const { id } = await state([5, ...after]);
     expect(await openDifferences(source)).toEqual([]);
-    await withdrawStatement(database.pool, { id, ...TESTER });
+    await withdrawByTwo(id);
     expect(await open()).toEqual(wrong);
   });
 
@@ -335,7 +335,7 @@ describe('an adopted trade without an execution id', () => {
     for (const time of [1, 5.2]) await fill(time);
     const { id } = await importLines(source, [line(5, { price: '1.2' })]);
     await expect(adoptByTwo(await latest(), key)).rejects.toThrow('executionId with F5.2 in');
-    await withdrawStatement(database.pool, { id, ...TESTER });
+    await withdrawByTwo(id);
     await importLines(source, [line(5, { price: '1.2', executionId: 'F5.2' })]);
     expect([await held(), await open()]).toEqual(['20', ['DIFFERENT F5.2']]);
   });

@@ -44,6 +44,76 @@ describe('differences with the same cause', () => {
       readonly ids: readonly string[];
     }[];
 
+  /** Imports two trades that Tekil lacks. */
+  async function aStatement(source: string) {
+    const order = await anAcceptedOrder(api.pool);
+    const fills = ['1', '2'].map((number) =>
+      anExecutionOf(order, 'FILL', { source, executionId: `${source}-${number}`, quantity: '1' }),
+    );
+    const add = (some = fills) => post(ann, STATEMENTS, { source, name: 'a', content: contentOf(some) });
+    const { id } = await add();
+    const [{ ids } = { ids: [] }] = await groupsOf(source);
+    const decide = (by: HttpClient, decision: string, some = ids) =>
+      post(by, `/v1/operator/differences/${decision}`, { ids: some, reason: 'checked' });
+    const open = async () =>
+      (await ann.get(`/v1/operator/differences?source=${source}`)).json['differences'] as readonly object[];
+    const withdraw = () => post(ann, `${STATEMENTS}/${String(id)}/withdraw`, { reason: 'not ours' });
+    return { order, fills, ids, add, decide, open, withdraw };
+  }
+  const SUPERSEDED = { proposal: { decision: 'accept', superseded: true }, decision: null };
+
+  test('outlast the withdrawal of their statement, until a second operator accepts them', async () => {
+    const { ids, decide, open, withdraw } = await aStatement('WITHDRAWN');
+    expect((await withdraw())['notes']).toEqual([
+      expect.stringContaining(`breaks ${ids.toReversed().join(', ')}`),
+    ]);
+    await withdraw();
+    await decide(ann, 'accept');
+    expect((await decide(bob, 'adopt'))['refusals']).toHaveLength(2);
+    expect(await open()).toMatchObject([SUPERSEDED, SUPERSEDED]);
+    expect(await groupsOf('WITHDRAWN')).toMatchObject([
+      { isAdoptable: false, proposal: { superseded: true } },
+    ]);
+    expect(await decide(bob, 'accept')).toMatchObject({ refusals: [] });
+    expect(await open()).toEqual([]);
+  });
+
+  test.each([false, true])(
+    'are found anew if a withdrawn statement is imported again; accepted: %s',
+    async (isAccepted) => {
+      const source = `AGAIN-${isAccepted}`;
+      const { add, decide, withdraw } = await aStatement(source);
+      await withdraw();
+      if (isAccepted) await decide(bob, 'accept');
+      await add();
+      expect(await groupsOf(source)).toMatchObject([
+        { isAdoptable: true, proposal: null, ids: { length: 2 } },
+      ]);
+    },
+  );
+
+  test('outlast an edited statement that one operator imports', async () => {
+    const { order, fills, add, open } = await aStatement('EDITED');
+    const [other, same] = fills;
+    const booked = [{ ...other!, price: '1.2' }, same!];
+    await applyTo(api.pool, order, ...booked);
+    const { notes } = await add(booked);
+    expect(notes).toEqual([expect.stringContaining('a second operator has to accept')]);
+    expect(await open()).toMatchObject([
+      { ...SUPERSEDED, kind: 'DIFFERENT', executionId: other!.executionId },
+    ]);
+  });
+
+  test('that were adopted stay booked after a withdrawal, which says so', async () => {
+    const { order, ids, decide, open, withdraw } = await aStatement('ADOPTED');
+    for (const by of [ann, bob]) await decide(by, 'adopt');
+    await applyTo(api.pool, order, ...delivered.splice(0)[0]!.executions);
+    expect((await withdraw())['notes']).toEqual([
+      expect.stringMatching(`stays booked.*${ids.toReversed().join(', ')}`),
+    ]);
+    expect(await open()).toEqual([]);
+  });
+
   test('are adopted together, whatever is found or settled meanwhile', async () => {
     const order = await anAcceptedOrder(api.pool);
     const fills = ['1', '2', '3', '4'].map((executionId) =>

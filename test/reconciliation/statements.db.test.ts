@@ -9,7 +9,6 @@ import {
 import { recheckDifferences } from '../../src/db/reconciliation/compare-statements';
 import { listActions } from '../../src/db/audit-log';
 import { listDayOrders } from '../../src/db/reconciliation/day-orders';
-import { withdrawStatement } from '../../src/db/reconciliation/statements';
 import type { Execution } from '../../src/domain/execution';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf, verdictsOf } from '../support/orders';
 import {
@@ -21,6 +20,7 @@ import {
   recheck,
   statement,
   tradeOf,
+  withdrawByTwo,
 } from './statements';
 
 test('the differences to a statement with random changes are exactly these changes', async () => {
@@ -259,13 +259,12 @@ test('a statement that is withdrawn counts for nothing, and the one before count
   const right = await statement('UNDO', [trade]);
   const wrong = await statement('UNDO', [wrongTrade]);
   expect(await openDifferences('UNDO')).toEqual([['DIFFERENT', trade.executionId]]);
-  const withdraw = (id: string) => withdrawStatement(database.pool, { id, reason: 'a test', by: 'ann' });
-  expect(await withdraw(wrong.id)).toMatchObject({ withdrawal: { by: 'ann', reason: 'a test' } });
+  expect(await withdrawByTwo(wrong.id)).toMatchObject({ withdrawal: { by: 'ann', reason: 'a test' } });
   expect(await openDifferences('UNDO')).toEqual([]);
   expect(await statement('UNDO', [wrongTrade])).toMatchObject({ id: wrong.id, withdrawal: null });
   expect(await openDifferences('UNDO')).toHaveLength(1);
-  await withdraw(wrong.id);
-  await withdraw(right.id);
+  await withdrawByTwo(wrong.id);
+  await withdrawByTwo(right.id);
   expect(await openDifferences('UNDO')).toEqual([]);
 });
 

@@ -10,7 +10,7 @@ import { replayOf, type ReplayParts } from '../../src/db/recovery/replays';
 import { inTransaction } from '../../src/db/transaction';
 import type { OrderKey } from '../../src/domain/order';
 import { decideDifference, listDifferences } from '../../src/db/reconciliation/differences';
-import type { ImportedStatement } from '../../src/db/reconciliation/statements';
+import { withdrawStatement, type ImportedStatement } from '../../src/db/reconciliation/statements';
 import type { Execution } from '../../src/domain/execution';
 import { importStatement } from '../support/import-statement';
 import { seeded } from '../support/seeded';
@@ -72,6 +72,20 @@ export async function adoptByTwo(
   const command = { id, decision: 'adopt', reason: 'a test', order } as const;
   await decideDifference(database.pool, { ...command, by: 'ann' });
   return decideDifference(database.pool, { ...command, by: 'bob' });
+}
+
+/** One operator withdraws a statement, and another accepts the differences that this leaves. */
+export async function withdrawByTwo(id: string): ReturnType<typeof withdrawStatement> {
+  const reason = 'a test';
+  const withdrawn = await withdrawStatement(database.pool, { id, reason, by: 'ann' });
+  for (const each of await listDifferences(database.pool, {
+    source: withdrawn!.source,
+    closed: false,
+    limit: 100,
+  }))
+    if (each.proposal?.superseded === true)
+      await decideDifference(database.pool, { id: each.id, decision: 'accept', reason, by: 'bob' });
+  return withdrawn;
 }
 
 /** Adopts a difference and loses that, as a restore does. The result applies the audit entry again. */

@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { Action, amountIn, filledIn, textIn } from '../action';
-import { api, usePages, useSession } from '../api';
+import { api, usePages, useMayMoveMoney, useSession } from '../api';
 import { usePeople, usePositions } from '../books';
 import { Amount, Options, Text } from '../fields';
 import { add, quantityText } from '../figures';
@@ -94,11 +94,12 @@ function Decide({ adjustment }: { readonly adjustment: Adjustment }): ReactEleme
   const { id, proposedBy, accountId, symbol, reason: proposed } = adjustment;
   const nameOf = usePeople();
   const isOwn = proposedBy === `api-key:${useSession()?.keyId ?? ''}`;
+  const mayMoveMoney = useMayMoveMoney();
   const params = { path: { adjustmentId: id } };
   return (
     <>
-      {isOwn ? (
-        'awaits four-eyes approval '
+      {isOwn || !mayMoveMoney ? (
+        `awaits four-eyes approval${isOwn ? '' : ' by somebody who may move money'} `
       ) : (
         <Action
           name="Book"

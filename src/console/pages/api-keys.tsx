@@ -3,7 +3,7 @@ import { useState, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
 import { Action, amountIn, textIn } from '../action';
 import { api, dataOf, useLive, useMayMoveMoney, useSession, type Answer } from '../api';
-import { Amount, Options } from '../fields';
+import { Amount, closeOutConsent, Options } from '../fields';
 import { Age, Card, Clock, Data } from '../parts';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
@@ -110,7 +110,13 @@ function NewKey({ accountId }: { readonly accountId: string }): ReactElement {
   const [created, setCreated] = useState<CreatedKey>();
   const create = async (reason: string, form: FormData): Promise<{ data: CreatedKey }> => {
     const days = amountIn(form, 'days');
-    const body = { accountId, scope: scopeIn(form), ...(days === '' ? {} : { days: Number(days) }), reason };
+    const body = {
+      accountId,
+      scope: scopeIn(form),
+      ...(days === '' ? {} : { days: Number(days) }),
+      ...closeOutConsent(form),
+      reason,
+    };
     const { key } = await dataOf(api.POST('/v1/operator/api-keys', { body }));
     return { data: { accountId, key } };
   };

@@ -4,7 +4,7 @@ import { printedReport, type PrintedTable } from '../../contracts/printed-report
 import { nextDay } from '../../domain/trading-day';
 import { useFilter } from '../address';
 import { api, useLive, useSession, type Reading } from '../api';
-import { useInstruments, usePeople } from '../books';
+import { useInstruments } from '../books';
 import { PATIENT, SLOWLY, useAccount, type Client } from '../client';
 import { useToday } from '../clock';
 import { DayFilter, useDay } from '../filters';
@@ -97,7 +97,6 @@ export function Letterhead({ accountId, title }: Client & { readonly title: stri
 function Paper({ report }: { readonly report: Report }): ReactElement {
   const instrumentOf = useInstruments();
   const { title, lines, tables } = printedReport(report, {
-    nameOf: usePeople(),
     tickSizeOf: (symbol) => instrumentOf(symbol)?.tickSize,
   });
   return (

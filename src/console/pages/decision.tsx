@@ -3,11 +3,11 @@ import { Link } from 'wouter';
 import { MOVEMENT_TYPE } from '../../domain/movement';
 import { Action, textIn } from '../action';
 import { orderPath } from '../address';
-import { api, useLive } from '../api';
+import { api, useLive, useMayMoveMoney } from '../api';
 import { useInstruments, usePeople } from '../books';
 import { difference, isNegative, priceText, quantityText, type Instrument } from '../figures';
 import { useAwaited } from '../known';
-import { Card, Data, Facts, Title } from '../parts';
+import { Card, Data, Facts, Title, FundsHint } from '../parts';
 import type { Schemas } from '../schemas';
 import { capitalised, deedText, orderOf, plainWords, setAsideText, sideName } from '../words';
 
@@ -71,6 +71,7 @@ function Decided({ decision }: { readonly decision: NonNullable<Content['decisio
 function Decide({ content }: { readonly content: Content }): ReactElement {
   const path = { params: { path: { executionRef: content.id } } };
   const noun = content.type === MOVEMENT_TYPE ? 'movement' : 'execution';
+  if (!useMayMoveMoney()) return <FundsHint task={`decide about this ${noun}`} />;
   return (
     <div className="actions">
       {content.reason === 'parked' ? (

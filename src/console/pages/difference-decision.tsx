@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { Action, textIn } from '../action';
-import { api, useLive, useSession } from '../api';
+import { api, useLive, useMayMoveMoney, useSession } from '../api';
 import { usePeople } from '../books';
 import {
   canAdopt,
@@ -10,6 +10,7 @@ import {
   isLate,
   isOpen,
   lacksOrder,
+  mayAdopt,
   type DecisionName,
   type Difference,
 } from '../differences';
@@ -70,6 +71,7 @@ function Adopt({ difference }: { readonly difference: Difference }): ReactElemen
   return (
     <Action
       name="Adopt"
+      isOffered={mayAdopt(proposal, useMayMoveMoney())}
       hasPublicReason={kind === 'POSITION'}
       effect={useEffectOf('adopt', difference)}
       question={() =>

@@ -1,8 +1,8 @@
 import type { ReactElement } from 'react';
 import { Action } from '../action';
-import { api, useLive, useSession, type Answer } from '../api';
+import { api, useLive, useMayMoveMoney, useSession, type Answer } from '../api';
 import { usePeople } from '../books';
-import { causeText, decisionEffect, type DecisionName, type DifferenceGroup } from '../differences';
+import { causeText, decisionEffect, mayAdopt, type DecisionName, type DifferenceGroup } from '../differences';
 import { doInBatches } from '../do-each';
 import { quantityText } from '../figures';
 import { Age } from '../parts';
@@ -51,7 +51,7 @@ function Cause({ group }: { readonly group: DifferenceGroup }): ReactElement {
   return (
     <>
       {causeText(group)}
-      {group.bookedAs === null ? null : (
+      {group.bookedAs === null || group.proposal?.superseded === true ? null : (
         <span className="quiet"> · if the source of the statement is wrong, withdraw it below</span>
       )}
     </>
@@ -63,9 +63,10 @@ function proposalText({ proposal }: DifferenceGroup, nameOf: (by: string) => str
 }
 
 function Decision({ group }: { readonly group: DifferenceGroup }): ReactElement {
+  const isOffered = mayAdopt(group.proposal, useMayMoveMoney());
   return (
     <>
-      {group.isAdoptable ? <DecideAll group={group} decision="adopt" /> : null}{' '}
+      {group.isAdoptable && isOffered ? <DecideAll group={group} decision="adopt" /> : null}{' '}
       <DecideAll group={group} decision="accept" />
     </>
   );

@@ -1,10 +1,11 @@
 import { useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
+import { REASONS } from '../../domain/attention';
 import { isCancellable } from '../../domain/old-reports';
 import { Action } from '../action';
 import { groupPath, orderPath, useFilter } from '../address';
-import { api, ApiError, dataOf, useLive, useRead } from '../api';
+import { api, ApiError, dataOf, useLive, useRead, useMayMoveMoney } from '../api';
 import { useInstruments, useKnownQuotes, usePeople } from '../books';
 import { useNow } from '../clock';
 import { OrderStatus } from '../columns';
@@ -13,7 +14,7 @@ import { ROLE_NAMES } from '../groups';
 import { Known, useAwaited } from '../known';
 import { stepsOf } from '../life';
 import { marketText } from '../market';
-import { Badge, Card, Data, Title } from '../parts';
+import { Badge, Card, Data, Title, FundsHint } from '../parts';
 import type { Schemas } from '../schemas';
 import { durationText } from '../times';
 import { ChangeOrder } from '../trade';
@@ -247,6 +248,7 @@ function Attention({
       {attentionText(attention)}{' '}
       <Action
         name="Seen"
+        isOffered={useMayMoveMoney() || attention !== REASONS.impossible_price}
         title="Mark this reason as seen"
         effect="Takes this reason off “Needs attention”. The order itself stays as it is."
         run={(reason) =>
@@ -267,6 +269,7 @@ function ReasonOfEnd({ order }: { readonly order: Life['order'] }): ReactElement
 
 function OrderActions({ order, unresolved }: Pick<Life, 'order' | 'unresolved'>): ReactElement {
   const now = useNow();
+  const mayMoveMoney = useMayMoveMoney();
   const { accountId, clientOrderId, status, cancelRequestedAt } = order;
   const path = { params: { path: { accountId, clientOrderId } } };
   const sent =
@@ -300,12 +303,13 @@ function OrderActions({ order, unresolved }: Pick<Life, 'order' | 'unresolved'>)
       <Action
         name="End without the venue"
         isDangerous
-        isOffered={unresolved}
+        isOffered={mayMoveMoney && unresolved}
         effect="Marks the order as cancelled in Tekil only. Nothing is sent to the venue, so confirm with the venue first that the order is not live. Fills that arrive later are still booked."
         run={(reason) =>
           api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/end', { ...path, body: { reason } })
         }
       />
+      {unresolved ? <FundsHint task="end it without the venue" /> : null}
     </div>
   );
 }

@@ -79,7 +79,7 @@ function Withdraw({ statement: { id, name } }: { readonly statement: Statement }
     <Action
       name="Withdraw"
       title="Withdraw this statement"
-      effect={`${name} no longer applies, and its breaks are removed. Importing it again undoes this.`}
+      effect={`${name} no longer applies, but what was adopted from it stays booked. Its open breaks stay until a second operator accepts them. Importing it again undoes this.`}
       run={(reason) =>
         api.POST('/v1/operator/statements/{statementId}/withdraw', {
           params: { path: { statementId: id } },

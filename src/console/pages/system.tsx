@@ -1,11 +1,11 @@
 import type { ReactElement } from 'react';
 import { Action } from '../action';
-import { api, useLive } from '../api';
+import { api, useLive, useMayMoveMoney } from '../api';
 import { useOverview, usePeople } from '../books';
 import { doEach } from '../do-each';
 import { findingOf } from '../faults';
 import { quantityText } from '../figures';
-import { Age, Badge, Card, Data, Title } from '../parts';
+import { Age, Badge, Card, Data, Title, FundsHint } from '../parts';
 import type { Schemas } from '../schemas';
 import { ShortTable, type Column } from '../rows';
 import { DataTable } from '../table';
@@ -133,10 +133,12 @@ function LostActions({ lostActions }: Pick<Recovery, 'lostActions'>): ReactEleme
     api.POST('/v1/operator/recovery/decisions', { body: { number, decision, reason } });
   const nameOf = usePeople();
   const told = (text: string): string => lineText(inWords(text).replaceAll(/api-key:[0-9a-f]{16}/g, nameOf));
+  const mayMoveMoney = useMayMoveMoney();
   const applicable = lostActions.filter(({ canBeApplied }) => canBeApplied);
   return (
     <>
       <h3>Lost actions of operators</h3>
+      {applicable.length === 0 ? null : <FundsHint task="apply them again" />}
       <ul className="lines">
         {lostActions.map(({ number, text, canBeApplied }) => (
           <li key={number}>
@@ -144,7 +146,7 @@ function LostActions({ lostActions }: Pick<Recovery, 'lostActions'>): ReactEleme
             <Action
               name="Apply again"
               effect={`Repeats this action: ${told(text)}.`}
-              isOffered={canBeApplied}
+              isOffered={mayMoveMoney && canBeApplied}
               run={(reason) => decide(number, 'apply', reason)}
             />{' '}
             <Action
@@ -158,7 +160,7 @@ function LostActions({ lostActions }: Pick<Recovery, 'lostActions'>): ReactEleme
       <Action
         name="Apply all again"
         effect={`Repeats ${applicable.length} actions in their order.`}
-        isOffered={applicable.length > 1}
+        isOffered={mayMoveMoney && applicable.length > 1}
         run={(reason) =>
           doEach(applicable, ({ number }) => decide(number, 'apply', reason), {
             nameOf: ({ number }) => `number ${number}`,

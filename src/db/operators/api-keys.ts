@@ -8,6 +8,7 @@ import { FieldRefusedError, noteSimilarAccounts, noteUnknownNames, type Noted } 
 import { joinWithKey } from '../plans/default-plan';
 import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
+import type { Consent } from '../valuation/guard';
 
 /** A process accepts a revoked key for at most this long, and refuses a new one that it was asked about too early. */
 export const KEY_CACHE_TTL_MS = 2_000;
@@ -71,8 +72,11 @@ export function issueApiKey(
     accountId,
     scope,
     plan,
+    allowCloseOut,
     ...options
-  }: Pick<KeyHolder, 'accountId' | 'scope'> & ApiKeyOptions & { readonly plan?: string | undefined },
+  }: Pick<KeyHolder, 'accountId' | 'scope'> &
+    ApiKeyOptions &
+    Consent & { readonly plan?: string | undefined },
   author: Author,
 ): Promise<Noted<NewApiKey>> {
   return atomically(database, async (connection) => {
@@ -89,7 +93,7 @@ export function issueApiKey(
     const subject = `${keyId} of ${accountId}, ${rights}${options.mayMoveMoney === true ? ' and funds' : ''}`;
     await recordAction(connection, { ...author, action: 'create API key', subject, after, input: after });
     if (plan !== undefined || scope === 'trade')
-      notes.push(...(await joinWithKey(connection, accountId, plan, author)));
+      notes.push(...(await joinWithKey(connection, accountId, plan, { ...author, allowCloseOut })));
     return { key, keyId, notes };
   });
 }
@@ -285,15 +289,6 @@ export async function listApiKeys(
 
 function rowOf({ person, backend, ...key }: StoredKey): ApiKeyRow {
   return { ...key, ...(person && { person }), ...(backend && { backend }) };
-}
-
-/** Lists what `personOf` needs to name an author: the keys of its account. */
-export async function listKeysOfAuthor(queryable: Queryable, by: string): Promise<ApiKeyRow[]> {
-  const keys = await allRows<StoredKey>(queryable, {
-    text: `select ${COLUMNS} from api_keys where account_id = (select account_id from api_keys where key_id = $1::text)`,
-    values: [by.replace('api-key:', '')],
-  });
-  return keys.map(rowOf);
 }
 
 /** Finds how many requests an account may send within a second. Null if it has no limit of its own. */

@@ -5,7 +5,7 @@ import { requireCheckedBooks } from '../books';
 import { FieldRefusedError, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
 import { Once } from '../once';
-import { namesOf } from '../valuation/guard';
+import { namesOf, type Consent } from '../valuation/guard';
 import { firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { judgeJoining } from '../trading/joining';
 import { ruleOf, type RuleRow } from '../trading/rule-members';
@@ -162,7 +162,7 @@ export async function joinWithKey(
   connection: PoolClient,
   accountId: string,
   chosen: string | undefined,
-  { by, reason }: Author,
+  { by, reason, allowCloseOut = false }: Author & Consent,
 ): Promise<string[]> {
   const plan = chosen ?? (await findDefaultPlan(connection));
   const isDue = async (): Promise<boolean> => {
@@ -175,13 +175,7 @@ export async function joinWithKey(
   const request = { accountId, plan, reason };
   const current = await findRule(connection, request);
   const change = await withPlanTerms(connection, request, () => Promise.resolve(current));
-  const notes = await judgeJoining(connection, [accountId], change, current).catch((error: unknown) => {
-    if (!(error instanceof FieldRefusedError)) throw error;
-    throw new FieldRefusedError(
-      'plan',
-      `${plan} ${error.message.replace('is needed, because this ', '')}; first book its money, or set the plan in its rule`,
-    );
-  });
+  const notes = await judgeJoining(connection, [accountId], { ...change, allowCloseOut }, current);
   await connection.query(`select ${exclusive(LOCKS.rules)}`);
   if (!(await isDue())) return [];
   await applyWithPlan(connection, request, by);

@@ -80,10 +80,10 @@ export async function groupDifferences(
              proposal as "proposal", ${rfc3339('min(found_at)')} as "foundAt", array_agg(id::text order by id desc) as "ids"
       from (
         select d.id, d.source, d.kind, d.found_at, d.ours ->> 'source' as booked_as, d.money ->> 'kind' as money_kind,
-               d.kind = 'POSITION' or d.kind <> 'MISSING_THERE' and d.ours ->> 'source' is null
-                 and d.account_id is not null and coalesce(d.money ->> 'kind' <> 'BALANCE', d.client_order_id is not null) as is_adoptable,
-               case when d.proposal is not null then jsonb_build_object(
-                 'decision', d.proposal -> 'decision', 'by', d.proposal -> 'by') end as proposal
+               (d.proposal ? 'superseded') is not true and (d.kind = 'POSITION' or d.kind <> 'MISSING_THERE' and d.ours ->> 'source' is null
+                 and d.account_id is not null and coalesce(d.money ->> 'kind' <> 'BALANCE', d.client_order_id is not null)) as is_adoptable,
+               case when d.proposal is not null then jsonb_strip_nulls(jsonb_build_object(
+                 'decision', d.proposal -> 'decision', 'by', d.proposal -> 'by', 'superseded', d.proposal -> 'superseded')) end as proposal
         from statement_differences d
         where d.settled_at is null and d.decision is null
           and ($1::text is null or d.source = $1::text)
@@ -138,7 +138,7 @@ export async function decideDifference(
     if (locked === undefined) throw new DifferenceRefusedError('unknown', `there is no difference ${id}`);
     if (isRepeat(locked, command)) return { difference: locked, ...(await undelivered(connection, locked)) };
     const open = await dropFailedAdoption(connection, locked, decision);
-    refuseClosed(open, decision);
+    refuseClosed(open, command);
     const found = await nameOrder(connection, open, command);
     if (decision === 'adopt') {
       refuseImpossibleAdoption(found, command);
@@ -257,13 +257,18 @@ function isRepeat({ decision, settledAt }: DifferenceBody, command: DifferenceCo
 }
 
 /** @throws {DifferenceRefusedError} if the difference has gone, or something else was decided */
-function refuseClosed(found: DifferenceBody, decision: DifferenceDecision): void {
+function refuseClosed(found: DifferenceBody, command: DifferenceCommand): void {
   if (found.settledAt !== null) {
     throw new DifferenceRefusedError('impossible', `the difference was settled at ${found.settledAt}`);
   }
-  if (found.decision !== null && found.decision.decision !== decision) {
+  if (found.decision !== null && found.decision.decision !== command.decision) {
     const { decision: made, by, consentBy = '' } = found.decision;
     throw new DifferenceRefusedError('impossible', `${by} and ${consentBy} have decided to ${made} it`);
+  }
+  if (found.proposal?.superseded === true && !isProposed(found.proposal, command)) {
+    const fault =
+      'its statement was withdrawn or replaced, so it can only be accepted; or import that statement again';
+    throw new DifferenceRefusedError('impossible', fault);
   }
 }
 
@@ -344,7 +349,8 @@ async function storeStep(
       : [{ ...proposal, consentBy: by, consentReason: reason }, 'consentAt'];
   const row = await firstRow<DifferenceBody>(connection, {
     text: `
-      update statement_differences set ${column} = $2::jsonb || jsonb_build_object($3::text, ${rfc3339('now()')})
+      update statement_differences set ${column} = $2::jsonb || jsonb_build_object($3::text, ${rfc3339('now()')}),
+             settled_at = case when proposal ? 'superseded' then clock_timestamp() else settled_at end
       where id = $1::bigint returning ${COLUMNS}`,
     values: [id, JSON.stringify(value), time],
   });

@@ -8,6 +8,7 @@ import {
 } from '../../contracts/statements';
 import { assert } from '../../domain/assert';
 import { NO_REASON, recordAction, type Action, type Author } from '../audit-log';
+import { isOperatorOfKey } from '../four-eyes';
 import { findMisspelt } from '../known-names';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
@@ -26,6 +27,7 @@ import { StatementDigest } from './statement-digest';
 import { findSourceFormat, keepSourceFormat, type SourceFormat } from './statement-sources';
 import { findNamedInstruments } from '../trading/instrument-names';
 import { forgetLines, storePositions, storeTrades } from './statement-trades';
+import { noteAdopted, watchDifferences } from './superseded-differences';
 
 export interface ImportedStatement extends StatementPeriod {
   readonly source: string;
@@ -66,6 +68,13 @@ export async function prepareImport(
   await refuseMisspeltAccounts(pool, [...digest.accounts], statement.accounts);
   return async (connection) => {
     await lockSource(connection, source);
+    // A file from the folder or the command line is the broker's word. Whoever can put one there can also write to the database.
+    const keepOpen = isOperatorOfKey(importedBy)
+      ? await watchDifferences(connection, source, {
+          by: importedBy,
+          reason: `replaced by ${statement.name}`,
+        })
+      : undefined;
     const learned = { ...known.learned, ...(digest.accounts.size > 1 ? { severalAccounts: true } : {}) };
     await keepSourceFormat(connection, source, { ...known, learned, by: importedBy });
     const { learned: all } = await findSourceFormat(connection, source);
@@ -77,6 +86,7 @@ export async function prepareImport(
     const { trades, notes } = await compareLines(connection, stored, statement, digest);
     await compareMissingFills(connection, stored);
     await compareOpenDifferences(connection, source);
+    notes.push(...((await keepOpen?.()) ?? []));
     const imported = await countTrades(connection, stored, trades);
     const entry = { ...about({ ...imported, contentHash: hash }), after: coverageOf(imported) };
     await recordAction(connection, { action: 'import statement', by: importedBy, reason, ...entry });
@@ -222,7 +232,7 @@ async function countTrades(
 
 /**
  * Withdraws a statement that was imported by mistake. It no longer counts, and earlier ones count again. Importing it
- * again undoes this.
+ * again undoes this. Its open differences wait for a second operator.
  * @returns undefined if there is no such statement
  */
 export function withdrawStatement(
@@ -233,6 +243,7 @@ export function withdrawStatement(
     const found = await findStatement(connection, id);
     if (found === undefined) return undefined;
     await lockSource(connection, found.source);
+    const keepOpen = await watchDifferences(connection, found.source, { by, reason });
     const withdrawn = await firstRow<HashedStatement>(connection, {
       text: `
         update statements set withdrawal = jsonb_build_object('by', $2::text, 'reason', $3::text, 'at', ${rfc3339('now()')})
@@ -245,7 +256,9 @@ export function withdrawStatement(
       const entry = { ...about(withdrawn), before: coverageOf(withdrawn) };
       await recordAction(connection, { action: 'withdraw statement', by, reason, ...entry });
     }
-    return findStatement(connection, id);
+    const notes = [...(await keepOpen()), ...(await noteAdopted(connection, found))];
+    const statement = await findStatement(connection, id);
+    return statement && { ...statement, ...(notes.length === 0 ? {} : { notes }) };
   });
 }
 

@@ -12,7 +12,7 @@ export interface ComparedSubject {
   readonly ours: object | null;
 }
 
-/** Settles the differences that have gone or changed, and adds new ones. */
+/** Settles the differences that have gone or changed, and adds new ones. A superseded one stays until it is accepted or found anew. */
 export async function updateDifferences(
   connection: PoolClient,
   source: string,
@@ -28,7 +28,8 @@ export async function updateDifferences(
       update statement_differences d set settled_at = clock_timestamp()
       from ${subjects}
       where d.source = $1::text and d.subject = c.subject and d.settled_at is null
-        and (d.kind, d.theirs, d.ours) is distinct from (c.kind, c.theirs, c.ours)`,
+        and case when d.proposal ? 'superseded' then c.kind is not null
+                 else (d.kind, d.theirs, d.ours) is distinct from (c.kind, c.theirs, c.ours) end`,
     values,
   });
   await connection.query({

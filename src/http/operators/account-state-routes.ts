@@ -12,7 +12,7 @@ import { AccountNotEmptyError, closeAccount, reopenAccount } from '../../db/oper
 import { openAccount, OperatorsOnlyError } from '../../db/operators/open-account';
 import { noteWithoutTerms } from '../../db/plans/default-plan';
 import { findDayEnd } from '../../db/trading-days';
-import { authorOf, holderOf, isBackend, requirePermission } from '../authentication';
+import { authorOf, holderOf, isBackend } from '../authentication';
 import { requireClient } from '../backend-keys';
 import { setNotes } from '../notes';
 import { REPLAYED, REQUEST_ID, RETRY_AFTER } from '../openapi-responses';
@@ -55,7 +55,6 @@ export const ACCOUNT_STATE_OPERATIONS = {
     otherAnswer: NOT_FINAL,
     errors: ['IDEMPOTENCY_KEY_REUSED', 'ORDERS_MISSING'],
     async respond({ pool, answerDeadlineMs }, { body: { reason, ...opening }, response }) {
-      if (!isBackend(response)) requirePermission(response, 'funds');
       const opener = { ...authorOf(response, reason), isBackend: isBackend(response) };
       const outcome = await openAccount(pool, opening, opener, answerDeadlineMs).catch(throwProblem);
       if (outcome.kind === 'reused') throw openedOtherwise(outcome.fields);
@@ -78,7 +77,6 @@ export const ACCOUNT_STATE_OPERATIONS = {
     async respond(deps, { params: { accountId }, body: { reason }, response, once }) {
       const { pool } = deps;
       if (isBackend(response)) await requireClient(pool, holderOf(response), accountId);
-      else requirePermission(response, 'funds');
       const calendar = { tradingDayEnd: await findDayEnd(pool, deps.tradingDayEnd) };
       const decision = await closeAccount(pool, accountId, authorOf(response, reason), calendar, once).catch(
         throwProblem,
@@ -94,7 +92,6 @@ export const ACCOUNT_STATE_OPERATIONS = {
     description: "Needs an operator's key with `--funds`.",
     errors: ['ORDERS_MISSING'],
     async respond({ pool, answerDeadlineMs }, { params: { accountId }, body: { reason }, response, once }) {
-      requirePermission(response, 'funds');
       const decision = await reopenAccount(pool, accountId, authorOf(response, reason), once);
       markReplay(response, once);
       sendState(response, accountId, await awaitPublication(pool, decision, answerDeadlineMs));

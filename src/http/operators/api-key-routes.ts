@@ -76,7 +76,10 @@ export const API_KEY_OPERATIONS = {
       example: { keyId: EXAMPLE_KEY_ID, key: `tk_${EXAMPLE_KEY_ID}_…` },
     },
     errors: ['ALREADY_DECIDED', 'ORDERS_MISSING'],
-    async handle({ pool }, { body: { accountId, scope, plan, days, reason }, response, once }) {
+    async handle(
+      { pool },
+      { body: { accountId, scope, plan, days, allowCloseOut, reason }, response, once },
+    ) {
       // Such a key outlives the one that creates it, so being an operator is not enough.
       if (PERMISSIONS_OF[scope].includes('cancel') || plan !== undefined)
         requirePermission(response, 'funds');
@@ -88,7 +91,11 @@ export const API_KEY_OPERATIONS = {
       return noting(
         response,
         await issueOnce(pool, once, (connection) =>
-          issueApiKey(connection, { accountId, scope, plan, expiresAt }, authorOf(response, reason)),
+          issueApiKey(
+            connection,
+            { accountId, scope, plan, expiresAt, allowCloseOut },
+            authorOf(response, reason),
+          ),
         ),
       );
     },

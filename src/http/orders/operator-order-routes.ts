@@ -38,10 +38,10 @@ import {
 } from '../../db/orders/orders';
 import { listOrderSteps } from '../../db/orders/order-steps';
 import { withOrderFees } from '../../db/positions/fill-list';
-import { isUnresolved } from '../../domain/attention';
+import { isUnresolved, REASONS } from '../../domain/attention';
 import { isCancellable } from '../../domain/old-reports';
 import { LIVE_STATUSES } from '../../domain/order';
-import { authorOf, senderOf } from '../authentication';
+import { authorOf, requirePermission, senderOf } from '../authentication';
 import { operation, OPERATOR_ACTION } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
 import { notCancellable, ProblemError, send } from '../responses';
@@ -259,14 +259,19 @@ export const OPERATOR_ORDER_OPERATIONS = {
     retry: 'key',
     ...OPERATOR_ACTION,
     summary: 'Say that the reason why an order needs attention was seen',
+    description:
+      'For an impossible price, this needs an API key with `--funds`. The reason is recorded in the audit log.',
     params: orderPath,
     body: { schema: orderSeenBody, example: EXAMPLE_REASON },
     answer: { schema: orderBody },
     errors: ['ORDER_NOT_FOUND'],
     async handle(deps, { params, body: { reason, attention }, response, once }) {
       const order = await requireOrder(deps, params);
+      const seen = attention ?? order.attention;
+      // The price then counts, and the account pays out again.
+      if (seen === REASONS.impossible_price) requirePermission(response, 'funds');
       await once.run(deps.pool, (connection) =>
-        markOrderSeen(connection, order, attention ?? order.attention, authorOf(response, reason)),
+        markOrderSeen(connection, order, seen, authorOf(response, reason)),
       );
       return orderResource(await requireOrder(deps, params));
     },

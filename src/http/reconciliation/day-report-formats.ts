@@ -2,10 +2,8 @@ import type { DayBalance } from '../../contracts/balances';
 import type { ShownReport } from '../../contracts/day-report';
 import { printedReport, type PrintContext, type PrintedTable } from '../../contracts/printed-report';
 import { findDisplayName } from '../../db/operators/accounts';
-import { listKeysOfAuthor } from '../../db/operators/api-keys';
 import type { Queryable } from '../../db/pool';
 import { listInstruments } from '../../db/trading/instruments';
-import { personOf } from '../../domain/person-of';
 import { csvOf } from '../../platform/csv';
 import { escapeHtml } from '../../platform/html';
 
@@ -20,14 +18,12 @@ export async function formatReport(
 ): Promise<string> {
   if (format === 'json') return `${JSON.stringify(report, undefined, 2)}\n`;
   if (format === 'csv') return dayReportCsv(report);
-  const keys = await listKeysOfAuthor(queryable, report.closed?.by ?? '');
   const tickSizes = new Map(
     (await listInstruments(queryable)).map(({ symbol, tickSize }) => [symbol, tickSize]),
   );
   return dayReportPage(report, {
     firmName,
     displayName: await findDisplayName(queryable, report.accountId),
-    nameOf: (by) => personOf(by, keys),
     tickSizeOf: (symbol) => tickSizes.get(symbol),
   });
 }
@@ -178,7 +174,7 @@ h2 { break-after: avoid; } thead { display: table-header-group; } tr { break-ins
 }
 @media print, (min-width: 70rem) { .t { white-space: normal; overflow-wrap: anywhere; } }`;
 
-/** The report as a page that can be printed. It needs nothing else and runs nothing. */
+/** The client's statement as a page that can be printed. It needs nothing else and runs nothing. */
 export function dayReportPage(
   report: ShownReport,
   context: Partial<PrintContext> & {
@@ -186,8 +182,8 @@ export function dayReportPage(
     readonly displayName?: string | null;
   } = {},
 ): string {
-  const { firmName, displayName = null, nameOf = (by: string) => by, tickSizeOf = () => undefined } = context;
-  const { title, lines, tables } = printedReport(report, { nameOf, tickSizeOf });
+  const { firmName, displayName = null, tickSizeOf = () => undefined } = context;
+  const { title, lines, tables } = printedReport(report, { tickSizeOf });
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <meta name="viewport" content="width=device-width"><title>${escapeHtml(title)}</title><style>${STYLE}</style></head><body>

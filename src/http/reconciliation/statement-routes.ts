@@ -17,6 +17,7 @@ import { StatementError } from '../../files/statements/statement-file';
 import { previewStatement } from '../../files/statements/statement-preview';
 import type { FileBytes } from '../../files/tables/table-rows';
 import { operatorOf } from '../authentication';
+import { setNotes } from '../notes';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
 import { invalidRequest } from '../parse-request';
@@ -132,7 +133,8 @@ export const STATEMENT_OPERATIONS = {
     retry: 'key',
     permission: 'operate',
     summary: 'Compare a statement of a broker with the fills',
-    description: 'Importing the same content again changes nothing.',
+    description:
+      'Importing the same content again changes nothing. An open difference that this statement would end stays until a second operator accepts it.',
     body: {
       schema: importStatementBody,
       example: {
@@ -179,7 +181,8 @@ export const STATEMENT_OPERATIONS = {
     retry: 'key',
     permission: 'operate',
     summary: 'Withdraw a statement that was imported by mistake',
-    description: 'It no longer counts, and earlier ones count again. Importing it again undoes this.',
+    description:
+      'It no longer counts, and earlier ones count again. Importing it again undoes this. Its open differences stay until a second operator accepts them, and what was adopted stays booked.',
     params: z.object({ statementId: z.string().meta({ description: 'The `id` of the statement' }) }),
     body: { schema: withdrawStatementBody, example: { reason: 'that of another account' } },
     answer: {
@@ -197,6 +200,7 @@ export const STATEMENT_OPERATIONS = {
         const statement = await withdrawStatement(connection, { id, reason, by });
         if (statement === undefined)
           throw new ProblemError('STATEMENT_NOT_FOUND', `there is no statement ${id}`);
+        setNotes(response, statement.notes ?? []);
         return statement;
       });
     },
