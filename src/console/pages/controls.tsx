@@ -15,7 +15,7 @@ import {
 import { AccountField, AllowCloseOut, Amount, Options, Text } from '../fields';
 import { changeRule, CloseOuts, Seen } from '../halt';
 import { useAwaited } from '../known';
-import { Age, Badge, Card, Data, Title } from '../parts';
+import { Age, Badge, Card, Data, Title, FundsHint } from '../parts';
 import { appliedTo, limitOf, limitsText, reasonText, restricts, ruleText, venuesOf } from '../rules';
 import type { Schemas } from '../schemas';
 import { DataTable } from '../table';
@@ -209,6 +209,7 @@ function ChangeRule({
             Exception: overrides more general rules
           </label>
           {hasRates ? <AllowCloseOut /> : null}
+          <FundsHint task="loosen a limit or a term" />
         </>
       )}
     </Action>
