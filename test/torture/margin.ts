@@ -17,6 +17,7 @@ import {
   type Desk,
   type Market,
 } from './margin-accounts';
+import { openUnchecked } from './night/set-up';
 import type { QuoteTape } from './quote-tape';
 
 /** The venue fills every market order at this price, whatever the feed says. */
@@ -53,7 +54,7 @@ export async function tradeOnMargin(parts: Omit<Stage, 'market' | 'requests' | '
   const { signal, tape } = parts;
   const isOver = (): boolean => signal.aborted;
   const play = async (market: Market): Promise<void> => {
-    const stage: Stage = { ...parts, market, requests: [], witness: await parts.system.client() };
+    const stage: Stage = { ...parts, market, requests: [], witness: await openUnchecked(parts.system) };
     for (let turn = 0; !isOver(); turn += 1) {
       calmMarkets(tape, [market]);
       await awaitSamples(stage, SAMPLES.settle + 1);
