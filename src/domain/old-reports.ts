@@ -1,6 +1,7 @@
 import { REASONS, withoutReason, withReasons, type Attention, type WatchedOrder } from './attention';
 import type { Execution } from './execution';
 import { isTerminal, type OrderStatus } from './order';
+import { isFarAhead } from './trading-day';
 
 /**
  * An old report is dated before its order was accepted, so it probably belongs to an earlier order with the same id. If it has also
@@ -49,6 +50,20 @@ function isDoubt(reason: string): boolean {
 
 export function isOld(timestamp: string, { acceptedAtMs }: Pick<DatedOrder, 'acceptedAtMs'>): boolean {
   return Date.parse(timestamp) < acceptedAtMs - MAX_CLOCK_LAG_MS;
+}
+
+/**
+ * The time at which a trade counts for positions and money. Swaps, conversions and splits follow it, so a date before the order or far
+ * in the future gives way to the time of the booking. A statement's date stands, and so does an early one that an operator has adopted.
+ */
+export function countedTime(
+  { executedAt, fromStatement }: Pick<Execution, 'executedAt' | 'fromStatement'>,
+  order: Pick<DatedOrder, 'acceptedAtMs'>,
+  { nowMs, isDecided }: { readonly nowMs: number; readonly isDecided: boolean },
+): string {
+  const isImpossible = isFarAhead(executedAt, nowMs) || (!isDecided && isOld(executedAt, order));
+  if (!isImpossible || fromStatement === true) return executedAt;
+  return new Date(Math.max(nowMs, Math.ceil(order.acceptedAtMs))).toISOString();
 }
 
 /** True if the venue's last word on the present order is that it has ended. Fills don't say so, because old ones count in their sum. */

@@ -4,6 +4,7 @@ import { findImpossibleFill } from '../../src/db/executions/impossible-fills';
 import { findAccountSnapshot } from '../../src/db/margin/account-snapshot';
 import { findFunds } from '../../src/db/money/balances';
 import { findAttention, markOrderSeen } from '../../src/db/orders/attention';
+import { findPosition } from '../../src/db/positions/positions';
 import { REASONS } from '../../src/domain/attention';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
 import type { OrderRequest } from '../../src/domain/order';
@@ -12,7 +13,7 @@ import { Market, type MarginAccount } from '../margin/market';
 import { FundedAccount, openMarket } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { startHttpApi, type HttpApi } from '../support/http-api';
-import { anExecutionOf, anOrderCommand, applyTo, keyOf } from '../support/orders';
+import { anExecutionOf, anOrderCommand, applyTo, keyOf, verdictsOf } from '../support/orders';
 import { permutations } from '../support/permutations';
 import { aVerdict } from '../support/quote-source';
 
@@ -202,6 +203,21 @@ describe('an operator who has seen the price', () => {
     expect(await isHeld()).toBe(true);
   });
 
+  test('needs a key that may move money', async () => {
+    const { order, fill, isHeld } = await setup();
+    await fill('1');
+    const { accountId, clientOrderId } = order.request;
+    const see = async (mayMoveMoney: boolean) => {
+      const operator = await api.client('ops', 'operator', { mayMoveMoney });
+      const path = `/v1/operator/orders/${accountId}/${clientOrderId}/seen`;
+      const body = JSON.stringify({ reason: 'the venue confirms it' });
+      return (await operator.call('POST', path, { headers: { 'content-type': 'application/json' }, body }))
+        .status;
+    };
+    expect([await see(false), await isHeld()]).toEqual([403, true]);
+    expect([await see(true), await isHeld()]).toEqual([200, false]);
+  });
+
   test('accepts only the same fill after a restore, before or after it is booked', async () => {
     const { order, fill, idOf, isHeld } = await setup();
     const seen = [{ source: 'TEST', executionId: idOf('F'), price: '1' }];
@@ -268,3 +284,25 @@ describe('a margin account', () => {
     expect(await findImpossibleFill(api.pool, account.accountId)).toBeUndefined();
   });
 });
+
+test.each(['1970-01-01T00:00:00Z', '2999-01-01T00:00:00Z'])(
+  'a fill dated %s counts from its booking, so an earlier split leaves it alone',
+  async (executedAt) => {
+    const { pool } = api;
+    const { account, order } = await setup();
+    const { accountId } = account;
+    await account.adjust('ACME', { kind: 'SPLIT', ratio: '2:1' });
+    const fill = anExecutionOf(order, 'FILL', { price: '50', executedAt });
+    const book = () => verdictsOf(bookExecutions(pool, { ...keyOf(order), executions: [fill] }));
+    expect([await book(), await book()]).toEqual([['applied'], ['duplicate']]);
+    expect(await findPosition(pool, { accountId, symbol: 'ACME' })).toMatchObject({ quantity: '21' });
+    expect(await account.balances()).toEqual({ USD: '99950' });
+    const { rows } = await pool.query(
+      `select f.executed_at between o.accepted_at and now() as "isRecent", e.occurred_at = f.executed_at as "isSame"
+       from fills f join orders o using (account_id, client_order_id) join money_entries e on e.reference = f.execution_id
+       where f.execution_id = $1`,
+      [fill.executionId],
+    );
+    expect(rows).toEqual([{ isRecent: true, isSame: true }]);
+  },
+);

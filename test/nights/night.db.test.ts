@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { findPublicationState, recordChecked } from '../../src/db/books';
+import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { bookMovements } from '../../src/db/executions/movements';
 import { bookAccounts } from '../../src/db/nights/book-accounts';
 import { findNight, findNightState } from '../../src/db/nights/night-state';
@@ -11,6 +12,7 @@ import { importInstruments } from '../../src/db/trading/instruments';
 import { inTransaction } from '../../src/db/transaction';
 import { nextDay } from '../../src/domain/trading-day';
 import { TESTER } from '../support/author';
+import { anAcceptedOrder, anExecutionOf, keyOf } from '../support/orders';
 import { permutations } from '../support/permutations';
 import { countLockWaits, createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
@@ -48,6 +50,14 @@ describe('a swap', () => {
     for (let day = MON; day < NEXT_MON; day = nextDay(day)) await broker.night(day);
     expect(await client.amounts()).toEqual(['-7.2', '-7.2', '-21.6', '-7.2', '-7.2']);
     expect(await short.balances()).toEqual({ USD: '10014.7' });
+  });
+
+  test('is not charged for nights before the order, whatever date its fill has', async () => {
+    const order = await anAcceptedOrder(database.pool, { accountId: client.accountId, quantity: '100000' });
+    const fill = anExecutionOf(order, 'FILL', { quantity: '100000', executedAt: '1970-01-01T00:00:00Z' });
+    await bookExecutions(database.pool, { ...keyOf(order), executions: [fill] });
+    await broker.night(MON);
+    expect(await client.amounts()).toEqual([]);
   });
 
   test("goes by the day's end in New York when the clocks change", async () => {

@@ -14,7 +14,7 @@ import { verifyPositions } from '../../src/db/positions/verify-positions';
 import { DependentBookingsError } from '../../src/domain/booking-sets';
 import type { Execution } from '../../src/domain/execution';
 import type { OrderRequest } from '../../src/domain/order';
-import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
+import { anAcceptedOrder, anExecutionOf, applyTo, dateBack, keyOf } from '../support/orders';
 import { seeded } from '../support/seeded';
 import { bookBesideOrders } from '../support/splits';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -100,6 +100,7 @@ describe('adjustments of positions', () => {
   test('keep a trade from before a split out of a set with other orders', async () => {
     const order = await anOrder();
     const other = await anOrder({ accountId: order.request.accountId });
+    for (const each of [order, other]) await dateBack(database.pool, each, at(0));
     await applyTo(database.pool, order, aFill(order, '2', '4', 1));
     await adjust(order.request, { kind: 'SPLIT', ratio: '2:1', at: at(3) });
     const commands = [

@@ -3,9 +3,11 @@ import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { storeOrder } from '../../src/db/orders/accept-order';
 import type { Pool } from '../../src/db/pool';
+import { movesPosition } from '../../src/domain/booking-sets';
 import { requestHash } from '../../src/domain/content-hash';
 import type { DeadlineRules } from '../../src/domain/deadlines';
 import { answeredCommand, type Execution, type ExecutionType } from '../../src/domain/execution';
+import { isOld } from '../../src/domain/old-reports';
 import type { OrderKey, OrderRequest } from '../../src/domain/order';
 import { reportTimeOf } from './report-time';
 
@@ -93,13 +95,19 @@ export function anExecutionOf(
   };
 }
 
-/** Applies executions to the command's order in one batch. */
+/**
+ * Applies executions to the command's order in one batch. A trade of a past day counts as adopted by an operator, so that it keeps
+ * its date although the order is new.
+ */
 export function applyTo(
   pool: Pool,
   command: AcceptOrderCommand,
   ...executions: Execution[]
 ): ReturnType<typeof bookExecutions> {
-  return bookExecutions(pool, { ...keyOf(command), executions });
+  const order = { acceptedAtMs: Date.now() };
+  const isDecided = executions.some((each) => movesPosition(each) && isOld(each.executedAt, order));
+  const booking = { ...keyOf(command), executions, isDecided };
+  return bookExecutions(pool, booking);
 }
 
 /** Returns the verdict on each execution of a batch. */

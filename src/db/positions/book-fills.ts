@@ -13,6 +13,7 @@ import {
 } from '../../domain/booking-sets';
 import { decimal, fixedPointOf } from '../../domain/decimal';
 import { executionIdentityText, type Execution } from '../../domain/execution';
+import { countedTime } from '../../domain/old-reports';
 import type { Side } from '../../domain/order';
 import type { Totals } from '../../domain/order-progress';
 import { changesOfTotals, type AmendedFill, type CountedFill } from '../../domain/order-totals';
@@ -52,6 +53,8 @@ import { postForPosition } from './settle-position';
 export interface OrderBatch {
   readonly order: LockedOrder;
   readonly claimed: readonly Execution[];
+  /** True if an operator has decided that they belong to the order, whatever their date. */
+  readonly isDecided: boolean;
 }
 
 /** The effect of a batch of fills and amendments. */
@@ -101,7 +104,9 @@ export async function bookFills(
   const fills = executions.filter(({ type }) => type === 'FILL');
 
   const position = existing ?? (await lockNewPosition(connection, first));
-  const inserted = await insertFills(connection, fills, position.lastSequence);
+  const timeOf = timesOf(trading);
+  const dated = fills.map((fill) => ({ ...fill, executedAt: timeOf(fill) }));
+  const inserted = await insertFills(connection, dated, position.lastSequence);
   const onlyAppends =
     !executions.some(isAmendment) &&
     inserted.size === fills.length &&
@@ -118,6 +123,7 @@ export async function bookFills(
     ...stepsOf(trading, placed),
     endSequence: position.lastSequence + BigInt(fills.length),
     isAmended: amended.size > 0,
+    timeOf,
   });
   const booked = executions.filter((execution) => !outsideWindow.has(execution));
   const multiplier = position.settled?.terms.multiplier;
@@ -131,6 +137,16 @@ export async function bookFills(
     possibleCopies: new Set(trading.flatMap((batch) => possibleCopiesOf(batch, placed))),
     amended: [...amended.values()].map(({ reported }) => reported),
   };
+}
+
+function timesOf(batches: readonly OrderBatch[]): PositionBatch['timeOf'] {
+  const nowMs = Date.now();
+  const times = new Map(
+    batches.flatMap(({ order, claimed, isDecided }) =>
+      claimed.map((each) => [each, countedTime(each, order, { nowMs, isDecided })] as const),
+    ),
+  );
+  return (execution) => times.get(execution) ?? execution.executedAt;
 }
 
 /** Where new fills count in their position, and which fills have amendments, both by `fillIdentityText`. */
@@ -147,7 +163,7 @@ function isAppended(place: FillPlace): boolean {
 /** Relates the executions of one order to what was booked before: amendments, symbol changes and forgotten duplicates. */
 async function placeAmongEarlier(
   connection: PoolClient,
-  { order, claimed }: OrderBatch,
+  { order, claimed }: Pick<OrderBatch, 'order' | 'claimed'>,
   position: LockedPosition,
   inserted: ReadonlyMap<string, FillPlace>,
 ): Promise<PlacedFills> {
@@ -170,7 +186,10 @@ function newFillsOf(executions: readonly Execution[], places: PlacedFills['place
 }
 
 /** Separates what changes an earlier part of the position from what is added at its end. */
-function stepsOf(batches: readonly OrderBatch[], placed: PlacedFills): Omit<PositionBatch, 'endSequence'> {
+function stepsOf(
+  batches: readonly OrderBatch[],
+  placed: PlacedFills,
+): Pick<PositionBatch, 'corrections' | 'newFills'> {
   const fills = batches.flatMap(({ order: { venue }, claimed }) =>
     newFillsOf(claimed, placed.places).map((execution) => ({
       execution,
@@ -227,6 +246,7 @@ export async function recountFills(connection: PoolClient, order: LockedOrder): 
     newFills: [],
     endSequence,
     isAmended: true,
+    timeOf: ({ executedAt }) => executedAt,
   });
 }
 

@@ -36,6 +36,8 @@ export interface PositionBatch {
   readonly corrections: readonly Correction[];
   readonly newFills: readonly NewFill[];
   readonly endSequence: bigint;
+  /** The time at which an execution counts. */
+  readonly timeOf: (execution: Execution) => string;
 }
 
 /**
@@ -49,7 +51,7 @@ export async function movePosition(
   position: LockedPosition,
   batch: PositionBatch,
 ): Promise<MovedPosition> {
-  const { corrections, newFills, endSequence } = batch;
+  const { corrections, newFills, endSequence, timeOf } = batch;
   const oldest = leastOf(corrections.map(({ sequence }) => sequence));
   if (oldest !== undefined) await correctMoves(connection, order, oldest);
   const start: PositionAt =
@@ -59,8 +61,10 @@ export async function movePosition(
   const trades = newFills.map(({ trade }) => trade).filter(({ quantity }) => quantity !== 0n);
   const { after, checkpoints } = foldWithCheckpoints(start, trades, endSequence);
   await saveCheckpoints(connection, order, checkpoints);
-  const corrected = corrections.map((each) => changeOf(each.execution, each.trades, start.position));
-  const filled = changesOfPosition(start.position, newFills);
+  const corrected = corrections.map((each) =>
+    changeOf(each.execution, each.trades, start.position, timeOf(each.execution)),
+  );
+  const filled = changesOfPosition(start.position, batch);
   const { settled, payments } = settleFills(
     await settleCorrections(connection, order, position, corrected),
     filled,
@@ -94,12 +98,12 @@ function leastOf(sequences: readonly bigint[]): bigint | undefined {
 /** The position after each new fill. */
 function changesOfPosition(
   start: Position,
-  newFills: readonly NewFill[],
+  { newFills, timeOf }: PositionBatch,
 ): (PositionChange & SettledChange)[] {
   let after = start;
   return newFills.map(({ execution, trade }) => {
     if (trade.quantity !== 0n) after = applyTrade(after, trade);
-    return changeOf(execution, [trade], after);
+    return changeOf(execution, [trade], after, timeOf(execution));
   });
 }
 
@@ -107,8 +111,9 @@ function changeOf(
   execution: Execution,
   trades: readonly Trade[],
   after: Position,
+  occurredAt: string,
 ): PositionChange & SettledChange {
-  const { type, source, executionId: reference, executedAt: occurredAt } = execution;
+  const { type, source, executionId: reference } = execution;
   const kind = type === 'BUST' || type === 'CORRECT' ? type : 'FILL';
   return { execution, trades, after, cause: { kind, source, reference, occurredAt } };
 }
