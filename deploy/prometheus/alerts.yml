@@ -304,7 +304,7 @@ groups:
           runbook: docs/operations.md#a-cancel-gets-no-answer
 
       - alert: OrdersUnresolved
-        expr: max by (installation, reason) (tekil_attention_orders{reason=~"silent|fills_missing|set_aside|misdated|uncovered"}) > 0
+        expr: max by (installation, reason) (tekil_attention_orders{reason=~"silent|fills_missing|set_aside|misdated|uncovered|impossible_price"}) > 0
         for: 5m
         labels: { severity: page }
         annotations:
