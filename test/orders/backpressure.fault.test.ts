@@ -57,7 +57,9 @@ async function place(client: ApiClient, change: Record<string, unknown> = {}) {
     awaitStatus,
     workflow: temporal.client.workflow.getHandle(orderWorkflowId(key)),
     fill: (quantity = '10') =>
-      system.venue.report(anEvent({ ...key, executionId: `${clientOrderId}-F`, quantity })),
+      system.venue.report(
+        anEvent({ ...key, executionId: `${clientOrderId}-F`, quantity, price: RESTING.limitPrice }),
+      ),
     cancel: async () => {
       await report('NEW');
       await awaitStatus('NEW');

@@ -63,7 +63,7 @@ export function testCancelledCallers(
     tekil.client.workflow.start(type, { workflowId: randomUUID(), taskQueue, args: [input] });
   /** Starts a caller, and waits until it knows its submission and the venue has the order. */
   const aRestingOrder = async (type = 'resting') => {
-    const input = anInput({ waitUntil: 'ended', type: 'limit', limitPrice: '1.07' });
+    const input = anInput({ waitUntil: 'ended', type: 'limit', limitPrice: '1.08' });
     const caller = tekil.client.workflow.getHandle((await start(type, input)).workflowId);
     await tekil.system.venue.awaitCommand(input.clientOrderId, 'NEW_ORDER');
     const events = await waitFor('the task after the start of the child', async () => {

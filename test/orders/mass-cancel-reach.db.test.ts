@@ -151,12 +151,16 @@ describe('a cancel-all that a forgotten order keeps running', () => {
       DATABASE_URL: api.pool.options.connectionString,
       QUOTE_GATE_URL,
     });
-    // A busy machine can miss the time limit of a check.
-    const line = await waitFor('the line', async () =>
-      (await readStatus(config, 1)).find(({ name }) => name === 'cancel-all'),
-    ).finally(() => gate.close());
-    const detail = expect.stringContaining(`cancel-all ${request.id} of`) as string;
-    expect(line).toMatchObject({ state: 'pending', detail });
+    try {
+      // A busy machine can miss the time limit of a check.
+      const line = await waitFor('the line', async () =>
+        (await readStatus(config, 1)).find(({ name }) => name === 'cancel-all'),
+      );
+      const detail = expect.stringContaining(`cancel-all ${request.id} of`) as string;
+      expect(line).toMatchObject({ state: 'pending', detail });
+    } finally {
+      await gate.close();
+    }
   });
 
   test('can be withdrawn again after a restore has brought it back', async () => {
@@ -237,6 +241,17 @@ test.each([
   const command = { awaited: { accountId, groupId: 'g' }, caller: { workflowId: 'w', runId: 'r' } };
   await createSubmissions(api.deps, [accountId]).follow({ ...command, ...wish, isCancelled: true });
   expect(await settle()).toEqual(orders);
+});
+
+test('a cancelled submission ends only when its group has seen the end of the entry', async () => {
+  const { accountId, submit, report, settle } = await setup();
+  await submit(BRACKET);
+  await report('g:entry:1', 'CANCELLED', { cumulativeQuantity: '0' });
+  const command = { awaited: { accountId, groupId: 'g' }, caller: { workflowId: 'w', runId: 'r' } };
+  const follow = () => createSubmissions(api.deps, [accountId]).follow({ ...command, isCancelled: true });
+  expect(await follow()).toMatchObject({ outcome: 'open' });
+  await settle();
+  expect(await follow()).toMatchObject({ outcome: 'ended', ended: { group: { status: 'CANCELLED' } } });
 });
 
 type World = Awaited<ReturnType<typeof setup>>;

@@ -179,7 +179,11 @@ async function followGroup(
 /** Cancels the entry of a group. The group goes on with its exits for what is filled. */
 async function followEntry(deps: OperatorDeps, group: GroupBody, cancelledBy: Sender): Promise<FollowResult> {
   const entry = group.orders.find(({ role, status }) => role === 'entry' && !isTerminal(status));
-  if (entry === undefined) return { outcome: 'ended', ended: { group } };
+  // A group that still waits for an entry that has ended is about to plan.
+  if (entry === undefined)
+    return group.status === 'WAITING'
+      ? { outcome: 'open', status: group.status }
+      : { outcome: 'ended', ended: { group } };
   const awaited = { accountId: entry.accountId, clientOrderId: entry.clientOrderId };
   await followOrder(deps, awaited, cancelledBy);
   return { outcome: 'open', status: group.status, awaited };
