@@ -10,7 +10,7 @@ import { silentLogger } from '../../src/platform/logger';
 import { createReleasedDatabase } from '../releases/stored';
 import { TESTER } from '../support/author';
 import { anAcceptedOrder } from '../support/orders';
-import type { TestDatabase } from '../support/test-database';
+import { withUncheckedAccounts, type TestDatabase } from '../support/test-database';
 import { aDifference, aTransfer } from './action-cases';
 
 /** As 0.3.0 leaves them: a was rotated to b, and c to d shortly before it expired. e is a separate key. */
@@ -30,6 +30,7 @@ beforeAll(async () => {
   ({ pool } = database);
   await pool.query(EARLIER_KEYS);
   await migrate({ connectionString: database.url }, silentLogger());
+  await withUncheckedAccounts(database);
 });
 afterAll(() => database.drop());
 

@@ -2,6 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MIGRATIONS_DIRECTORY } from '../../src/db/migrations';
 import { applyPlanEdit } from '../../src/db/plans/plans';
+import { planTerms } from '../../src/db/recovery/lost-plans';
+import { tradingRule } from '../../src/db/recovery/rule-setting';
 import { inTransaction } from '../../src/db/transaction';
 import { termsIn } from '../../src/domain/plans';
 import { registerAll } from '../operators/desk';
@@ -129,3 +131,16 @@ test.each([
     expect(stops).toEqual(expected);
   },
 );
+
+test('a recovery reads the stop while_negative of an earlier release as none', () => {
+  const stop = { stopWithdrawals: 'while_negative' };
+  const entry = { ...TESTER, at: '2026-03-14T09:26:53Z', action: 'change trading rule', subject: 'acme' };
+  const ofRule = tradingRule({
+    ...entry,
+    after: { accountId: 'acme', state: 'ACTIVE', ...stop },
+    input: stop,
+  });
+  expect([...ofRule.values]).toMatchObject([['stopWithdrawals', { value: null }]]);
+  const ofPlan = planTerms({ ...entry, input: { plan: 'pro', floors: {}, ...stop } });
+  expect([...ofPlan.values]).toEqual([['stopWithdrawals', undefined]]);
+});

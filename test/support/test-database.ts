@@ -39,7 +39,8 @@ export async function createTestDatabase(layout: DedupLayout = 'plain'): Promise
   return withUncheckedAccounts(await createBootstrappedDatabase(layout));
 }
 
-async function withUncheckedAccounts(database: TestDatabase): Promise<TestDatabase> {
+/** Does the same for a database that a test has migrated itself. */
+export async function withUncheckedAccounts(database: TestDatabase): Promise<TestDatabase> {
   // Not with the pool: some tests count its connections.
   const client = new Client({ connectionString: database.url });
   await client.connect();

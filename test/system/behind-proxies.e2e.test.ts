@@ -9,6 +9,7 @@ import { startPgBouncer, type PgBouncer } from '../support/pgbouncer';
 import { aBody, startSystem, SYMBOL, type TestSystem } from '../support/system';
 import { startTcpRelay } from '../support/tcp-relay';
 import { createEmptyDatabase } from '../support/test-database';
+import { giveUncheckedTerms } from '../support/unchecked';
 import { waitFor } from '../support/wait-for';
 import { describeWith, testWith } from '../support/outside';
 
@@ -36,6 +37,7 @@ describeWith('pgbouncer')('the whole system behind proxies', () => {
 
   test('accepts, fills and answers an order if PgBouncer lets clients keep their connections', async () => {
     const client = await system.client();
+    await giveUncheckedTerms(system.database.pool, client.accountId);
     const body = aBody();
     expect(await client.submit(body)).toMatchObject({ status: 201 });
     const order = { accountId: client.accountId, clientOrderId: body.clientOrderId };

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seeded } from '../../support/seeded';
 import { SYMBOL, type ApiClient, type TestSystem } from '../../support/system';
+import { giveUncheckedTerms } from '../../support/unchecked';
 import { waitFor } from '../../support/wait-for';
 import type { ClientAnswer } from '../checker/check';
 import { idAtVenue } from '../checker/judge';
@@ -34,21 +35,26 @@ export class Clients {
     this.#log = log;
   }
 
+  async #open(accountId: string): Promise<ApiClient> {
+    await giveUncheckedTerms(this.#system.database.pool, accountId);
+    return this.#system.client(accountId);
+  }
+
   /** Places an order that no client touches again, in an account of its own. Returns it when it rests. */
   async rest(accountId: string): Promise<string> {
-    return this.#place(await this.#system.client(accountId), 'o');
+    return this.#place(await this.#open(accountId), 'o');
   }
 
   /** The same, and replaces it once. */
   async restReplaced(accountId: string): Promise<void> {
-    const client = await this.#system.client(accountId);
+    const client = await this.#open(accountId);
     await this.#place(client, 'o');
     await this.#post(client, 'o', '/v1/orders/o/replace', { replaceId: 'r', quantity: '12' });
   }
 
   /** Places a bracket, and returns its stop when that covers the whole position. */
   async restStop(accountId: string): Promise<string> {
-    await this.#post(await this.#system.client(accountId), '', '/v1/order-groups', BRACKET);
+    await this.#post(await this.#open(accountId), '', '/v1/order-groups', BRACKET);
     this.cancelled.add(await this.#awaitResting(accountId, 'g:tp:%'));
     return this.#awaitResting(accountId, 'g:sl:%');
   }
@@ -56,7 +62,7 @@ export class Clients {
   /** Until the signal, orders rest, trade in part and are replaced. Then they are cancelled or filled. */
   async trade(venue: RunningVenue, seed: number, signal: AbortSignal): Promise<void> {
     const runTrader = async (number: number): Promise<void> => {
-      const client = await this.#system.client(`trader-${number}`);
+      const client = await this.#open(`trader-${number}`);
       const random = seeded(seed * 1_000 + number);
       for (let count = 0; !signal.aborted; count += 1) await this.#play(client, `o${count}`, venue, random);
     };

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lifecycle } from '../../../src/platform/lifecycle';
 import type { ServiceProcess } from '../../support/service-process';
 import { startSystem, type ServiceName, type TestSystem } from '../../support/system';
+import { createBootstrappedDatabase } from '../../support/test-database';
 import type { Booked, Pace, Sample } from '../checker/losses';
 import { RunLog } from '../log';
 import { setUpSymbols } from '../payments';
@@ -115,7 +116,7 @@ async function startBothSides(
     VENUE_ANSWER_TIMEOUT_MS: '10000',
     SAMPLE_INTERVAL_MS: '3000',
   };
-  const system = await startSystem({ services: [], env });
+  const system = await startSystem({ services: [], env, database: await createBootstrappedDatabase() });
   lifecycle.started('system', () => system.stop());
   await setUpSymbols(system.database.pool);
   return { system, venue };
