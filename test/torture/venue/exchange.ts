@@ -306,7 +306,7 @@ export class Exchange {
     this.later(AMEND_AFTER_MS, () => {
       const change = {
         quantity: Big(trade.quantity).div('2').toFixed(),
-        price: '1.07',
+        price: withinLimit(order.terms, '1.07'),
         fee: Big(trade.fee).plus('0.25').toFixed(),
       };
       if (this.habits.shows('busts a trade')) bust();
@@ -346,8 +346,14 @@ export class Exchange {
 }
 
 /** Margin symbols trade at an order's limit, so that a fill can confirm a gap of their feed. */
-function priceOf({ symbol, limitPrice }: Terms, lastDigit: number): string {
-  return (MARGIN.symbols.includes(symbol) ? limitPrice : undefined) ?? `${MARKET_PRICE}0${lastDigit}`;
+function priceOf(terms: Terms, lastDigit: number): string {
+  const own = MARGIN.symbols.includes(terms.symbol) ? terms.limitPrice : undefined;
+  return own ?? withinLimit(terms, `${MARKET_PRICE}0${lastDigit}`);
+}
+
+function withinLimit({ side, limitPrice }: Terms, price: string): string {
+  if (limitPrice === undefined) return price;
+  return (side === 'buy' ? Big(price).gt(limitPrice) : Big(price).lt(limitPrice)) ? limitPrice : price;
 }
 
 function isMarketable({ side, limitPrice = MARKET_PRICE, stopPrice = MARKET_PRICE }: Terms): boolean {
