@@ -12,12 +12,12 @@ export const orderSettings = {
   VENUE_ANSWER_TIMEOUT_MS: positiveInt.default(30_000),
   /** Maximum number of order groups that one account can have open. */
   ORDER_GROUPS_MAX_OPEN: positiveInt.default(5_000),
-  /** The largest step of a price that values accounts, in percent; a larger one pages and is doubtful. Unset trusts every step. */
+  /** The largest step of any price that is no jump, in percent. Unset, each symbol has its margin rate, from 2 to 20 %. */
   MARGIN_MAX_JUMP_PERCENT: z
     .string()
     .regex(/^(?=.*[1-9])\d+(\.\d+)?$/, 'must be a number above 0, e.g. 5 for 5 %')
     .optional(),
-  /** Time from such a jump until three fresh readings can end its doubt. */
+  /** Time from a jump that no fill confirms until three fresh readings can end its doubt. */
   MARGIN_JUMP_DOUBT_MS: positiveInt.max(86_400_000).default(300_000),
   /** The end of the trading day, at which `day` orders expire: a local time and its IANA time zone. */
   TRADING_DAY_END: z
