@@ -168,7 +168,7 @@ testWithBrowser(
     await begin('Close the day');
     await finish();
     await page.getByRole('link', { name: 'Statement to print' }).click();
-    await see(/Closed by ops at /);
+    await see(/UTC\. Closed at /);
     await page.getByRole('row', { name: /Fill EURUSD -416\.00 -[\d,.]+ USD/ }).waitFor();
     await page.getByLabel('Month').selectOption({ index: 1 });
     await page.waitForURL(/\?month=[\d-]+$/);

@@ -49,13 +49,15 @@ describe('the console', () => {
     expect(faults.splice(0)).toEqual([]);
   });
 
-  const enterKey = async (scope: 'operator' | 'observer' = 'operator'): Promise<void> => {
-    const { key } = await createApiKey(system.database.pool, 'ops', scope);
+  const PEOPLE = { ops: 'operator', treasury: 'operator', dealer: 'operator', observer: 'observer' } as const;
+  const enterKey = async (name: keyof typeof PEOPLE = 'ops'): Promise<void> => {
+    const mayMoveMoney = name === 'ops' || name === 'treasury';
+    const { key } = await createApiKey(system.database.pool, name, PEOPLE[name], { mayMoveMoney });
     await page.getByLabel('API key of an operator').fill(key);
     await page.getByRole('button', { name: 'Sign in' }).click();
   };
   /** Opens a new browser as an operator with a key of their own. */
-  const signIn = async (scope?: 'observer'): Promise<void> => {
+  const signIn = async (name?: keyof typeof PEOPLE): Promise<void> => {
     browser ??= await launchBrowser();
     page = await (
       await browser.newContext({ viewport: { width: 1440, height: 900 }, reducedMotion: 'reduce' })
@@ -67,7 +69,7 @@ describe('the console', () => {
       if (message.type() === 'error' && !/40[139]/.test(message.text())) faults.push(message.text());
     });
     await page.goto(url);
-    await enterKey(scope);
+    await enterKey(name);
     await page.getByRole('heading', { name: 'Now' }).waitFor();
   };
   /** Shows an address without loading the page again, as a link does. */
@@ -314,7 +316,15 @@ describe('the console', () => {
     await page.getByText('(source BROKER)').waitFor();
     await page.getByText('awaits four-eyes approval').waitFor();
     const first = page;
-    await signIn();
+    await signIn('dealer');
+    await follow(/Fee awaits four-eyes approval/);
+    await page.getByText('awaits approval with --funds').waitFor();
+    await follow('Now');
+    await follow(/A trade is missing in Tekil/);
+    await page.getByRole('button', { name: 'Accept', exact: true }).waitFor();
+    expect(await page.getByRole('button', { name: /^Adopt/ }).count()).toBe(0);
+    await page.context().close();
+    await signIn('treasury');
     await follow(/A trade is missing in Tekil/);
     await act('Adopt', 'checked', {
       fill: (dialog) => dialog.getByText(/You confirm what ops.* has proposed/).waitFor(),
@@ -322,7 +332,7 @@ describe('the console', () => {
     await follow('Now');
     await follow(/Fee awaits four-eyes approval/);
     await act('Book', 'checked');
-    await page.getByText(/^booked by ops.*: checked/).waitFor();
+    await page.getByText(/^booked by treasury.*: checked/).waitFor();
     await page.context().close();
     page = first;
     await waitFor('the fill to be booked', async () => {

@@ -99,7 +99,7 @@ function Decide({ adjustment }: { readonly adjustment: Adjustment }): ReactEleme
   return (
     <>
       {isOwn || !mayMoveMoney ? (
-        `awaits four-eyes approval${isOwn ? '' : ' by somebody who may move money'} `
+        `awaits ${isOwn ? 'four-eyes approval' : 'approval with --funds'} `
       ) : (
         <Action
           name="Book"
