@@ -100,11 +100,9 @@ export const planBody = z
 
 export type Plan = z.output<typeof planBody>;
 
-const defaultField = planNameField
-  .nullable()
-  .meta({
-    description: 'The plan of new accounts. Null: they can only reduce positions until they are given terms.',
-  });
+const defaultField = planNameField.nullable().meta({
+  description: 'The plan of new accounts. Null: they can only reduce positions until they are given terms.',
+});
 
 export const plansBody = z
   .strictObject({ plans: z.array(planBody), defaultPlan: defaultField })

@@ -1,4 +1,6 @@
 import { numberMoneyEntries } from '../../src/db/money/money-events';
+import { bookMovements } from '../../src/db/executions/movements';
+import { inTransaction } from '../../src/db/transaction';
 import { openAccount } from '../../src/db/operators/open-account';
 import { numberEvents } from '../../src/db/orders/event-stream';
 import { setPlan } from '../../src/db/plans/plans';
@@ -53,7 +55,20 @@ let client: HttpClient;
 /** It has money, a position, an order, a group and a margin call. */
 async function aClient(digits: string): Promise<HttpClient> {
   await market.hold({ EURUSD: '1.1' });
-  const account = await market.account(`10000.${digits}`, { closeOut: false });
+  const account = await market.account('10000', { closeOut: false });
+  const fee = {
+    source: 'SIM',
+    movementId: 'fee',
+    kind: 'FEE',
+    revision: 1,
+    currency: 'USD',
+    amount: `-0.${digits}`,
+  } as const;
+  await inTransaction(api.pool, (connection) =>
+    bookMovements(connection, [
+      { ...fee, accountId: account.accountId, occurredAt: new Date().toISOString() },
+    ]),
+  );
   await account.trade('EURUSD', '200000', `1.10000${digits}`);
   await openAccount(api.pool, { accountId: account.accountId, existing: true }, TESTER, 0);
   const own = await api.client(account.accountId);

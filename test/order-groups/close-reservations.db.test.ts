@@ -242,6 +242,7 @@ describe('a spot position', () => {
   test('is limited by its balance only if its own account has the cash check', async () => {
     await Desk.open({ cash: 1 });
     const desk = await Desk.open();
+    await desk.transfer(10_000);
     await desk.tekil.account.trade('main', 100, COIN);
     await desk.transfer(-30, 'COIN');
     expect(await read(desk, { symbol: 'COIN' })).toMatchObject({ closable: 100 });

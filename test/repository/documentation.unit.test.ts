@@ -152,7 +152,9 @@ describe('the documentation', () => {
       'TEMPORAL_SERVER_BIN',
       'KAFKA_HOME',
     ]);
-    const unknown = pages.flatMap((page) =>
+    // The changelog also names those that were removed.
+    const manual = pages.filter((page) => page !== 'CHANGELOG.md');
+    const unknown = manual.flatMap((page) =>
       codeIn(page)
         .map((code) => /^([A-Z]+)_[A-Z_]*[A-Z](?==|$)/.exec(code))
         .filter((match) => match !== null && groups.has(match[1]) && !known.has(match[0]))

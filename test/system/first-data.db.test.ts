@@ -118,7 +118,11 @@ describe('the samples of Compose', () => {
     await anAcceptedOrder(pool, { accountId: 'maple' });
     for (const accountId of ['demo', 'demo-margin'])
       expect(
-        await changeTradingRule(pool, { accountId, margin: 'EUR', reason: 'a test' }, 'ann'),
+        await changeTradingRule(
+          pool,
+          { accountId, margin: 'EUR', allowCloseOut: true, reason: 'a test' },
+          'ann',
+        ),
       ).not.toHaveProperty('plan');
   });
 

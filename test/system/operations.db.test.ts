@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { API_KEY_SCOPES, PERMISSIONS_OF } from '../../src/domain/api-key-scopes';
 import { SUBJECTS } from '../../src/http/api';
 import { createApi } from '../../src/http/app';
+import { fundsNeedOf } from '../../src/http/funds-rule';
 import { operation } from '../../src/http/operation';
 import { serve } from '../../src/platform/http-server';
 import { send, startHttpApi, type HttpApi } from '../support/http-api';
@@ -27,11 +28,13 @@ describe('every operation', () => {
     'checks the permission of a %s key, then refuses an unknown parameter',
     async (scope) => {
       const client = await api.client('acme', scope);
-      for (const { route, method, path, permission } of OPERATIONS) {
+      for (const [id, declared] of SUBJECTS.flatMap((subject) => Object.entries(subject))) {
+        const { route, method, path, permission } = declared;
         const { status, body } = await client.call(method, `${path.replaceAll(/\{\w+\}/g, '1')}?typo=1`);
-        const expected = PERMISSIONS_OF[scope].some((each) => each === permission)
-          ? [400, true]
-          : [403, false];
+        const expected =
+          PERMISSIONS_OF[scope].some((each) => each === permission) && fundsNeedOf(id, declared) !== 'always'
+            ? [400, true]
+            : [403, false];
         expect([route, status, body.includes('typo is not a known')]).toEqual([route, ...expected]);
       }
     },

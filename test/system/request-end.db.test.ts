@@ -69,6 +69,7 @@ test('a lost connection frees the places of the requests that wait behind anothe
   const { limits, ask, places, ended } = await setup();
   const socket = ask('/v1/api-key', ...STREAMS, '/v1/api-key');
   await waitFor('the first answer', () => limits.begun === 6 && ended().length === 1);
+  await waitFor('the streams', async () => (await places()).requests === 1);
   expect(await places()).toEqual({ event: 3, quote: 1, requests: 1 });
   socket.destroy();
   await waitFor('the hang-up', () => ended().length > 1);

@@ -1,4 +1,5 @@
 import Big from 'big.js';
+import { MARGIN_SYMBOLS } from '../venue/ledger';
 import type { ClientAnswer, Violation } from './check';
 import type { Evidence, Row } from './evidence';
 import { mayHaveLostReports, mayLackTrades, type Case } from './judge';
@@ -11,7 +12,7 @@ import { divide, unitsOf } from './positions';
 export const MULTIPLIER = 5n;
 /** The terms of the symbols that settle their profit. */
 export const MARGIN = {
-  symbols: ['OIL', 'ZINC', 'TIN', 'GAS', 'LEAD', 'CORN'],
+  symbols: MARGIN_SYMBOLS,
   multiplier: '100',
   initialRate: '0.1',
   maintenanceRate: '0.04',

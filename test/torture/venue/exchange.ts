@@ -1,7 +1,14 @@
 import Big from 'big.js';
-import { MARGIN } from '../checker/money';
 import type { Habit, Habits, Quirk, Traits } from './habits';
-import type { Act, Ledger, LedgerOrder, LedgerTrade, Silence, Terms } from './ledger';
+import {
+  MARGIN_SYMBOLS,
+  type Act,
+  type Ledger,
+  type LedgerOrder,
+  type LedgerTrade,
+  type Silence,
+  type Terms,
+} from './ledger';
 
 export interface Order extends LedgerOrder {
   readonly venueOrderId: string;
@@ -347,7 +354,7 @@ export class Exchange {
 
 /** Margin symbols trade at an order's limit, so that a fill can confirm a gap of their feed. */
 function priceOf(terms: Terms, lastDigit: number): string {
-  const own = MARGIN.symbols.includes(terms.symbol) ? terms.limitPrice : undefined;
+  const own = MARGIN_SYMBOLS.includes(terms.symbol) ? terms.limitPrice : undefined;
   return own ?? withinLimit(terms, `${MARKET_PRICE}0${lastDigit}`);
 }
 

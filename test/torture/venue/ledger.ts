@@ -56,3 +56,6 @@ export interface Ledger extends Traits {
   readonly venues?: Readonly<Record<string, Ledger>>;
   readonly habits: Partial<Record<Habit, number>>;
 }
+
+/** The symbols that are traded on margin. */
+export const MARGIN_SYMBOLS = ['OIL', 'ZINC', 'TIN', 'GAS', 'LEAD', 'CORN'];
