@@ -1,4 +1,6 @@
+import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { migrate } from '../../src/db/migrations';
+import { createApiKey } from '../../src/db/operators/api-keys';
 import { findOrder } from '../../src/db/orders/orders';
 import { setDefaultPlan } from '../../src/db/plans/default-plan';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
@@ -313,13 +315,27 @@ function testRecord(release: string): void {
     expect(schedules).toBeGreaterThan(1);
   });
 
-  test('include one whose fill arrived first, once its account has terms', async () => {
+  test('include one whose fill arrived long before it, once its account has terms and an operator adopts that fill', async () => {
     const upgrade = { plan: 'unchecked', existing: 'unchecked', reason: 'an upgrade' };
     await setDefaultPlan(system.database.pool, upgrade, 'ann');
     const order = { symbol: 'EURUSD', side: 'buy', quantity: '10', type: 'market', timeInForce: 'gtc' };
     const body = JSON.stringify({ clientOrderId: 'early', ...order });
     const response = await fetch(`${system.apiUrl}/v1/orders`, { method: 'POST', headers, body });
     expect(response.status).toBe(201);
+    const { pool } = system.database;
+    const [parked] = await listSetAside(pool, {
+      accountId: 'acme',
+      clientOrderId: 'early',
+      decided: false,
+      limit: 1,
+    });
+    const { key } = await createApiKey(pool, 'desk', 'operator', { mayMoveMoney: true });
+    const adoption = await fetch(`${system.apiUrl}/v1/operator/executions/${parked!.id}/adopt`, {
+      method: 'POST',
+      headers: { ...headers, authorization: `Bearer ${key}` },
+      body: JSON.stringify({ reason: 'it is of this order' }),
+    });
+    expect(adoption.status).toBe(200);
     await waitFor('the fill to be booked', async () => {
       const found = await findOrder(system.database.pool, { accountId: 'acme', clientOrderId: 'early' });
       return found?.status === 'FILLED';
