@@ -1,8 +1,7 @@
 import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { confirmFillPrices } from '../../src/db/executions/confirmed-fills';
-import { findImpossibleFill } from '../../src/db/executions/impossible-fills';
 import { findAccountSnapshot } from '../../src/db/margin/account-snapshot';
-import { findFunds } from '../../src/db/money/balances';
+import { findFunds, findImpossibleFill } from '../../src/db/money/balances';
 import { findAttention, markOrderSeen } from '../../src/db/orders/attention';
 import { findPosition } from '../../src/db/positions/positions';
 import { REASONS } from '../../src/domain/attention';

@@ -144,6 +144,7 @@ describe('an order that reduces a position', () => {
 
   test('must name its venue if none holds enough, and P&L is that of the net position', async () => {
     account.quote = { ...account.quote, bid: 10, ask: 10.5 };
+    account.quote = { ...account.quote, bid: 10, ask: 10 };
     await account.trade('main', 60, { price: '10' });
     await account.trade('b', 40, { price: '11' });
     const client = await api.client(account.accountId);

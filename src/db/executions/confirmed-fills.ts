@@ -3,17 +3,12 @@ import { isPossiblePrice, type QuoteEvidence } from '../../domain/fill-prices';
 import type { OrderKey } from '../../domain/order';
 import type { GateVerdict } from '../../domain/quote-gate';
 import { isolateInTurn } from '../isolation';
-import type { AskGate } from '../order-groups/with-quotes';
 import { storeAttention } from '../orders/attention';
+import { acceptFillPrices, attentionWithFills, listImpossibleFills } from '../orders/impossible-fills';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { allRows, type Pool } from '../pool';
 import { inTransaction } from '../transaction';
-import {
-  acceptFillPrices,
-  attentionWithFills,
-  findPriceEvidence,
-  listImpossibleFills,
-} from './impossible-fills';
+import { findPriceEvidence } from './fill-prices';
 
 /** A fill can show a real gap before the feed does. Once the feed agrees, no person is needed. */
 
@@ -25,7 +20,10 @@ const MAX_ORDERS = 200;
 export const HAS_RECENT_IMPOSSIBLE_FILLS = `exists (select from impossible_fills where ${IS_RECENT})`;
 
 /** Accepts the prices of recent impossible fills that the present quote makes possible. */
-export async function confirmFillPrices(pool: Pool, askGate: AskGate): Promise<void> {
+export async function confirmFillPrices(
+  pool: Pool,
+  askGate: (symbol: string) => Promise<GateVerdict>,
+): Promise<void> {
   const orders = await allRows<OrderKey & { readonly symbol: string }>(pool, {
     text: `
       select account_id as "accountId", client_order_id as "clientOrderId", (

@@ -19,7 +19,7 @@ import type { BookedFills, OrderBatch } from '../positions/book-fills';
 import { findConflicts, venueOfSource } from './contradictions';
 import { hasCopiedFill } from './copies';
 import type { ClaimedExecutions } from './dedup';
-import { judgeFillPrices } from './impossible-fills';
+import { judgeFillPrices } from './fill-prices';
 import { insertQuarantined, type RefusedExecution } from './quarantine';
 
 /** The result for one execution of a batch. */

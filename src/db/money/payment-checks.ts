@@ -2,7 +2,7 @@ import { assert } from '../../domain/assert';
 import type { Decimal } from '../../domain/decimal';
 import { isPayable, smallestUnitOf } from '../../domain/payments';
 import { payoutStopOf, type PayoutFacts } from '../../domain/payout-stops';
-import { findImpossibleFill } from '../executions/impossible-fills';
+import { findImpossibleFill } from './balances';
 import { FieldRefusedError } from '../known-names';
 import { firstRow, type Queryable } from '../pool';
 

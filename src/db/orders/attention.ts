@@ -14,7 +14,7 @@ import {
   attentionWithFills,
   listImpossibleFills,
   type PricedFill,
-} from '../executions/impossible-fills';
+} from './impossible-fills';
 import { allRows, firstRow, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { allReasons, lockOrder, type LockedOrder } from './order-updates';

@@ -11,7 +11,7 @@ import { bookExecutionsWithin } from '../executions/apply-executions';
 import { decide, type ReadPayload } from '../executions/operator-decisions';
 import { listApiKeys } from '../operators/api-keys';
 import { operatorOfKey } from '../four-eyes';
-import type { PricedFill } from '../executions/impossible-fills';
+import type { PricedFill } from '../orders/impossible-fills';
 import { markOrderSeen } from '../orders/attention';
 import { withdrawMassCancel } from '../orders/order-actions';
 import { firstRow, type PoolClient } from '../pool';
