@@ -1,5 +1,4 @@
 import { fillsCountFrom, type VenuePrice } from '../../domain/margin/jumps';
-import { isLive } from '../order-groups/groups';
 import { allRows, millisecondsOf, type Queryable } from '../pool';
 import type { StoredSymbol } from './prices';
 
@@ -13,7 +12,7 @@ const MAX_FILLS = 100;
  * it may seem impossible only beside a wrong feed. That matters only to a trailing stop.
  */
 const COUNTS = `f.effective_quantity > 0 and case
-  when w."isFirst" then w.symbol in (select symbol from order_groups g where ${isLive('g')} and g.request -> 'stopLoss' ? 'trailingDistance')
+  when w."isFirst" then w.symbol in (select symbol from order_groups g where g.status in ('WAITING', 'OPEN') and g.request -> 'stopLoss' ? 'trailingDistance')
   else not is_impossible_fill(f.source, f.execution_id) end`;
 
 /** Returns the fills that `followJumps` needs, the latest first. */
