@@ -25,7 +25,7 @@ export const REASONS = {
   copied_fill: 'two sources have reported the same fill, so it counts twice',
   old_report: 'a report is older than the order, and may belong to an earlier one with this id',
   may_be_live: 'the order has ended with an old report, and may still be live at the venue',
-  misdated: 'a fill is dated far in the future, so it counts from its booking',
+  misdated: 'a fill is dated far in the future',
   impossible_price: 'a fill has an impossible price, so the account can only reduce and pays nothing out',
   uncovered: 'the venue has carried out a replacement late, and the account can go short',
   stopped: 'the workflow of the order has stopped, and its fills wait',

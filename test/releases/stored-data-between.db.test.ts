@@ -1,11 +1,32 @@
 import { randomBytes } from 'node:crypto';
 import { migrate } from '../../src/db/migrations';
 import { allRows } from '../../src/db/pool';
+import { REASONS } from '../../src/domain/attention';
 import { silentLogger } from '../../src/platform/logger';
 import { createReleasedDatabase, isOfOuterRelease, STORED_RECORDS } from './stored';
 import { testStoredData } from './stored-data';
 
 testStoredData(STORED_RECORDS.filter((release) => !isOfOuterRelease(release)));
+
+test('an order keeps its reason of a misdated fill, whose sentence has changed', async () => {
+  const database = await createReleasedDatabase('0.9.0', 'plain');
+  const stored = 'a fill is dated far in the future, so no report has it yet';
+  try {
+    const text = 'update orders set attention = $2, further_attention = $3 where client_order_id = $1';
+    await database.pool.query(text, ['partly-filled', stored, []]);
+    await database.pool.query(text, ['resting', REASONS.overfilled, [stored]]);
+    await migrate({ connectionString: database.url }, silentLogger());
+    const { rows } = await database.pool.query(`
+      select attention || further_attention as reasons from orders
+      where client_order_id in ('partly-filled', 'resting') and account_id = 'acme' order by client_order_id`);
+    expect(rows).toEqual([
+      { reasons: [REASONS.misdated] },
+      { reasons: [REASONS.overfilled, REASONS.misdated] },
+    ]);
+  } finally {
+    await database.drop();
+  }
+});
 
 test('the service role of 0.3.0 can use every table as soon as the migration has committed', async () => {
   const database = await createReleasedDatabase('0.3.0', 'plain');
