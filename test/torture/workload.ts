@@ -204,7 +204,7 @@ export async function startWorkload(
       tape,
       halts,
       accounts: marginAccounts,
-      operator: operators[0],
+      operator: operators[1],
       enter,
       signal,
       ...desk,
