@@ -28,10 +28,19 @@ declare
   cost numeric := order_cost(traded_side, limit_price, new_price, quote_price);
   shortage jsonb;
   allowed numeric;
+  steady numeric;
   doubt text := impossible_fill_of(account);
 begin
   perform pg_advisory_xact_lock_shared(hashtextextended('trading rules', 2));
   rule := combined_rule(account, traded, unit_value, quotes);
+  -- A quote that has jumped down doesn't make an order worth less. Only a buy's limit bounds its price.
+  if rule.max_order_value is not null and (traded_side = 'sell' or limit_price is null) then
+    steady := nullif(steady_cost(traded, quote_price), quote_price);
+    if steady > unit_value then
+      unit_value := steady;
+      rule := combined_rule(account, traded, unit_value, quotes);
+    end if;
+  end if;
   if replaced_order is not null and rule.state <> 'HALTED' then
     -- After a symbol change, the position and the rules of the new symbol count.
     counted := counted_symbol(account, replaced_order, traded);

@@ -9,6 +9,8 @@ import type { GateVerdict } from './quote-gate';
 
 /** A price is impossible from this factor on. It is below ten, so that a misplaced point also shows after the market has moved. */
 const FAR_FACTOR = '5';
+/** A price that may be wrong itself confirms only a fill within this share of it. */
+const NEAR_SHARE = '0.2';
 /** A venue's rounding may pass a limit by this share, or to the next price with the decimals of the fill. */
 const ROUNDING_SHARE = '0.0005';
 const MIN_ROUNDED_PLACES = 2;
@@ -19,17 +21,26 @@ export interface PriceEvidence {
   readonly side: Side;
   /** Every limit that the order has had or asked for, so that it doesn't matter when the venue's answers arrive. Empty if unknown. */
   readonly limits: readonly string[];
-  /** The quotes with which the order was accepted, or which have followed. */
+  /** The quote with which the order was accepted, if it is known. */
   readonly quotes: readonly QuoteEvidence[];
-  /** Its stop prices, and other prices of its symbol. */
+  /** Its stop prices, and the steady price of its symbol. */
   readonly others: readonly string[];
+  /** What else the feed has shown. */
+  readonly uncertain: readonly string[];
 }
 
 export function isPossiblePrice(price: Decimal, evidence: PriceEvidence): boolean {
   const { side, limits, quotes } = evidence;
   if (limits.length > 0 && !limits.some((limit) => isWithinLimit(side, price, decimal(limit)))) return false;
   // Near zero, a factor means nothing.
-  return quotes.some(({ allowsZero }) => allowsZero === true) || isNear(price, knownPrices(evidence));
+  if (quotes.some(({ allowsZero }) => allowsZero === true)) return true;
+  return (
+    isNear(price, knownPrices(evidence)) || evidence.uncertain.some((each) => confirms(decimal(each), price))
+  );
+}
+
+function confirms(uncertain: Decimal, price: Decimal): boolean {
+  return price.minus(uncertain).abs().lte(uncertain.abs().times(NEAR_SHARE));
 }
 
 function isWithinLimit(side: Side, price: Decimal, limit: Decimal): boolean {

@@ -181,6 +181,8 @@ test('a gap beyond all known prices is accepted as soon as the feed shows it', a
   await fill('5');
   await quoteAt(100);
   await quoteAt(5, { verdict: 'closed' });
+  // A wrong quote is no second source for a price that it doesn't show.
+  await quoteAt(20);
   expect(await isHeld()).toBe(true);
   await quoteAt(6);
   expect(await isHeld()).toBe(false);
@@ -272,6 +274,16 @@ describe('a margin account', () => {
     await market.closeOut();
     expect(await account.closingOrders()).toEqual([]);
     expect((await account.margin()).obstacle).toContain('impossible price');
+  });
+
+  test('is held for a price that a jumped feed does not show either', async () => {
+    await market.hold({ EURUSD: '1.1' });
+    const account = await market.account('1000');
+    await account.trade('EURUSD', '20000', '1.1');
+    const order = await account.accepted({ symbol: 'EURUSD', side: 'sell', quantity: '20000' });
+    await api.pool.query(`update margin_prices set price = 2.5 where symbol = 'EURUSD'`);
+    await applyTo(api.pool, order, anExecutionOf(order, 'FILL', { quantity: '20000', price: '11' }));
+    expect(await findImpossibleFill(api.pool, account.accountId)).toBeDefined();
   });
 
   test('is not held for a stop in a gap that the stored price shows already', async () => {

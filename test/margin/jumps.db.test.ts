@@ -79,6 +79,19 @@ describe('a wrong price that lasts two minutes', () => {
     await account.accepted({ ...buy('400'), type: 'limit', limitPrice: '10' });
   });
 
+  test('gets no larger order past maxOrderValue', async () => {
+    await market.hold({ EURUSD: '1.1' });
+    const account = await market.account('100000', { maxOrderValue: '11000', valueCurrency: 'USD' });
+    await showForTwoMinutes({ EURUSD: '0.11' });
+    for (const side of ['buy', 'sell'] as const)
+      expect(await account.refused({ symbol: 'EURUSD', side, quantity: '90000' })).toMatchObject({
+        limit: 'maxOrderValue',
+        value: '99000',
+        allowedQuantity: '10000',
+      });
+    await account.accepted({ symbol: 'EURUSD', quantity: '90000', type: 'limit', limitPrice: '0.11' });
+  });
+
   test('is a jump also if it is the first after a split', async () => {
     await market.hold({ UK100: '8000' });
     const account = await market.account('100000');

@@ -1,5 +1,5 @@
-import { decimal } from '../../domain/decimal';
-import { isPossiblePrice, type QuoteEvidence } from '../../domain/fill-prices';
+import { decimal, decimalOfDouble, decimalText } from '../../domain/decimal';
+import { isPossiblePrice } from '../../domain/fill-prices';
 import type { OrderKey } from '../../domain/order';
 import type { GateVerdict } from '../../domain/quote-gate';
 import { isolateInTurn } from '../isolation';
@@ -41,10 +41,12 @@ export async function confirmFillPrices(
   });
 }
 
-function confirmOrder(pool: Pool, key: OrderKey, quote: QuoteEvidence): Promise<void> {
+function confirmOrder(pool: Pool, key: OrderKey, { bid, ask }: GateVerdict): Promise<void> {
   return inTransaction(pool, async (connection) => {
     const order = await lockAcceptedOrder(connection, key);
-    const evidence = await findPriceEvidence(connection, order, [quote]);
+    const known = await findPriceEvidence(connection, order);
+    const sides = [bid, ask].flatMap((side) => (side === null ? [] : [decimalText(decimalOfDouble(side))]));
+    const evidence = { ...known, uncertain: [...known.uncertain, ...sides] };
     const fills = await listImpossibleFills(connection, key);
     const confirmed = fills.filter(({ price }) => isPossiblePrice(decimal(price), evidence));
     if (confirmed.length === 0) return;

@@ -2,8 +2,14 @@ import { assert } from '../../domain/assert';
 import type { Attention } from '../../domain/attention';
 import { decimal } from '../../domain/decimal';
 import type { Execution } from '../../domain/execution';
-import { isPossiblePrice, type PriceEvidence, type QuoteEvidence } from '../../domain/fill-prices';
-import { attentionWithFills, idsOf, listImpossibleFills, replaceImpossible, type PricedFill } from '../orders/impossible-fills';
+import { isPossiblePrice, type PriceEvidence } from '../../domain/fill-prices';
+import {
+  attentionWithFills,
+  idsOf,
+  listImpossibleFills,
+  replaceImpossible,
+  type PricedFill,
+} from '../orders/impossible-fills';
 import type { LockedOrder } from '../orders/order-updates';
 import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
 import type { BookedFills } from '../positions/book-fills';
@@ -43,34 +49,34 @@ function evidenceOfRow({ side, limitPrice, stopPrice, quote, storedPrice }: Lock
     limits: limitPrice === null ? [] : [limitPrice],
     quotes: quote === null ? [] : [quote],
     others: [stopPrice, storedPrice].filter((each) => each !== null),
+    uncertain: [],
   };
 }
 
-interface FurtherEvidence extends Pick<PriceEvidence, 'limits' | 'others'> {
+interface FurtherEvidence extends Pick<PriceEvidence, 'limits' | 'others' | 'uncertain'> {
   /** True if a replacement was confirmed without a record of the limit before it. */
   readonly lacksLimit: boolean;
 }
 
-/** Adds the order's replacements and its symbol's stored prices to its row. A doubtful price counts: with the fill, it has two sources. */
-export async function findPriceEvidence(
-  queryable: Queryable,
-  order: LockedOrder,
-  laterQuotes: readonly QuoteEvidence[] = [],
-): Promise<PriceEvidence> {
+/** Adds the order's replacements and its symbol's stored prices to its row. */
+export async function findPriceEvidence(queryable: Queryable, order: LockedOrder): Promise<PriceEvidence> {
   const further = await firstRow<FurtherEvidence>(queryable, {
     name: 'find-price-evidence',
     text: `
       with sent as materialized (
         select status, sent_limit_price, earlier_limit_price, sent_stop_price, earlier_stop_price, quote_price from order_replacements
         where account_id = $1::text and client_order_id = $2::text and status <> 'REFUSED'
+      ), stored as materialized (
+        select price, history from stored_price(counted_symbol($1::text, $2::text, $3::text))
       )
       select array(select distinct p::text from sent, unnest(array[sent_limit_price, earlier_limit_price]) p where p is not null) as "limits",
              exists (select from sent where status = 'REPLACED' and earlier_limit_price is null) as "lacksLimit",
              array(select distinct p::text from (
                select unnest(array[sent_stop_price, earlier_stop_price, quote_price]) from sent
                union all
-               select unnest(array[price, (history -> 'recent' ->> 'low')::numeric, (history -> 'recent' ->> 'high')::numeric])
-               from stored_price(counted_symbol($1::text, $2::text, $3::text))) known (p) where p is not null) as "others"`,
+               select (history ->> 'steadyPrice')::numeric from stored) known (p) where p is not null) as "others",
+             array(select p from stored, unnest(array[price::text, history -> 'recent' ->> 'low', history -> 'recent' ->> 'high']) p
+                   where p is not null) as "uncertain"`,
     values: [order.accountId, order.clientOrderId, order.symbol],
   });
   assert(further !== undefined, 'a select without a table returns one row');
@@ -79,7 +85,8 @@ export async function findPriceEvidence(
   return {
     side,
     limits: further.lacksLimit ? [] : allLimits,
-    quotes: [...quotes, ...laterQuotes],
+    quotes,
+    uncertain: further.uncertain,
     others: [...others, ...further.others, ...(further.lacksLimit ? allLimits : [])],
   };
 }
@@ -96,4 +103,3 @@ function listCountedPrices(queryable: Queryable, fills: readonly FillIdentity[])
     values: idsOf(fills),
   });
 }
-

@@ -77,7 +77,7 @@ export async function lockOrders(connection: PoolClient, keys: readonly OrderKey
              case when quote_evidence ->> 'verdict' = 'open' then json_build_object(
                'bid', quote_evidence -> 'bid', 'ask', quote_evidence -> 'ask', 'allowsZero', quote_evidence ? 'allowsZero') end as "quote",
              case when quote_evidence ->> 'verdict' is distinct from 'open'
-               then (select price::text from stored_price(locked.symbol)) end as "storedPrice",
+               then (select history ->> 'steadyPrice' from stored_price(locked.symbol)) end as "storedPrice",
              array(select to_json(s) from venue_sources s where s.venue <> '${MAIN_VENUE}') as "furtherSources"
       from (select * from unnest($1::text[], $2::text[]) as k (account, client_order) order by account, client_order) sorted,
            lateral (select * from orders where account_id = account and client_order_id = client_order for update) locked`,

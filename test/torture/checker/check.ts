@@ -267,13 +267,17 @@ function faultOf(
 
 const BOOKING = /^\/v1\/operator\/adjustments\/(.+)\/book$/;
 
-/** An adjustment that an operator has booked has its steps, and each of them once. */
+/** An adjustment that an operator has booked has its steps, and each of them once. One that was only refused has none. */
 function checkAdjustments({ adjustments }: Evidence, answers: readonly ClientAnswer[]): Violation[] {
   const steps = groupBy(adjustments, ({ id = '' }) => id);
-  const booked = new Set(answers.flatMap(({ path }) => BOOKING.exec(path)?.[1] ?? []));
-  return [...booked].flatMap((id) => {
+  const bookings = groupBy(
+    answers.filter(({ path }) => BOOKING.test(path)),
+    ({ path }) => BOOKING.exec(path)![1]!,
+  );
+  return [...bookings].flatMap(([id, attempts]) => {
     const own = (steps.get(id) ?? []).map((step) => JSON.stringify({ ...step, sequence: '', at: '' }));
-    if (own.length > 0 && new Set(own).size === own.length) return [];
+    const isBooked = attempts.some(({ status }) => status === 200);
+    if (own.length > 0 === isBooked && new Set(own).size === own.length) return [];
     return [{ rule: 'an adjustment is booked once', detail: `${id}: ${own.join(' | ')}` }];
   });
 }
