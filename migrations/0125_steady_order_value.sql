@@ -1,4 +1,4 @@
--- A quote that has jumped down lets no larger order pass `maxOrderValue`.
+-- A quote that has jumped down lets no larger order pass `maxOrderValue`, or the cash check of a share that nobody holds.
 
 -- Up Migration
 
@@ -149,5 +149,22 @@ begin
   return jsonb_build_object(
     'code', 'LIMIT_EXCEEDED', 'limit', broken.name, 'maximum', trim_scale(broken.maximum)::text,
     'value', trim_scale(broken.value)::text, 'allowedQuantity', trim_scale(allowed)::text);
+end
+$body$;
+
+-- What a buy without a limit may pay for one unit. If its quote has jumped down, the venue may still be at the price before the jump.
+-- A share that nobody holds isn't sampled. Its earlier price is the median of its last minutes, and its largest jump is a fifth of that.
+create or replace function steady_cost(traded text, cost numeric) returns numeric language plpgsql stable as $body$
+declare
+  steady numeric;
+  largest_jump numeric;
+begin
+  select history ->> 'steadyPrice', history ->> 'largestJump' into steady, largest_jump from stored_price(traded);
+  if steady is null then
+    select percentile_disc(0.5) within group (order by ask desc) into steady
+    from quote_minutes where symbol = traded and minute > now() - interval '6 minutes';
+    largest_jump := abs(steady) / 5;
+  end if;
+  return case when steady - cost > largest_jump then steady else cost end;
 end
 $body$;

@@ -79,6 +79,24 @@ describe('a wrong price that lasts two minutes', () => {
     await account.accepted({ ...buy('400'), type: 'limit', limitPrice: '10' });
   });
 
+  test('gives no buying power in a share that nobody holds yet', async () => {
+    await importInstruments(market.pool, [anInstrument('UNHELD', FULL)], TESTER);
+    await market.pool.query(`
+      insert into quote_minutes (symbol, minute, ask)
+      select 'UNHELD', date_trunc('minute', now()) - age * interval '1 minute', ask
+      from (values (1, 25), (2, 100), (3, 100), (4, 900), (60, 1), (61, 1), (62, 1)) minutes (age, ask)`);
+    const account = await market.account('1000', {
+      margin: null,
+      closeOut: false,
+      funds: 'cash',
+      reservePercent: '0',
+    });
+    market.quote({ UNHELD: '25' });
+    expect(await account.refused({ symbol: 'UNHELD', quantity: '39' })).toMatchObject({ required: '3900' });
+    market.quote({ UNHELD: '83' });
+    await account.accepted({ symbol: 'UNHELD', quantity: '12' });
+  });
+
   test('gets no larger order past maxOrderValue', async () => {
     await market.hold({ EURUSD: '1.1' });
     const account = await market.account('100000', { maxOrderValue: '11000', valueCurrency: 'USD' });
