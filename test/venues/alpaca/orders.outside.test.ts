@@ -28,9 +28,19 @@ const fillsOfUa = () =>
     { qty: '309', cum_qty: '680' },
   ].map((fill) => ({ ...fill, id: randomUUID(), symbol: 'UA', side: 'buy', price: '7.35' }));
 
+/** Moves a symbol's quote, unless it has been moved before. A fill far from its quote would be impossible. */
+async function quoteNear(symbol: string, price: number) {
+  const { front, system } = stage;
+  if (!front.quotes.has(symbol)) front.quotes.set(symbol, { bp: price, ap: price });
+  const { bp } = front.quotes.get(symbol) as { bp: number };
+  const url = `${system.env['QUOTE_GATE_URL']}/v1/gate/${symbol}`;
+  await waitFor('the quote', async () => (await (await fetch(url)).text()).includes(`"bid":${bp},`));
+}
+
 /** Submits an order that has these fills when Alpaca answers its POST. */
 async function trade(fills: readonly Fields[], quantity?: string, then?: (order: Fields) => void) {
-  const { symbol, side, cum_qty: total } = fills.at(-1)!;
+  const { symbol, side, price, cum_qty: total } = fills.at(-1)!;
+  await quoteNear(symbol!, Number(price));
   const order = stage.anOrder({ symbol: symbol!, side: side!, quantity: quantity ?? total! });
   stage.front.next(order.post, async (pass) => {
     await pass();
