@@ -76,6 +76,13 @@ function idIn({ body }: Parsed, idMember: string): string {
   return String((body as Readonly<Record<string, string | number | undefined>>)[idMember] ?? '');
 }
 
+/** An id counts for one account, so the same id for another one is another request. */
+function qualifiedIdIn(input: Parsed, idMember: string): string {
+  const id = JSON.stringify(idIn(input, idMember));
+  const accountId = idMember === 'accountId' ? '' : idIn(input, 'accountId');
+  return accountId === '' ? id : `${id} of ${accountId}`;
+}
+
 function requireOrdersKey(input: Parsed): void {
   const id = idIn(input, ORDER_ID);
   // The id may itself have quotes and commas.
@@ -140,7 +147,7 @@ async function requireTie(
 ): Promise<void> {
   const key = onlyKeyOf(input.request);
   if (key === undefined) return;
-  const id = idIn(input, idMember);
+  const id = qualifiedIdIn(input, idMember);
   const isCancel = permission === 'cancel';
   const tie = await tieKey(isCancel ? cancelPool : pool, scopeOf(route, key, input), id);
   if (tie.kind === 'held') {
@@ -151,7 +158,7 @@ async function requireTie(
   }
   if (tie.id === id) return;
   throw keyReused(
-    `was used at ${tie.at} with the ${idMember} ${JSON.stringify(tie.id)}, which may have been carried out. To learn its outcome, send that ${idMember} again; for a new request, use a new key`,
+    `was used at ${tie.at} with the ${idMember} ${String(tie.id)}, which may have been carried out. To learn its outcome, send that ${idMember} again; for a new request, use a new key`,
     { fields: [idMember] },
   );
 }

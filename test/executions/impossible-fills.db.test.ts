@@ -2,6 +2,7 @@ import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { confirmFillPrices } from '../../src/db/executions/confirmed-fills';
 import { findAccountSnapshot } from '../../src/db/margin/account-snapshot';
 import { findFunds, findImpossibleFill } from '../../src/db/money/balances';
+import { chargeAccount } from '../../src/db/money/charges';
 import { findAttention, markOrderSeen } from '../../src/db/orders/attention';
 import { findPosition } from '../../src/db/positions/positions';
 import { REASONS } from '../../src/domain/attention';
@@ -274,6 +275,22 @@ describe('a margin account', () => {
     await market.closeOut();
     expect(await account.closingOrders()).toEqual([]);
     expect((await account.margin()).obstacle).toContain('impossible price');
+  });
+
+  test('takes no fee without consent, because its gain may hide a close-out', async () => {
+    const account = await market.accountA();
+    await account.trade('EURUSD', '-20000', '11');
+    const fee = {
+      chargeId: 'fee',
+      kind: 'FEE',
+      accountId: account.accountId,
+      currency: 'USD',
+      debit: '8000',
+      reason: 'a typo',
+    } as const;
+    await expect(chargeAccount(api.pool, fee, 'ann', 0)).rejects.toThrow('this may close out');
+    await chargeAccount(api.pool, { ...fee, allowCloseOut: true }, 'ann', 0);
+    expect(await findFunds(api.pool, account.accountId, 'USD')).toMatchObject({ balance: '200000' });
   });
 
   test('is held for a price that a jumped feed does not show either', async () => {

@@ -75,6 +75,9 @@ describe('every changing operation', () => {
     if (operation.idMember === undefined) return;
     expect(first).not.toEqual(refusal);
     expect(await withIdOf(7)).not.toEqual(refusal);
+    const hasAccount = 'accountId' in (operation.body!.example as object);
+    if (!hasAccount || ['accountId', 'clientOrderId'].includes(idMember)) return;
+    expect(await tryExample(operation, '7', { [idMember]: '7', accountId: 'another' })).toEqual(refusal);
   });
 
   test('with a key takes `false` for absent, except where that turns something off', () => {

@@ -1,6 +1,6 @@
 import type { TradingRule, TradingRuleChange } from '../../contracts/trading';
 import { SAMPLES_AUTHOR } from '../audit-log';
-import type { Noted } from '../known-names';
+import { FieldRefusedError, type Noted } from '../known-names';
 import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, inTransaction, setSavepoint, withoutDeferring, type Database } from '../transaction';
 import { isOpen } from '../order-status';
@@ -161,8 +161,23 @@ export async function watchAccount(
     return () => Promise.resolve([]);
   const after = { prices: await readLastKnown(connection) };
   const { troubled } = await valuePages(connection, [accountId], after);
-  return (consent) =>
-    judge(connection, [accountId], consent, { before: () => Promise.resolve(troubled), after });
+  return async (consent) => {
+    if (consent.allowCloseOut !== true) await requireCertainEquity(connection, accountId);
+    return judge(connection, [accountId], consent, { before: () => Promise.resolve(troubled), after });
+  };
+}
+
+/** A gain from an impossible fill would hide that a booking closes the account out. @throws {FieldRefusedError} */
+async function requireCertainEquity(connection: PoolClient, accountId: string): Promise<void> {
+  const found = await firstRow<{ doubt: string | null }>(connection, {
+    text: 'select impossible_fill_of($1::text) as "doubt"',
+    values: [accountId],
+  });
+  if (found?.doubt != null)
+    throw new FieldRefusedError(
+      'allowCloseOut',
+      `is needed, because this may close out ${accountId}: ${found.doubt}`,
+    );
 }
 
 /**
