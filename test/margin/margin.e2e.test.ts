@@ -220,7 +220,8 @@ test('a jump beyond the largest one pages and sells nothing', async () => {
   worker = await system.start('order-worker', {
     MARGIN_MAX_JUMP_PERCENT: '1',
   });
-  await awaitSamples(3);
+  // For ten seconds, the last test's fill at this price would confirm the jump.
+  await awaitSamples(12);
   quote(1.07);
   await waitFor('the metric of the alert', async () => (await worker.metric('tekil_jumped_prices')) === 1);
   await awaitSamples(3);

@@ -156,6 +156,8 @@ test('decisions about what the backup has are applied to it', async () => {
     await book('t-2', 'bob', false);
     await agree('accept');
     await withdrawStatement(pool, { id, ...TESTER });
+    const [superseded] = await openDifferences();
+    await decideDifference(pool, { id: superseded!.id, decision: 'accept', by: 'bob', reason: 'confirmed' });
     const order = { accountId: 'acme', clientOrderId: 'o-1' };
     await decide(
       pool,
