@@ -16,8 +16,6 @@ const FREE_TICKS = '2';
 const MAX_TRUSTED_MS = 60_000;
 /** This many readings must follow the time of a doubt. */
 const FRESH_READINGS = 3;
-/** A stop fills on the way through a gap. Its fill confirms the gap if at most this share of the way is left. */
-const LEFT_OF_GAP = '0.3333';
 /** How long the feed may still show the old price after a fill at the new one. */
 const FEED_LAG_MS = 10_000;
 const MAX_FILL_AGE_MS = 300_000;
@@ -150,20 +148,17 @@ function firstSteadyPrice({ recent }: Known, price: Decimal, [fill]: readonly Ve
   return decimalText(nearestIn({ bid: recent.low, ask: recent.high }, decimalText(price)));
 }
 
-/** The time of the last fill that is nearer to the new price than to the old one, and from which the new quote is no jump, or a small part of the gap. */
+/** The time of the last fill that is nearer to the new price than to the old one, and from which the new quote is no jump. */
 function findConfirmation(
   known: Doubted,
   reading: Sides,
   { fills, nowMs, terms }: JumpEvidence,
 ): number | undefined {
-  const leftOfGap = distance(midOf(reading), known.steadyPrice).times(LEFT_OF_GAP);
   const times = fills
     .filter(({ executedMs }) => executedMs > fillsCountFrom(known, nowMs))
     .filter(({ price }) => distance(midOf(reading), price).lt(distance(decimal(price), known.steadyPrice)))
     .filter(({ price }) =>
-      distance(nearestIn(reading, price), price).lte(
-        largest(largestJumpFrom(price, known, terms), leftOfGap),
-      ),
+      distance(nearestIn(reading, price), price).lte(largestJumpFrom(price, known, terms)),
     )
     .map(({ executedMs }) => executedMs);
   return times.length === 0 ? undefined : Math.max(...times);

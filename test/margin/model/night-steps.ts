@@ -36,7 +36,7 @@ export async function endDay(world: World): Promise<void> {
   await world.pick(world.clients).transfer('DEPOSIT', '8000', { currency });
   if (world.random() < 0.15) return world.endDay();
   if (!isSound(pair)) await recover(world, pair);
-  return world.pick([endInDoubt, endUnnoticed])(world, pair);
+  return (world.endsUnnoticed ? endUnnoticed : world.pick([endInDoubt, endUnnoticed]))(world, pair);
 }
 
 /** An operator gives the prices that the night lacks, and the next run books with them. */

@@ -66,6 +66,8 @@ export class World {
   hasDayEnded = false;
   readonly clock: Clock;
   readonly hasEarlierNight: boolean;
+  /** True if a wrong price counts at the day's end for certain, so that any ten seeds have that case. */
+  readonly endsUnnoticed: boolean;
   #gateMs = Date.now();
 
   private constructor(market: Market, seed: number) {
@@ -73,6 +75,7 @@ export class World {
     this.market = market;
     this.random = seeded(seed);
     this.hasEarlierNight = seed % 4 !== 0;
+    this.endsUnnoticed = seed % 5 === 0;
     this.clock = new Clock(this.pool, this.unreported);
   }
 
