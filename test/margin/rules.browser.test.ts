@@ -71,6 +71,7 @@ testWithBrowser(
       await open('/instruments');
       await see('2.5 %');
       await begin('Change', fields);
+      await dialog.getByLabel('Allow close-outs').check();
       await finish('This changes A50');
       expect((await findRates(pool)).get('A50')).toEqual(rates);
     }

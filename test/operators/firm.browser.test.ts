@@ -60,7 +60,7 @@ testWithBrowser('the header does not say that trading is active while the probe 
 testWithBrowser(
   'the ticket names the size that fits, and a halt and its end name whom they affect',
   async () => {
-    const { page, open, see, begin, finish, dialog } = await desk();
+    const { page, open, see, begin, submit, finish, dialog } = await desk();
     const { accountId } = await market.accountA();
     await open(`/orders?accountId=${accountId}&symbol=EURUSD`);
     await begin('New order', { Side: 'Buy', Quantity: '100k' });
@@ -87,6 +87,9 @@ testWithBrowser(
     await begin('Resume trading');
     await see(`Closed out at once: ${accountId}.`);
     await see('holds 200,000 EURUSD.');
+    await submit();
+    await see(`this would close out ${accountId}`);
+    await dialog.getByLabel('Allow close-outs').check();
     await finish();
     await warning.waitFor({ state: 'detached' });
     await market.closeOut();
@@ -184,7 +187,7 @@ testWithBrowser('a second press of Halt halts, although the first one has no ans
   await see('Halt?');
   await withoutAnswers('**/trading-rules', submit);
   expect(await state()).toBe('HALTED');
-  await changeTradingRule(market.pool, { state: 'ACTIVE', reason: 'resumed' }, 'bob');
+  await changeTradingRule(market.pool, { state: 'ACTIVE', allowCloseOut: true, reason: 'resumed' }, 'bob');
   await finish();
   expect(await state()).toBe('HALTED');
 });

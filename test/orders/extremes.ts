@@ -130,7 +130,8 @@ export function testExtremes(running: () => { system: TestSystem; operator: Oper
 
   test('a bracket enters and leaves, and a TWAP begins and is cancelled', async () => {
     const { system } = running();
-    await Promise.all(casesOf(2).map((values, index) => liveGroups(system, values, index)));
+    for (const live of [liveBracket, liveTwap])
+      await Promise.all(casesOf(2).map((values, index) => live(system, values, index)));
   });
 }
 
@@ -184,7 +185,7 @@ async function liveOrder(
   await post('/v1/orders', 201, body);
 }
 
-async function liveGroups(system: TestSystem, values: Values, index: number): Promise<void> {
+async function liveBracket(system: TestSystem, values: Values, index: number): Promise<void> {
   const { symbol, side, quantity, price, expireAt } = values;
   const { post, got, report, until } = play(
     system,
@@ -207,8 +208,14 @@ async function liveGroups(system: TestSystem, values: Values, index: number): Pr
   await report(target, 'FILL', { quantity, price: winning });
   await report(await got(stop.clientOrderId, 'CANCEL'), 'CANCELLED', { cumulativeQuantity: '0' });
   await until(path, groupBody, { status: 'DONE', filledQuantity: quantity, openQuantity: '0' });
+}
 
-  const twapId = `t${groupId}`.slice(0, 100);
+/** It has its own account, which no impossible price holds yet. */
+async function liveTwap(system: TestSystem, values: Values, index: number): Promise<void> {
+  const { symbol, side, price } = values;
+  const client = await system.client(`t${index}${values.accountId}`.slice(0, 64));
+  const { post, got, report, until } = play(system, client, values);
+  const twapId = `t${idOf(values, index, 100)}`.slice(0, 100);
   const twapPath = `/v1/order-groups/${encodeURIComponent(twapId)}`;
   const twap = { slices: 1_000, intervalSeconds: 86_400, limitPrice: price };
   await post('/v1/order-groups', 201, { groupId: twapId, symbol, side, quantity: MOST, twap });

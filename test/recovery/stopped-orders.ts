@@ -165,7 +165,7 @@ export async function startStoppedOrders() {
     },
     /** Delivers a fill as fill-bridge does. */
     fill: async (order: AcceptOrderCommand, change: Partial<Execution> = {}) => {
-      const fill = anExecutionOf(order, 'FILL', change);
+      const fill = anExecutionOf(order, 'FILL', { price: '1.08', ...change });
       await parts.executions.deliver({ key: keyOf(order), executions: [fill] });
       await recordWaitingExecutions(pool, [fill]);
       return fill;

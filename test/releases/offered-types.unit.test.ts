@@ -12,7 +12,7 @@ test("today's types can be compared, so that their record will pass", async () =
 
 test.each([
   ['a type is gone', 'src/venues/kit/index', 'Backlog, ', '', 'Backlog'],
-  ['an option becomes required', 'src/venues/kit/venue-adapter', 'ids?:', 'ids:', 'ids'],
+  ['an option becomes required', 'src/venues/kit/adapter-options', ' ids?:', ' ids:', 'ids'],
   ['a result loses a field', 'client/tekil', 'readonly replayed: boolean;', '', 'replayed'],
 ])('the comparison notices that %s', async (_, file, text, replacement, name) => {
   const released = readTypes();
