@@ -60,7 +60,13 @@ describe('an order', () => {
     );
   const fill = (id: string, name: string, quantity: string) =>
     system.venue.report(
-      anEvent({ accountId: client.accountId, clientOrderId: id, executionId: `${id}-${name}`, quantity }),
+      anEvent({
+        accountId: client.accountId,
+        clientOrderId: id,
+        executionId: `${id}-${name}`,
+        quantity,
+        price: '1.07',
+      }),
     );
 
   /** The venue answers a status request: the order is live. */
