@@ -1,7 +1,6 @@
 import type { Browser, Locator, Page } from 'playwright-core';
 import type { Instrument } from '../../src/contracts/instruments';
 import { setAsideKey, setAsideReportOf } from '../../src/contracts/set-aside-report';
-import { createApiKey } from '../../src/db/operators/api-keys';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { TESTER } from '../support/author';
@@ -12,6 +11,7 @@ import { freeTestPort } from '../support/ports';
 import { aBody, startSystem, SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
 import { findViolations } from './axe';
+import { aKeyOf, type Person } from './people';
 
 const MARKUP = '<img src=x onerror=document.title="run">';
 
@@ -49,15 +49,12 @@ describe('the console', () => {
     expect(faults.splice(0)).toEqual([]);
   });
 
-  const PEOPLE = { ops: 'operator', treasury: 'operator', dealer: 'operator', observer: 'observer' } as const;
-  const enterKey = async (name: keyof typeof PEOPLE = 'ops'): Promise<void> => {
-    const mayMoveMoney = name === 'ops' || name === 'treasury';
-    const { key } = await createApiKey(system.database.pool, name, PEOPLE[name], { mayMoveMoney });
-    await page.getByLabel('API key of an operator').fill(key);
+  const enterKey = async (name: Person = 'ops'): Promise<void> => {
+    await page.getByLabel('API key of an operator').fill(await aKeyOf(system.database.pool, name));
     await page.getByRole('button', { name: 'Sign in' }).click();
   };
   /** Opens a new browser as an operator with a key of their own. */
-  const signIn = async (name?: keyof typeof PEOPLE): Promise<void> => {
+  const signIn = async (name?: Person): Promise<void> => {
     browser ??= await launchBrowser();
     page = await (
       await browser.newContext({ viewport: { width: 1440, height: 900 }, reducedMotion: 'reduce' })

@@ -231,7 +231,7 @@ describeWith('chromium')('sign-on', () => {
     const book = ['POST', 'adjustments/a/book', { reason: 'checked' }] as const;
     expect(await before.status()).toBe(401);
     expect((await after.call(...book)).body).toContain('somebody else has to book');
-    const colleague = await signOn('s3', { groups: ['desk'], preferred_username: 'acme' });
+    const colleague = await signOn('s3', { ...TREASURER, preferred_username: 'acme' });
     expect((await colleague.call(...book)).status).toBe(200);
     const keys = [...(await keysOf('s2')), ...(await keysOf('s3'))];
     expect(keys.map(({ accountId }) => accountId)).toEqual(['acme-2', 'acme-2', 'acme-3']);

@@ -120,7 +120,7 @@ export class FatedOrders {
     const key = { accountId: this.#client.accountId, clientOrderId: id };
     const executionId = randomUUID();
     return this.#venue.report([
-      { id: orderId(key, DEFAULT_ID_FORMAT), type: 'FILL', executionId, quantity, price: '1.08' },
+      { id: orderId(key, DEFAULT_ID_FORMAT), type: 'FILL', executionId, quantity, price: RESTING.limitPrice },
     ]);
   }
 

@@ -181,7 +181,7 @@ export function testLostStore(
       expect(await retries.stop()).toEqual([]);
 
       const filled = (quantity: string) => ({
-        ...{ status: 'PARTIALLY_FILLED', cumulativeQuantity: quantity, averagePrice: '1.08' },
+        ...{ status: 'PARTIALLY_FILLED', cumulativeQuantity: quantity, averagePrice: '0.5' },
       });
       views.set(unread!, { ...views.get(unread!), ...filled('2') });
       views.set(unreported!, { ...views.get(unreported!), ...filled('3') });
