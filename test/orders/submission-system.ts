@@ -8,6 +8,7 @@ import type { ServiceProcess } from '../support/service-process';
 import { startSystem, SYMBOL, type ServiceName } from '../support/system';
 import { startTcpRelay, type TcpRelay } from '../support/tcp-relay';
 import { temporalClient } from '../support/temporal-client';
+import { withinLimit } from '../torture/venue/exchange';
 
 export const ACCOUNT = 'demo';
 export const TASK_QUEUE = 'tekil-submissions';
@@ -82,7 +83,9 @@ export async function startSubmissionSystem(temporalSettings = {}, given?: Pick<
     /** Waits until the venue has the order, and fills it. */
     async fill(clientOrderId: string): Promise<void> {
       const order = await venue.awaitCommand(clientOrderId, 'NEW_ORDER');
-      await venue.report(anEvent({ ...reportOf(order, 'FILL'), quantity: order.quantity, price: '1.08' }));
+      await venue.report(
+        anEvent({ ...reportOf(order, 'FILL'), quantity: order.quantity, price: withinLimit(order, '1.08') }),
+      );
     },
     /** Waits until the venue has the cancel, and confirms it. */
     async confirmCancel(clientOrderId: string, cumulativeQuantity = '0'): Promise<void> {

@@ -18,6 +18,7 @@ import { TESTER } from '../support/author';
 import { seeded } from '../support/seeded';
 import { aBody, startSystem, SYMBOL } from '../support/system';
 import { waitFor } from '../support/wait-for';
+import { withinLimit } from '../torture/venue/exchange';
 import { LedgerVenue, type LedgerOrder } from './ledger-venue';
 import { backUp } from './restores';
 
@@ -93,7 +94,8 @@ class Market {
   readonly #fill = async (order: LedgerOrder): Promise<void> => {
     const { topics, database } = this.#world.system;
     const quantity = Math.min(this.roll(7), Number(order.terms.quantity) - order.filled);
-    const fill = this.venue.fill(order, quantity, (100 + this.roll(20)) / 100);
+    const price = withinLimit(order.terms, String((100 + this.roll(20)) / 100));
+    const fill = this.venue.fill(order, quantity, Number(price));
     await topics.publishEvents([fill]);
     // Fills of different orders could overtake each other, also without a restore.
     const find = () => database.pool.query('select from fills where execution_id = $1', [fill.executionId]);

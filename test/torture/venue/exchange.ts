@@ -358,7 +358,11 @@ function priceOf(terms: Terms, lastDigit: number): string {
   return own ?? withinLimit(terms, `${MARKET_PRICE}0${lastDigit}`);
 }
 
-function withinLimit({ side, limitPrice }: Terms, price: string): string {
+/** The price, unless it is worse than the order's limit. */
+export function withinLimit(
+  { side, limitPrice }: { side: string; limitPrice?: string | undefined },
+  price: string,
+): string {
   if (limitPrice === undefined) return price;
   return (side === 'buy' ? Big(price).gt(limitPrice) : Big(price).lt(limitPrice)) ? limitPrice : price;
 }
