@@ -192,7 +192,8 @@ export function testLostStore(
       );
       const { json } = await client.request('GET', '/v1/positions/EURUSD');
       expect(json).toMatchObject({ quantity: String(total) });
-      await money.expectRestored(total);
+      // The resting orders have bought 2 and 3 at their limit.
+      await money.expectRestored(total, 108 * (total - 5) + 50 * 5);
       for (const order of orders.all) await orders.request(order);
       for (const [index, body] of between.entries()) await checkRetry(body, answers[index]!);
 

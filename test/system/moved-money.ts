@@ -58,13 +58,13 @@ export async function depositMoney(system: TestSystem, accountId: string) {
       expect(statuses).toEqual(store === 'postgresql' ? [503, 503] : [201, 409]);
     },
     /** @param bought the quantity of all fills, whose price is 1.08 */
-    async expectRestored(bought: number): Promise<void> {
+    async expectRestored(bought: number, paidCents: number): Promise<void> {
       expect(await Promise.all([{}, ...withdrawals].map(answerTo))).toEqual(answers);
       await answerTo({ transferId: 'afterwards', amount: '1' });
       expect(await Promise.all(['CHF', 'EUR', 'USD'].map(balanceIn))).toEqual([
         '598.5',
         String(bought),
-        String((10_000_000 - 108 * bought) / 100),
+        String((10_000_000 - paidCents) / 100),
       ]);
     },
   };
