@@ -57,7 +57,7 @@ export async function depositMoney(system: TestSystem, accountId: string) {
       const statuses = (await Promise.all(withdrawals.map(send))).map(({ status }) => status);
       expect(statuses).toEqual(store === 'postgresql' ? [503, 503] : [201, 409]);
     },
-    /** @param bought the quantity of all fills, whose price is 1.08 */
+    /** @param bought the quantity of all fills */
     async expectRestored(bought: number, paidCents: number): Promise<void> {
       expect(await Promise.all([{}, ...withdrawals].map(answerTo))).toEqual(answers);
       await answerTo({ transferId: 'afterwards', amount: '1' });
