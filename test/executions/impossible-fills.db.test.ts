@@ -1,10 +1,11 @@
 import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { confirmFillPrices } from '../../src/db/executions/confirmed-fills';
 import { findAccountSnapshot } from '../../src/db/margin/account-snapshot';
-import { findFunds, findImpossibleFill } from '../../src/db/money/balances';
+import { findFunds } from '../../src/db/money/balances';
 import { chargeAccount } from '../../src/db/money/charges';
 import { findAttention, markOrderSeen } from '../../src/db/orders/attention';
 import { findPosition } from '../../src/db/positions/positions';
+import { findImpossibleFill } from '../../src/db/valuation/uncertain-money';
 import { REASONS } from '../../src/domain/attention';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
 import type { OrderRequest } from '../../src/domain/order';

@@ -2,7 +2,7 @@ import { assert } from '../../domain/assert';
 import type { Decimal } from '../../domain/decimal';
 import { isPayable, smallestUnitOf } from '../../domain/payments';
 import { payoutStopOf, type PayoutFacts } from '../../domain/payout-stops';
-import { findImpossibleFill } from './balances';
+import { findImpossibleFill } from '../valuation/uncertain-money';
 import { FieldRefusedError } from '../known-names';
 import { firstRow, type Queryable } from '../pool';
 

@@ -7,6 +7,7 @@ import { isOpen } from '../order-status';
 import { PAGE_SIZE, PLAN_FOR_PAGES, type Assumed } from './dangers';
 import { judge, valuePages, type Comparison, type Consent } from './guard';
 import { certain, readLastKnown, withPrices } from './price-views';
+import { findImpossibleFill } from './uncertain-money';
 
 /**
  * Brings each kind of change to the guard. The accounts that it touches are valued with and without it, at one snapshot of the last known
@@ -169,14 +170,11 @@ export async function watchAccount(
 
 /** A gain from an impossible fill would hide that a booking closes the account out. @throws {FieldRefusedError} */
 async function requireCertainEquity(connection: PoolClient, accountId: string): Promise<void> {
-  const found = await firstRow<{ doubt: string | null }>(connection, {
-    text: 'select impossible_fill_of($1::text) as "doubt"',
-    values: [accountId],
-  });
-  if (found?.doubt != null)
+  const doubt = await findImpossibleFill(connection, accountId);
+  if (doubt !== undefined)
     throw new FieldRefusedError(
       'allowCloseOut',
-      `is needed, because this may close out ${accountId}: ${found.doubt}`,
+      `is needed, because this may close out ${accountId}: ${doubt}`,
     );
 }
 
