@@ -6,7 +6,7 @@ import {
   openOrderPools,
   stepsOfOrder,
   type OrderPools,
-} from '../test/support/grown-books';
+} from '../test/database/grown-books';
 import { giveUncheckedTerms } from '../test/support/unchecked';
 import { benchPool, databaseAt, migrateBench, withPostgres } from './support/bench-postgres';
 import { runRounds, type Round } from './support/cases';

@@ -1,12 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { ageBooks, BUSY_ACCOUNT, HELD, settleBrackets, type History } from '../../test/support/aged-books';
+import { ageBooks, BUSY_ACCOUNT, HELD, settleBrackets, type History } from '../../test/database/aged-books';
 import {
   costsDuring,
   daysAgo,
   openReader,
   shortText,
   type StatementCost,
-} from '../../test/support/aged-reads';
+} from '../../test/database/aged-reads';
 import { PATIENT_LIMITS } from '../../test/support/system';
 import type { Round } from './cases';
 import { table } from './measurements';

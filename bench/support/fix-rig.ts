@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { STANDARD, startMarket } from '../../test/support/fix-market';
-import { fixEngine } from '../../test/support/fix-venues';
+import { STANDARD, startMarket } from '../../test/venues/fix-market';
+import { fixEngine } from '../../test/venues/fix-venues';
 import type { Defer } from './processes';
 import { startRig, type Rig, type RigOptions, type Servers } from './rig';
 

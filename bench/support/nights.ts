@@ -11,7 +11,7 @@ import { nextDay } from '../../src/domain/trading-day';
 import { pollUntil } from '../../src/platform/repeat';
 import { tradingDayEnd } from '../../test/nights/broker';
 import { TESTER } from '../../test/support/author';
-import { publishAtOnce } from '../../test/support/transfers';
+import { publishAtOnce } from '../../test/money/transfers';
 import { benchPool, databaseAt, migrateBench } from './bench-postgres';
 import { printRounds, type Round } from './cases';
 import { measureLatency } from './order-loads';

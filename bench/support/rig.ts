@@ -14,7 +14,7 @@ import {
   ensureNamespace,
   prepareTemporalOnPostgres,
   temporalServerPrograms,
-} from '../../test/support/temporal-on-postgres';
+} from '../../test/temporal/temporal-on-postgres';
 import { giveUncheckedTerms } from '../../test/support/unchecked';
 import { benchPool, databaseAt } from './bench-postgres';
 import { startService, type Defer, type Env, type Service } from './processes';

@@ -28,7 +28,7 @@ export async function setUp() {
 export async function setUpSystemTests(suite = 'system') {
   await installPackages();
   const options = { timeoutMs: INSTALL_TIMEOUT_MS, shown: ['stdout', 'stderr'] };
-  const { code } = await execute('tsx', ['test/support/set-up-outside.ts', suite], options);
+  const { code } = await execute('tsx', ['test/support/programs/set-up-outside.ts', suite], options);
   if (code !== 0) throw new Error('the set-up has failed');
   return setUp();
 }

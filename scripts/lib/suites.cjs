@@ -27,8 +27,8 @@ const SLOW = [
   'reconciliation/many-differences.db',
   'recovery/overdue-orders.workflow',
   'recovery/repairs.workflow',
-  'system/statement-plans.db',
-  'system/view-plans.db',
+  'database/statement-plans.db',
+  'database/view-plans.db',
 ];
 
 /** These wait for real timers. */
@@ -46,9 +46,9 @@ const TIMERS = [
   'repository/server-programs.unit',
   'retention/dedup-cleanup.workflow',
   'retention/schedules.workflow',
-  'system/kafka-producers.kafka',
+  'kafka/kafka-producers.kafka',
   'system/replay-thread.unit',
-  'system/request-limits.db',
+  'api/request-limits.db',
   'venues/simulated-venue.kafka',
   'venues/venue-adapter.kafka',
 ];
@@ -85,7 +85,7 @@ const WITHOUT_SYSTEM = [
   'repository/ci-run.outside',
   'repository/drill-passes.outside',
   'repository/rotation.outside',
-  'system/standby-snapshots.fault',
+  'database/standby-snapshots.fault',
   'venues/venue-adapter-commands.fault',
   'venues/venue-adapter-rivals.fault',
 ];
@@ -125,9 +125,9 @@ const WAITING = [
   'repository/run-scripts.unit',
   'retention/dedup-cleanup.workflow',
   'retention/schedules.workflow',
-  'system/kafka-producers.kafka',
+  'kafka/kafka-producers.kafka',
   'system/late-servers.fault',
-  'system/request-limits.db',
+  'api/request-limits.db',
   'venues/alpaca/orders.outside',
   'venues/fix-store.fault',
   'venues/lost-answers.fault',

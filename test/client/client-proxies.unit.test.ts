@@ -3,13 +3,7 @@ import { readFileSync } from 'node:fs';
 import { RESULT_MEMBERS } from '../../src/client/result-members';
 import { OutcomeUnknownError, Tekil, type EventOptions } from '../../src/client/tekil';
 import { LATEST_RELEASE, readRecord } from '../releases/records';
-import {
-  answer,
-  problem,
-  startScriptedServer,
-  type ScriptedServer,
-  type Step,
-} from '../support/scripted-server';
+import { answer, problem, startScriptedServer, type ScriptedServer, type Step } from './scripted-server';
 import { waitFor } from '../support/wait-for';
 
 const ORDER = {

@@ -8,8 +8,8 @@ import {
   startScriptedServer,
   type ScriptedServer,
   type Step,
-} from '../support/scripted-server';
-import { aDeposit } from '../support/transfers';
+} from './scripted-server';
+import { aDeposit } from '../money/transfers';
 
 const ORDER: NewOrder = { symbol: 'EURUSD', side: 'buy', quantity: '10', type: 'market', timeInForce: 'gtc' };
 

@@ -10,7 +10,7 @@ import {
   startScriptedServer,
   type ScriptedServer,
   type Step,
-} from '../support/scripted-server';
+} from './scripted-server';
 
 const EXAMPLE = 'docs/examples/place_order.py';
 

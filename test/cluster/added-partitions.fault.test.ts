@@ -1,6 +1,6 @@
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
-import { createAdapterStage, type AdapterStage } from '../support/kit-adapters';
-import { aCommand } from '../support/venue-commands';
+import { createAdapterStage, type AdapterStage } from '../venues/kit-adapters';
+import { aCommand } from '../venues/venue-commands';
 import { waitFor } from '../support/wait-for';
 
 let stage: AdapterStage;

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { ManagedProcess } from '../../src/dev/managed-process';
 import { which } from '../../src/dev/programs/commands';
 import { freeTestPort } from '../support/ports';
-import type { TemporalMember } from '../support/temporal-on-postgres';
+import type { TemporalMember } from '../temporal/temporal-on-postgres';
 import { waitFor } from '../support/wait-for';
 
 /** The ports of one process. */

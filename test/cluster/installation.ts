@@ -7,7 +7,7 @@ import type { Lifecycle } from '../../src/platform/lifecycle';
 import { SimulatedFeed } from '../../src/venues/simulated/simulated-feed';
 import { freeTestPort } from '../support/ports';
 import { SYMBOL } from '../support/system';
-import { startUdpRelay } from '../support/udp-relay';
+import { startUdpRelay } from '../quotes/udp-relay';
 import type { RunLog } from '../torture/log';
 import { startProgram, type ProgramOptions } from '../torture/program';
 import { Supervised } from '../torture/supervised';

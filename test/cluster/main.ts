@@ -7,7 +7,7 @@ import { provideAll } from '../../src/dev/programs/program';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { packageRoot } from '../../src/platform/package-root';
-import { temporalServerPrograms } from '../support/temporal-on-postgres';
+import { temporalServerPrograms } from '../temporal/temporal-on-postgres';
 import { waitFor } from '../support/wait-for';
 import { RunLog } from '../torture/log';
 import { findHaproxy } from './balancer';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startPostgres } from '../../src/dev/postgres';
 import type { Lifecycle } from '../../src/platform/lifecycle';
-import { prepareTemporalOnPostgres, type TemporalMember } from '../support/temporal-on-postgres';
+import { prepareTemporalOnPostgres, type TemporalMember } from '../temporal/temporal-on-postgres';
 import { waitFor } from '../support/wait-for';
 import { signalFamily } from './signal-family';
 

@@ -8,7 +8,7 @@ import { json } from 'node:stream/consumers';
 import { parse } from 'yaml';
 import { packageRoot } from '../../src/platform/package-root';
 import { ALERTMANAGER, describeWith } from '../support/outside';
-import { ADVISED_SILENCES, labelsOf, MONEY, ROUTED_AS_TICKETS, type Labels } from '../support/paging';
+import { ADVISED_SILENCES, labelsOf, MONEY, ROUTED_AS_TICKETS, type Labels } from '../repository/paging';
 import { freeTestPort } from '../support/ports';
 import { waitFor } from '../support/wait-for';
 import { startProgram, type Program } from '../torture/program';

@@ -1,3 +1,3 @@
-import { testGeneratedRequests } from '../system/api-contract';
+import { testGeneratedRequests } from '../api/api-contract';
 
 testGeneratedRequests(50);

@@ -10,7 +10,7 @@ import {
   javaClientLibraries,
   javaGenerator,
   pythonGenerator,
-} from '../support/client-generators';
+} from '../support/programs/client-generators';
 import { anEvent } from '../support/execution-events';
 import { testWith } from '../support/outside';
 import { startSystem, SYMBOL, type TestSystem } from '../support/system';

@@ -31,7 +31,7 @@ async function call(url: string, key: string, body?: object): Promise<unknown> {
 }
 
 async function followManualLinks(): Promise<Record<string, unknown>> {
-  const program = `require('./test/support/manual-links').followLinks('${CONSOLE}/docs/').then(JSON.stringify).then(console.log)`;
+  const program = `require('./test/repository/manual-links').followLinks('${CONSOLE}/docs/').then(JSON.stringify).then(console.log)`;
   const node = quoted(process.execPath, '--require', 'tsx/cjs', '--eval', program);
   return JSON.parse(await sandbox.run(`cd ${quoted(packageRoot())}; ${node}`)) as Record<string, unknown>;
 }

@@ -6,8 +6,8 @@ import { unpackPackage } from '../../src/dev/programs/last-resort';
 import { packageRoot } from '../../src/platform/package-root';
 import { VERSION } from '../../src/platform/version';
 import { codeBlocks } from '../support/documentation';
-import { testInstallation } from '../system/installation';
-import { expectTestedVersions } from '../system/tested-versions';
+import { testInstallation } from '../installation/installation';
+import { expectTestedVersions } from '../installation/tested-versions';
 
 const TESTS_TIMEOUT_MS = 900_000;
 
@@ -73,7 +73,7 @@ describe.each(['10.9.11', '12.2.3'])('npm %s', (npm) => {
   );
 });
 
-// test/system/start.e2e has Node.js 24 and zsh.
+// test/installation/start.e2e has Node.js 24 and zsh.
 describe.each([
   // The oldest version that package.json allows.
   { version: '20.19.0', source: 'a packed file', isNewMachine: true },

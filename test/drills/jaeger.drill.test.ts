@@ -8,7 +8,7 @@ import { describeWith } from '../support/outside';
 import { startOwnServer, type OwnServer } from '../support/own-server';
 import { freeTestPort } from '../support/ports';
 import { startService, type ServiceProcess } from '../support/service-process';
-import type { ReceivedSpan } from '../support/span-receiver';
+import type { ReceivedSpan } from '../monitoring/span-receiver';
 import { aBody, startSystem, type ApiClient, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
 import { startJaeger, type Jaeger } from './jaeger';

@@ -5,7 +5,7 @@ import { stringify } from 'yaml';
 import type { Lifecycle } from '../../src/platform/lifecycle';
 import { JAEGER } from '../support/outside';
 import { freeTestPort } from '../support/ports';
-import { spansOf, type OtlpTraces, type ReceivedSpan } from '../support/span-receiver';
+import { spansOf, type OtlpTraces, type ReceivedSpan } from '../monitoring/span-receiver';
 import { startProgram } from '../torture/program';
 
 export type Jaeger = Awaited<ReturnType<typeof startJaeger>>;

@@ -3,7 +3,7 @@ import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { CLIENT_SECRET, haltTrading, passTime, serveConsole, signOnEnvironment } from '../operators/sign-on';
 import { testWithBrowser } from '../support/browser';
-import { launchBrowser } from '../support/chromium';
+import { launchBrowser } from '../support/programs/chromium';
 import { startHttpApi } from '../support/http-api';
 import { freeTestPort } from '../support/ports';
 import { startKeycloak } from './keycloak';

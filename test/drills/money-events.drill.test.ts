@@ -12,7 +12,7 @@ import { at, Broker, tradingDayEnd } from '../nights/broker';
 import { backUp } from '../recovery/restores';
 import { startSystem, type TestSystem } from '../support/system';
 import { countLockWaits } from '../support/test-database';
-import { aDeposit } from '../support/transfers';
+import { aDeposit } from '../money/transfers';
 import { waitFor } from '../support/wait-for';
 
 /** Follows the stream as the manual says. It only adds amounts, so a gap or a repeat shows in its sums. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { startPostgres } from '../../src/dev/postgres';
 import { testNexus } from '../orders/nexus-cases';
 import { startSubmissionSystem } from '../orders/submission-system';
-import { prepareTemporalOnPostgres } from '../support/temporal-on-postgres';
+import { prepareTemporalOnPostgres } from '../temporal/temporal-on-postgres';
 
 /** The same cases on the server that production uses, with the settings of `deploy/temporal`. */
 testNexus(async () => {

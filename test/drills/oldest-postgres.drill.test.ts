@@ -21,9 +21,9 @@ const SERVER_TESTS = [
   'repository/password-rotation.db',
   'repository/service-role.db',
   'retention/dedup-partitions.db',
-  'system/analyst-role.db',
-  'system/online-upgrade.db',
-  'system/probe.db',
+  'database/analyst-role.db',
+  'database/online-upgrade.db',
+  'monitoring/probe.db',
 ];
 
 /** These run the main statements of each subject. */
@@ -40,7 +40,7 @@ const SUBJECT_TESTS = [
   'plans/plans.db',
   'reconciliation/statements.db',
   'recovery/overdue-orders.db',
-  'system/due-work.db',
+  'database/due-work.db',
   'venues/order-checks.db',
   'venues/venue-adapter-reports.db',
 ];

@@ -5,7 +5,7 @@ import { kafka } from '../../src/dev/programs/kafka';
 import { postgres } from '../../src/dev/programs/postgres';
 import { provide, provideAll } from '../../src/dev/programs/program';
 import { temporal } from '../../src/dev/programs/temporal';
-import { SERVER_VERSION, temporalServerPrograms } from '../support/temporal-on-postgres';
+import { SERVER_VERSION, temporalServerPrograms } from '../temporal/temporal-on-postgres';
 import { quoted } from './sandbox';
 
 /**

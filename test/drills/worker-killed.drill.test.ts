@@ -1,5 +1,5 @@
 import { testKilledApi, testKilledWorker } from '../orders/worker-killed';
-import { KILL_POINTS } from '../support/kill-points';
+import { KILL_POINTS } from '../support/crashing/kill-points';
 
 testKilledWorker(KILL_POINTS);
 testKilledApi(['acceptOrder:before', 'acceptOrder:after']);

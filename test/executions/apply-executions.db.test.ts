@@ -15,7 +15,7 @@ import {
 } from '../support/orders';
 import { accountRows } from '../support/rows';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
-import { shown, tradeOf } from '../support/trades';
+import { shown, tradeOf } from '../positions/trades';
 
 describe('applying executions', () => {
   let database: TestDatabase;

@@ -4,7 +4,7 @@ import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { claimExecutions } from '../../src/db/executions/dedup';
 import { parseExecution } from '../../src/kafka/parse-execution';
 import { aMessage, anAcknowledgement, anEvent } from '../support/execution-events';
-import { countOf, fillsOf, idsOf, newGroupId, useFillBridge } from '../support/fill-bridge';
+import { countOf, fillsOf, idsOf, newGroupId, useFillBridge } from './fill-bridge';
 
 const setup = useFillBridge();
 

@@ -1,7 +1,7 @@
 import { unreadForMs, withoutStuckOrders } from '../../src/domain/backlog';
 import { keepAdmin } from '../../src/kafka/connections';
 import { readConsumerLag } from '../../src/kafka/consumer-lag';
-import { countOf, fillsOf, idsOf, temporalIsDown, useFillBridge } from '../support/fill-bridge';
+import { countOf, fillsOf, idsOf, temporalIsDown, useFillBridge } from './fill-bridge';
 import { waitFor } from '../support/wait-for';
 
 const setup = useFillBridge();

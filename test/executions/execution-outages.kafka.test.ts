@@ -3,7 +3,7 @@ import { KafkaJSNonRetriableError } from 'kafkajs';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';
 import { createPool } from '../../src/db/pool';
 import { silentLogger } from '../../src/platform/logger';
-import { countOf, fillsOf, idsOf, temporalIsDown, useFillBridge } from '../support/fill-bridge';
+import { countOf, fillsOf, idsOf, temporalIsDown, useFillBridge } from './fill-bridge';
 import { createTestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 

@@ -361,7 +361,7 @@ describe('executions', () => {
     const { clientOrderId, fill } = await acceptOrder({ quantity: '1' });
     await fillBridge.kill();
     // The second one is killed while its group still waits for the first.
-    await system.start('fill-bridge', {}, 'test/support/killed-joining-fill-bridge.ts').then(
+    await system.start('fill-bridge', {}, 'test/support/crashing/killed-joining-fill-bridge.ts').then(
       (second) => second.kill(),
       (error: unknown) => {
         expect(String(error)).toContain('SIGKILL');
@@ -376,7 +376,7 @@ describe('executions', () => {
     const { clientOrderId, fill } = await acceptOrder({ quantity: '3' });
     const group = system.env['KAFKA_EXECUTIONS_GROUP_ID']!;
     await fillBridge.stop();
-    const crashing = await system.start('fill-bridge', {}, 'test/support/killed-fill-bridge.ts');
+    const crashing = await system.start('fill-bridge', {}, 'test/support/crashing/killed-fill-bridge.ts');
     await system.venue.report(fill('1', '3'));
     expect(await crashing.exited).toBe('SIGKILL');
     await orderIs(clientOrderId, { status: 'FILLED' });

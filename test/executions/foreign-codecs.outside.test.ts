@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { orderWorkflowId } from '../../src/domain/order';
 import { anEvent } from '../support/execution-events';
-import { useFillBridge } from '../support/fill-bridge';
+import { useFillBridge } from './fill-bridge';
 import { waitFor } from '../support/wait-for';
 import { testWith } from '../support/outside';
 

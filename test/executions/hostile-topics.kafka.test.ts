@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { CompressionTypes } from 'kafkajs';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
-import { allowNullHeaders } from '../support/null-headers';
+import { allowNullHeaders } from './null-headers';
 import { aMessage, anEvent } from '../support/execution-events';
-import { countOf, fillsOf, idsOf, useFillBridge } from '../support/fill-bridge';
+import { countOf, fillsOf, idsOf, useFillBridge } from './fill-bridge';
 import { waitFor } from '../support/wait-for';
 
 /** Setting 110 MB aside takes a busy machine much longer than anything else here. */

@@ -1,5 +1,5 @@
 import { lateExecutionsWorkflowId } from '../../src/domain/order';
-import { recordingActivities } from '../support/recording-activities';
+import { recordingActivities } from '../temporal/recording-activities';
 import { anExecutionOf, anOrderCommand } from '../support/orders';
 import { connectHarness, signalLateExecutions, type TemporalHarness } from '../support/temporal-harness';
 import { waitFor } from '../support/wait-for';

@@ -12,7 +12,7 @@ import { pursueDisputes } from '../../src/venues/kit/disputes';
 import { NO_STATEMENT, type Statement } from '../../src/venues/kit/venue-report';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from '../venues/venue-commands';
 
 let database: TestDatabase;
 beforeAll(async () => {

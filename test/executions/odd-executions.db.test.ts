@@ -3,7 +3,7 @@ import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import type { Execution } from '../../src/domain/execution';
 import { createMetrics, type Metrics } from '../../src/platform/metrics';
-import { countOf } from '../support/fill-bridge';
+import { countOf } from './fill-bridge';
 import { anAcceptedOrder, anExecutionOf, keyOf } from '../support/orders';
 import { accountRows } from '../support/rows';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';

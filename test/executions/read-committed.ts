@@ -12,10 +12,10 @@ import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { createCommandConsumer } from '../../src/venues/kit/command-consumer';
 import { createTestTopics, type TestTopics } from '../support/kafka-topics';
-import { confluentKafka, readWithKcat } from '../support/librdkafka';
+import { confluentKafka, readWithKcat } from '../support/programs/librdkafka';
 import { describeWith } from '../support/outside';
 import { seeded } from '../support/seeded';
-import { aCommand } from '../support/venue-commands';
+import { aCommand } from '../venues/venue-commands';
 import { waitFor } from '../support/wait-for';
 
 const PARTITIONS = 2;

@@ -7,7 +7,7 @@ import { anEvent } from '../support/execution-events';
 import type { TestTopics } from '../support/kafka-topics';
 import { anOrderCommand } from '../support/orders';
 import type { ServiceProcess } from '../support/service-process';
-import { ACCEPTED_LATE, FREEZES_WITH } from '../support/short-session-fill-bridge';
+import { ACCEPTED_LATE, FREEZES_WITH } from '../support/crashing/short-session-fill-bridge';
 import { startSystem, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
 
@@ -100,7 +100,7 @@ export function testRebalances(count: number): void {
     });
 
     const startFillBridge = (env: Readonly<Record<string, string>> = {}): Promise<ServiceProcess> =>
-      system.start('fill-bridge', env, 'test/support/short-session-fill-bridge.ts');
+      system.start('fill-bridge', env, 'test/support/crashing/short-session-fill-bridge.ts');
 
     const members = async (): Promise<number> => {
       const { groups } = await system.topics.admin.describeGroups([group]);

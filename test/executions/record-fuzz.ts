@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { CompressionTypes, type Message } from 'kafkajs';
-import { allowNullHeaders } from '../support/null-headers';
+import { allowNullHeaders } from './null-headers';
 import { aMessage, anEvent } from '../support/execution-events';
 import { seeded } from '../support/seeded';
 import { startSystem, type TestSystem } from '../support/system';

@@ -6,7 +6,7 @@ import {
   readFixReports,
   sideOfReport,
   type FixReport,
-} from '../support/fix-executions';
+} from './fix-executions';
 import { anOrderCommand } from '../support/orders';
 import { recordingPath, testWithRecordings } from '../support/recordings';
 import { accountRows } from '../support/rows';

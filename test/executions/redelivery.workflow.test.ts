@@ -10,7 +10,7 @@ import {
   connectMaintenance,
   maintenanceDependencies,
   type MaintenanceHarness,
-} from '../support/maintenance-harness';
+} from '../temporal/maintenance-harness';
 import { anAcceptedOrder, anExecutionOf, keyOf } from '../support/orders';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { provide } from '../../src/dev/programs/program';
 import { plainDecimal } from '../../src/domain/exact-json';
 import { countMessages } from '../../src/kafka/topic-reader';
-import { confluentKafka } from '../support/librdkafka';
+import { confluentKafka } from '../support/programs/librdkafka';
 import type { ServiceProcess } from '../support/service-process';
 import { aBody, startSystem, SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';

@@ -2,7 +2,7 @@ import type { Activities } from '../../activities';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { executionsSignal } from '../../workflows/messages';
 import { anExecutionOf, anOrderCommand } from '../support/orders';
-import { recordingActivities } from '../support/recording-activities';
+import { recordingActivities } from '../temporal/recording-activities';
 import { connectHarness, signalLateExecutions, type TemporalHarness } from '../support/temporal-harness';
 
 const IDS = ['1', '2', '3'];

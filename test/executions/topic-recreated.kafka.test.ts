@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { aMessage } from '../support/execution-events';
-import { fillsOf, idsOf, useFillBridge } from '../support/fill-bridge';
+import { fillsOf, idsOf, useFillBridge } from './fill-bridge';
 
-const PROGRAM = join(__dirname, '../support/recreate-topic.ts');
+const PROGRAM = join(__dirname, './recreate-topic.ts');
 const ORDERS = 10;
 const FILLS_EACH = 10;
 /** Enough for the consumer to notice that the topic is gone and to start retrying. */

@@ -11,7 +11,7 @@ import { createMetrics } from '../../src/platform/metrics';
 import { connectMovementPorts } from '../../src/services/fill-bridge';
 import { TESTER } from '../support/author';
 import { aMessage, anEvent } from '../support/execution-events';
-import { temporalIsDown, useFillBridge } from '../support/fill-bridge';
+import { temporalIsDown, useFillBridge } from './fill-bridge';
 import { waitFor } from '../support/wait-for';
 
 const setup = useFillBridge();

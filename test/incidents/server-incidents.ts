@@ -1,7 +1,7 @@
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createCertificates } from '../support/certificates';
-import { blockTemporalWrites } from '../support/temporal-writes';
+import { blockTemporalWrites } from '../temporal/temporal-writes';
 import type { Incidents, Stage } from './incident';
 import { connect, PASSWORD } from './servers';
 

@@ -11,7 +11,7 @@ import { startTemporal, type TemporalOptions } from '../../src/dev/temporal';
 import type { Lifecycle } from '../../src/platform/lifecycle';
 import { createCertificates } from '../support/certificates';
 import { freeTestPort } from '../support/ports';
-import { securePostgres } from '../support/secured-postgres';
+import { securePostgres } from '../database/secured-postgres';
 import { ONE_PARTITION } from '../torture/servers';
 import type { Env } from './service';
 

@@ -1,4 +1,4 @@
-import { MONEY } from '../support/paging';
+import { MONEY } from '../repository/paging';
 import type { Incident } from './incident';
 
 export interface Page {

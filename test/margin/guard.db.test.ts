@@ -15,7 +15,7 @@ import { Client } from '../nights/broker';
 import { hashTables } from '../operators/all-cases';
 import { COMMANDS, openDesk, type Desk, type Fields } from '../operators/desk';
 import { TESTER } from '../support/author';
-import { publishAtOnce } from '../support/transfers';
+import { publishAtOnce } from '../money/transfers';
 import { waitFor } from '../support/wait-for';
 import { Market, SAMPLING } from './market';
 

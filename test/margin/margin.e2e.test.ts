@@ -11,9 +11,9 @@ import { anInstrument, FULL } from '../money/funded-account';
 import { backUp } from '../recovery/restores';
 import { TESTER } from '../support/author';
 import type { ServiceProcess } from '../support/service-process';
-import { startSpanReceiver, type SpanReceiver } from '../support/span-receiver';
+import { startSpanReceiver, type SpanReceiver } from '../monitoring/span-receiver';
 import { aBody, startSystem, SYMBOL, type ApiClient, type TestSystem } from '../support/system';
-import { aDeposit } from '../support/transfers';
+import { aDeposit } from '../money/transfers';
 import { waitFor } from '../support/wait-for';
 import { INSTRUMENTS } from './market';
 
@@ -127,7 +127,7 @@ async function setupLong() {
 test('a position is sold once, although workers die or freeze and the venue is silent', async () => {
   const account = await setupLong();
   await worker.stop();
-  const doomed = await system.start('order-worker', {}, 'test/support/killed-group-publisher.ts');
+  const doomed = await system.start('order-worker', {}, 'test/support/crashing/killed-group-publisher.ts');
   quote(1.07);
   expect([await doomed.exited, account.sells()]).toEqual(['SIGKILL', []]);
   const sender = await system.start('order-worker');

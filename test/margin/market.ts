@@ -16,7 +16,7 @@ import { samplePage } from '../../src/services/tasks/margin-prices';
 import { planCloseOuts } from '../../src/services/tasks/order-groups';
 import { anInstrument, PROFIT } from '../money/funded-account';
 import { TESTER } from '../support/author';
-import { LimitedAccount } from '../support/limited-account';
+import { LimitedAccount } from '../orders/limited-account';
 import { anExecutionOf, anOrderCommand, applyTo, DEADLINE_RULES } from '../support/orders';
 import { aVerdict } from '../support/quote-source';
 

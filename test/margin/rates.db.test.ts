@@ -3,7 +3,7 @@ import { INSTRUMENT_LIST } from '../../src/files/reference-data';
 import { readList } from '../../src/files/tables/read-list';
 import { registerAll } from '../operators/desk';
 import { runTekil } from '../support/run-tekil';
-import { textRow, workbookOf } from '../support/workbooks';
+import { textRow, workbookOf } from '../reconciliation/workbooks';
 import { aHolder, desk, ES, HEAD, importLines, ratesOf, run, watchValuations } from './rules-desk';
 
 const BOTH = `${HEAD},marginRate,maintenanceRate`;

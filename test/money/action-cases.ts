@@ -1,6 +1,6 @@
 import { setSchedule } from '../../src/db/money/commission-schedules';
 import type { ActionCase, Scene } from '../operators/action-cases';
-import { aCharge, aDeposit, publishAtOnce } from '../support/transfers';
+import { aCharge, aDeposit, publishAtOnce } from './transfers';
 
 export const TRANSFER_CASES: readonly ActionCase[] = [
   {

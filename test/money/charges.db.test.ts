@@ -6,7 +6,7 @@ import { nextDay, tradingDayOf } from '../../src/domain/trading-day';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { DEADLINE_RULES } from '../support/orders';
 import { runTekil } from '../support/run-tekil';
-import { aCharge, publishAtOnce } from '../support/transfers';
+import { aCharge, publishAtOnce } from './transfers';
 
 let api: HttpApi;
 let bank: HttpClient;

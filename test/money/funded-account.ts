@@ -16,10 +16,10 @@ import { importInstruments } from '../../src/db/trading/instruments';
 import { inTransaction } from '../../src/db/transaction';
 import type { Execution } from '../../src/domain/execution';
 import { TESTER } from '../support/author';
-import { LimitedAccount } from '../support/limited-account';
+import { LimitedAccount } from '../orders/limited-account';
 import { anExecutionOf, applyTo } from '../support/orders';
 import { aVerdict } from '../support/quote-source';
-import { bookBesideOrders } from '../support/splits';
+import { bookBesideOrders } from '../positions/splits';
 
 export const FULL = { settlement: 'full', moneyDecimals: '2' } as const;
 export const PROFIT = { settlement: 'profit', moneyDecimals: '2' } as const;

@@ -4,7 +4,7 @@ import { postEntries } from '../../src/db/money/entries';
 import { MONEY_FEED, numberMoneyEntries } from '../../src/db/money/money-events';
 import { inTransaction } from '../../src/db/transaction';
 import type { MoneyEntry } from '../../src/domain/money';
-import { listenForEvents } from '../support/event-listener';
+import { listenForEvents } from '../orders/event-listener';
 import { startHttpApi, type HttpApi } from '../support/http-api';
 import { waitFor } from '../support/wait-for';
 import { FundedAccount, openMarket } from './funded-account';

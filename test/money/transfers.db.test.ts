@@ -12,7 +12,7 @@ import { TESTER } from '../support/author';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { runTekil } from '../support/run-tekil';
 import { countLockWaits } from '../support/test-database';
-import { aDeposit, publishAtOnce } from '../support/transfers';
+import { aDeposit, publishAtOnce } from './transfers';
 import { waitFor } from '../support/wait-for';
 
 let api: HttpApi;

@@ -4,7 +4,7 @@ import { importInstruments } from '../../src/db/trading/instruments';
 import { createTermsFinder } from '../../src/db/trading/terms-finder';
 import { TESTER } from '../support/author';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
-import { aCommand } from '../support/venue-commands';
+import { aCommand } from '../venues/venue-commands';
 import { anInstrument, FULL } from './funded-account';
 
 let database: TestDatabase;

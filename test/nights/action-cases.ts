@@ -1,6 +1,6 @@
 import { findPublicationState, recordChecked } from '../../src/db/books';
 import type { ActionCase, Scene } from '../operators/action-cases';
-import { publishAtOnce } from '../support/transfers';
+import { publishAtOnce } from '../money/transfers';
 
 /** Terms without an instrument, which would refuse the orders of other symbols. The night is older than any trade. */
 async function aSymbol({ pool, accountId }: Scene): Promise<string> {

@@ -16,7 +16,7 @@ import { nextDay, startOfTradingDay } from '../../src/domain/trading-day';
 import { anInstrument, PROFIT } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { anAcceptedOrder, anExecutionOf, applyTo, DEADLINE_RULES } from '../support/orders';
-import { publishAtOnce } from '../support/transfers';
+import { publishAtOnce } from '../money/transfers';
 
 export const { tradingDayEnd } = DEADLINE_RULES;
 export const [MON, TUE, WED, THU, FRI] = [

@@ -11,7 +11,7 @@ import { inTransaction, type Database } from '../../src/db/transaction';
 import { anInstrument, FULL } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { countLockWaits, createTestDatabase, type TestDatabase } from '../support/test-database';
-import { aDeposit } from '../support/transfers';
+import { aDeposit } from '../money/transfers';
 import { waitFor } from '../support/wait-for';
 import { at, Broker, MON, RATES, TUE, WED, type Client } from './broker';
 

@@ -18,10 +18,10 @@ import { SAMPLING } from '../margin/market';
 import { anInstrument, FULL, PROFIT } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { startHttpApi, type HttpApi } from '../support/http-api';
-import { importStatement } from '../support/import-statement';
+import { importStatement } from '../reconciliation/import-statement';
 import { aVerdict } from '../support/quote-source';
 import { runTekil } from '../support/run-tekil';
-import { aCharge } from '../support/transfers';
+import { aCharge } from '../money/transfers';
 import { at, Broker, MON, TUE, WED, tradingDayEnd, type Client } from './broker';
 
 const PRICES = { EURUSD: '1.09', UK100: '8000', GBPUSD: '1.25' };

@@ -1,5 +1,5 @@
 import { createApiKey } from '../../src/db/operators/api-keys';
-import { publishAtOnce } from '../support/transfers';
+import { publishAtOnce } from '../money/transfers';
 import type { ActionCase, Scene } from './action-cases';
 
 const UNKNOWN = [{ accountId: 'cobaltt' }, 'does not exist; did you mean cobalt?'] as const;

@@ -4,7 +4,7 @@ import { Market } from '../margin/market';
 import { setState } from '../margin/symbol-states';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { runTekil } from '../support/run-tekil';
-import { aDeposit, publishAtOnce } from '../support/transfers';
+import { aDeposit, publishAtOnce } from '../money/transfers';
 
 let api: HttpApi;
 let operator: HttpClient;

@@ -5,7 +5,7 @@ import { serve } from '../../src/platform/http-server';
 import { packageRoot } from '../../src/platform/package-root';
 import { VERSION } from '../../src/platform/version';
 import { testWithBrowser } from '../support/browser';
-import { launchBrowser, watchPage } from '../support/chromium';
+import { launchBrowser, watchPage } from '../support/programs/chromium';
 import { startHttpApi } from '../support/http-api';
 
 testWithBrowser(

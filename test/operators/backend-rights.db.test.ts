@@ -13,7 +13,7 @@ import { TESTER } from '../support/author';
 import { anOrder, startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { newKeyFor } from '../support/idempotency-keys';
 import { DEADLINE_RULES } from '../support/orders';
-import { aDeposit, publishAtOnce } from '../support/transfers';
+import { aDeposit, publishAtOnce } from '../money/transfers';
 
 const routes = (list: string) => list.split(',').map((route) => route.trim());
 

@@ -13,7 +13,7 @@ import { aClient, desk, market, pool, refusalOf, ruleOf, succeed } from '../plan
 import { TESTER } from '../support/author';
 import { anOrder, GENEROUS_LIMITS, type HttpClient } from '../support/http-api';
 import { countLockWaits } from '../support/test-database';
-import { aCharge, aDeposit, publishAtOnce } from '../support/transfers';
+import { aCharge, aDeposit, publishAtOnce } from '../money/transfers';
 import { waitFor } from '../support/wait-for';
 
 const reason = 'a test';

@@ -5,7 +5,7 @@ import {
   MAX_COUNTED,
   oldestProcessedEventAge,
 } from '../../src/db/operators/backlog';
-import { createDatabaseWithPastDays } from '../support/dedup-layouts';
+import { createDatabaseWithPastDays } from '../retention/dedup-layouts';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 let database: TestDatabase;

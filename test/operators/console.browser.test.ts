@@ -5,7 +5,7 @@ import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { TESTER } from '../support/author';
 import { testWithBrowser } from '../support/browser';
-import { launchBrowser } from '../support/chromium';
+import { launchBrowser } from '../support/programs/chromium';
 import { anAcknowledgement, anEvent } from '../support/execution-events';
 import { freeTestPort } from '../support/ports';
 import { aBody, startSystem, SYMBOL, type ApiClient, type TestSystem } from '../support/system';

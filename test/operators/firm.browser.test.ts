@@ -8,7 +8,7 @@ import { Market, SAMPLING } from '../margin/market';
 import { testWithBrowser } from '../support/browser';
 import { freeTestPort } from '../support/ports';
 import { startSystem, type TestSystem } from '../support/system';
-import { publishAtOnce } from '../support/transfers';
+import { publishAtOnce } from '../money/transfers';
 import { openConsole, type OpenConsole } from './open-console';
 
 let system: TestSystem;

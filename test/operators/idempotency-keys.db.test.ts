@@ -7,7 +7,7 @@ import { keysInHeader, withoutUnsetFlags } from '../../src/domain/retries';
 import { SUBJECTS } from '../../src/http/api';
 import type { Operation } from '../../src/http/operation';
 import { anOrder, startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
-import { aDeposit } from '../support/transfers';
+import { aDeposit } from '../money/transfers';
 
 const RULES = '/v1/operator/trading-rules';
 const TRANSFERS = '/v1/operator/transfers';

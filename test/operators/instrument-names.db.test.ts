@@ -8,7 +8,7 @@ import { listDifferences } from '../../src/db/reconciliation/differences';
 import { createNameFinder } from '../../src/db/trading/instrument-names';
 import type { Execution } from '../../src/domain/execution';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
-import { importStatement } from '../support/import-statement';
+import { importStatement } from '../reconciliation/import-statement';
 import { anAcceptedOrder, anExecutionOf, applyTo, verdictsOf } from '../support/orders';
 import { runTekil } from '../support/run-tekil';
 

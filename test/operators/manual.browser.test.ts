@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { testWithBrowser } from '../support/browser';
-import { launchBrowser, watchPage } from '../support/chromium';
+import { launchBrowser, watchPage } from '../support/programs/chromium';
 import { freeTestPort } from '../support/ports';
 import { startProgram } from '../torture/program';
 

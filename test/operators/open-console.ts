@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Locator, Page } from 'playwright-core';
 import { createApiKey } from '../../src/db/operators/api-keys';
-import { launchBrowser } from '../support/chromium';
+import { launchBrowser } from '../support/programs/chromium';
 import type { TestSystem } from '../support/system';
 
 export const WIDE = { width: 1440, height: 900 };

@@ -6,9 +6,9 @@ import { storeReports } from '../../src/venues/kit/journal';
 import { storeCommands } from '../../src/venues/kit/journal-commands';
 import { openJournal } from '../../src/venues/kit/open-journal';
 import { anOrder, startHttpApi, type HttpAnswer, type HttpApi, type HttpClient } from '../support/http-api';
-import { grantServiceRole } from '../support/service-role';
+import { grantServiceRole } from '../database/service-role';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
-import { aCommand } from '../support/venue-commands';
+import { aCommand } from '../venues/venue-commands';
 
 const JSON_TYPE = { 'content-type': 'application/json' };
 const PATH = '/v1/operator/orders';

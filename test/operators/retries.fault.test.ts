@@ -5,7 +5,7 @@ import { restoreActions } from '../../src/recovery/lost-actions';
 import { recover } from '../../src/recovery/recovery';
 import { database, findState, lifecycle, makeBackup, parts, pool } from '../recovery/stores';
 import { startHttpApi } from '../support/http-api';
-import { aDeposit } from '../support/transfers';
+import { aDeposit } from '../money/transfers';
 import { aSceneAt, CASES, hashTables } from './all-cases';
 import { correctionOf } from './corrections';
 import { COMMANDS, hasOption, openDesk, type Desk, type Fields } from './desk';

@@ -3,11 +3,11 @@ import type { Browser, Page } from 'playwright-core';
 import { listActions } from '../../src/db/audit-log';
 import { listApiKeys, revokeApiKey, rotateApiKey } from '../../src/db/operators/api-keys';
 import { TESTER } from '../support/author';
-import { launchBrowser } from '../support/chromium';
+import { launchBrowser } from '../support/programs/chromium';
 import { send, startHttpApi, type HttpApi } from '../support/http-api';
 import { describeWith } from '../support/outside';
 import { freeTestPort } from '../support/ports';
-import { aDeposit, publishAtOnce } from '../support/transfers';
+import { aDeposit, publishAtOnce } from '../money/transfers';
 import { waitFor } from '../support/wait-for';
 import { CLIENT_SECRET, haltTrading, logIn, passTime, serveConsole, startProvider } from './sign-on';
 

@@ -136,7 +136,7 @@ test('a bracket is placed once, whatever is repeated or killed, and its exits re
   });
   await worker.stop();
   // It dies after the stop is stored and claimed, before it is sent.
-  const doomed = await system.start('order-worker', {}, 'test/support/killed-group-publisher.ts');
+  const doomed = await system.start('order-worker', {}, 'test/support/crashing/killed-group-publisher.ts');
   await group.fill('entry:1');
   expect([await doomed.exited, (await group.read()).orders.length, group.ledger()]).toEqual([
     'SIGKILL',
@@ -172,7 +172,7 @@ test('order-worker starts and stops while groups wait for their workflows', asyn
     while (!enough.signal.aborted) await Promise.all([(await setup(BRACKET)).submit(), sleep(200)]);
   })();
   try {
-    const slow = await system.start('order-worker', {}, 'test/support/slow-worker-changes.ts');
+    const slow = await system.start('order-worker', {}, 'test/support/crashing/slow-worker-changes.ts');
     await waitFor('the start of a workflow', () => slow.log().includes('a workflow is started'));
     await slow.stop();
     expect(await slow.exited).toBe(0);

@@ -1,8 +1,8 @@
 import { deepStrictEqual, ok } from 'node:assert';
 import fc from 'fast-check';
 import { mergeReports, reportOf } from '../../src/domain/order-state';
-import { aReport, OrderModel } from '../support/order-model';
-import { arrivalsOf, RandomVenue, type Chance } from '../support/random-venue';
+import { aReport, OrderModel } from './order-model';
+import { arrivalsOf, RandomVenue, type Chance } from './random-venue';
 
 const RUNS = 2_000;
 const check = <T>(law: fc.IProperty<T>): void => {

@@ -1,5 +1,5 @@
 import type { Execution } from '../../src/domain/execution';
-import { aReport, OrderModel, type SeenOrder } from '../support/order-model';
+import { aReport, OrderModel, type SeenOrder } from './order-model';
 import { permutations } from '../support/permutations';
 
 const fill = (executionId: string, quantity: string): Execution =>

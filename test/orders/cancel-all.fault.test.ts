@@ -7,9 +7,9 @@ import { countMessages } from '../../src/kafka/topic-reader';
 import { behaviourSettings } from '../../src/venues/simulated/venue-behaviour';
 import { anInstrument } from '../money/funded-account';
 import { TESTER } from '../support/author';
-import { finalAnswer } from '../support/final-answer';
+import { finalAnswer } from './final-answer';
 import { startOwnServer } from '../support/own-server';
-import { startServedVenue } from '../support/served-venue';
+import { startServedVenue } from '../venues/served-venue';
 import { aBody, startSystem, SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
 

@@ -1,6 +1,6 @@
 import { COMMAND_TABLE, type CommandEvent, type CommandState } from '../../src/domain/venue-command';
 import fc from 'fast-check';
-import { LedgerModel, type Chance, type OrderKind } from '../support/ledger-model';
+import { LedgerModel, type Chance, type OrderKind } from './ledger-model';
 
 const MAX_STEPS = 300;
 

@@ -1,5 +1,5 @@
 import { orderWorkflowId } from '../../src/domain/order';
-import { finalAnswer } from '../support/final-answer';
+import { finalAnswer } from './final-answer';
 import type { ServiceProcess } from '../support/service-process';
 import { aBody, startSystem, type ApiClient, type ServiceName, type TestSystem } from '../support/system';
 import { temporalClient, type OperatorClient } from '../support/temporal-client';

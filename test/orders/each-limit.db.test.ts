@@ -10,7 +10,7 @@ import { columnOf, STORED_MEMBERS } from '../../src/db/trading/rule-members';
 import type { OrderRequest, OrderTerms } from '../../src/domain/order';
 import { ORDER_LIMITS, type OrderLimit } from '../../src/domain/trading-rules';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
-import { LimitedAccount } from '../support/limited-account';
+import { LimitedAccount } from './limited-account';
 import { aVerdict } from '../support/quote-source';
 import { runTekil } from '../support/run-tekil';
 

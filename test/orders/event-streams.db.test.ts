@@ -4,7 +4,7 @@ import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { numberEvents } from '../../src/db/orders/event-stream';
 import { EventStreams } from '../../src/http/orders/event-streams';
 import { silentLogger } from '../../src/platform/logger';
-import { listenForEvents, type EventListener } from '../support/event-listener';
+import { listenForEvents, type EventListener } from './event-listener';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { waitFor } from '../support/wait-for';

@@ -13,7 +13,7 @@ import { TESTER } from '../support/author';
 import { seeded } from '../support/seeded';
 import type { ApiClient, TestSystem } from '../support/system';
 import type { OperatorClient } from '../support/temporal-client';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from '../venues/venue-commands';
 import { waitFor } from '../support/wait-for';
 
 /** The extremes of the fields that releases have accepted. Never take a value out: a client may be sending it. */

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startKafka, type KafkaServer } from '../../src/dev/kafka';
-import { replayTaskQueue } from '../support/replay-histories';
-import { startServedVenue, type ServedVenue } from '../support/served-venue';
+import { replayTaskQueue } from './replay-histories';
+import { startServedVenue, type ServedVenue } from '../venues/served-venue';
 import { aBody, startSystem, type ApiAnswer, type ApiClient, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
 

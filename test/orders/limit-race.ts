@@ -1,6 +1,6 @@
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { firstRow } from '../../src/db/pool';
-import { finalAnswer } from '../support/final-answer';
+import { finalAnswer } from './final-answer';
 import { aBody, startSystem } from '../support/system';
 
 const ROOM = 7;

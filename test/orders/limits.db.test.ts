@@ -5,7 +5,7 @@ import { instrumentLine } from '../../src/contracts/instruments';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
 import { TESTER } from '../support/author';
 import { aClosedVerdict, aVerdict } from '../support/quote-source';
-import { LimitedAccount } from '../support/limited-account';
+import { LimitedAccount } from './limited-account';
 import { anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 

@@ -7,7 +7,7 @@ import type { OrderWorkflows } from '../../src/temporal/interfaces';
 import { createOrderWorkflows } from '../../src/temporal/order-workflows';
 import { storeOverdueTask } from '../../src/temporal/run-tasks';
 import { anOrderCommand, DEADLINE_RULES } from '../support/orders';
-import { recordingActivities } from '../support/recording-activities';
+import { recordingActivities } from '../temporal/recording-activities';
 import { connectHarness, startOrderWorkflow, type TemporalHarness } from '../support/temporal-harness';
 import { waitFor } from '../support/wait-for';
 

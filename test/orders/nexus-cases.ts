@@ -12,7 +12,7 @@ import { provide } from '../../src/dev/programs/program';
 import { packageRoot } from '../../src/platform/package-root';
 import { createEncryptionCodec } from '../../src/temporal/payload-encryption';
 import { anEvent } from '../support/execution-events';
-import { pythonSdk } from '../support/python-sdk';
+import { pythonSdk } from '../support/programs/python-sdk';
 import { waitFor } from '../support/wait-for';
 import { continueAsNew } from './cancelled-callers';
 import { testEndedCallers, testTimeLimits } from './ended-callers';

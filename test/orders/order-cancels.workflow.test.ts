@@ -6,7 +6,7 @@ import { TemporalUnavailableError } from '../../src/temporal/interfaces';
 import { createOrderWorkflows } from '../../src/temporal/order-workflows';
 import { orderRunQuery } from '../../workflows/messages';
 import { DEADLINE_RULES, keyOf } from '../support/orders';
-import { ACCEPTED_UNSENT } from '../support/recording-activities';
+import { ACCEPTED_UNSENT } from '../temporal/recording-activities';
 import { temporalClient } from '../support/temporal-client';
 import {
   connectHarness,

@@ -5,7 +5,7 @@ import { orderSummary, orderWorkflowId } from '../../src/domain/order';
 import { workflowBundlePath } from '../../src/temporal/worker';
 import { MAX_BATCH_BYTES } from '../../workflows/execution-queue';
 import { executionsSignal, orderRunQuery, replaceUpdate } from '../../workflows/messages';
-import { ACCEPTED_UNSENT, recordingActivities, REFUSED } from '../support/recording-activities';
+import { ACCEPTED_UNSENT, recordingActivities, REFUSED } from '../temporal/recording-activities';
 import { anExecutionOf, anOrderCommand } from '../support/orders';
 import {
   connectHarness,

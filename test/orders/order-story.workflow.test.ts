@@ -4,7 +4,7 @@ import type { ResumableOrder } from '../../src/domain/resumed-order';
 import { orderWorkflowSettings } from '../../src/services/shared/order-workflows';
 import { createOrderWorkflows } from '../../src/temporal/order-workflows';
 import { anExecutionOf, keyOf } from '../support/orders';
-import { ACCEPTED_UNSENT } from '../support/recording-activities';
+import { ACCEPTED_UNSENT } from '../temporal/recording-activities';
 import { connectHarness, type TemporalHarness } from '../support/temporal-harness';
 import { waitFor } from '../support/wait-for';
 import { aResumableOrder } from './resumable-order';

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { serve } from '../../src/platform/http-server';
-import { finalAnswer } from '../support/final-answer';
+import { finalAnswer } from './final-answer';
 import { aBody, startSystem } from '../support/system';
 
 const GATE_DELAY_MS = 200;

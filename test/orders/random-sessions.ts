@@ -1,6 +1,6 @@
 import { firstRow } from '../../src/db/pool';
-import { LimitedAccount } from '../support/limited-account';
-import { RandomTrader } from '../support/random-trader';
+import { LimitedAccount } from './limited-account';
+import { RandomTrader } from './random-trader';
 import { seeded } from '../support/seeded';
 import { createTestDatabase } from '../support/test-database';
 

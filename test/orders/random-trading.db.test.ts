@@ -1,6 +1,6 @@
 import { firstRow } from '../../src/db/pool';
-import { LimitedAccount } from '../support/limited-account';
-import { RandomTrader, type Attempt } from '../support/random-trader';
+import { LimitedAccount } from './limited-account';
+import { RandomTrader, type Attempt } from './random-trader';
 import { seeded } from '../support/seeded';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 

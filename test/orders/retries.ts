@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Tekil } from '../../src/client/tekil';
-import { startFaultyServer } from '../support/faulty-server';
+import { startFaultyServer } from './faulty-server';
 import { SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
 

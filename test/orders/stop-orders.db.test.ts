@@ -7,7 +7,7 @@ import { findOrder } from '../../src/db/orders/orders';
 import { findResumableOrder } from '../../src/db/orders/resumable-orders';
 import { verifyOrders } from '../../src/db/orders/verify-orders';
 import { TESTER } from '../support/author';
-import { LimitedAccount } from '../support/limited-account';
+import { LimitedAccount } from './limited-account';
 import { anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { provide } from '../../src/dev/programs/program';
 import { packageRoot } from '../../src/platform/package-root';
 import { freeTestPort } from '../support/ports';
-import { pythonSdk } from '../support/python-sdk';
+import { pythonSdk } from '../support/programs/python-sdk';
 import { waitFor } from '../support/wait-for';
 import { ACCOUNT, anInput, type SubmissionSystem } from './submission-system';
 

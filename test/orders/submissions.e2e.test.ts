@@ -2,7 +2,7 @@ import type { WorkflowHandle } from '@temporalio/client';
 import { startOrder, startOrderGroup } from '../../src/client/temporal';
 import { submitGroupResult, submitOrderResult } from '../../src/contracts/submissions';
 import { orderWorkflowId } from '../../src/domain/order';
-import { replayTaskQueue } from '../support/replay-histories';
+import { replayTaskQueue } from './replay-histories';
 import { waitFor } from '../support/wait-for';
 import { continueAsNew, testCancelledCallers } from './cancelled-callers';
 import { ExampleProject, testExamples } from './submission-examples';

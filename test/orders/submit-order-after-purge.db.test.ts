@@ -4,10 +4,10 @@ import type { OrderRequest } from '../../src/domain/order';
 import { OrderQueue } from '../../src/http/orders/order-queue';
 import { SharedReads } from '../../src/http/orders/shared-reads';
 import { submitOrder, type SubmitOutcome } from '../../src/http/orders/submit-order';
-import { age, DAY_MS } from '../support/dedup-rows';
+import { age, DAY_MS } from '../retention/dedup-rows';
 import { FakeOrderWorkflows } from '../support/fake-order-workflows';
 import { anOrderCommand, DEADLINE_RULES } from '../support/orders';
-import { purge } from '../support/purging';
+import { purge } from '../retention/purging';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 describe('a retry of an order', () => {

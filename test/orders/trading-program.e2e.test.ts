@@ -6,10 +6,10 @@ import { promisify } from 'node:util';
 import { OutcomeUnknownError, Tekil } from '../../src/client/tekil';
 import { packageRoot } from '../../src/platform/package-root';
 import { behaviourSettings } from '../../src/venues/simulated/venue-behaviour';
-import { startServedVenue, type ServedVenue } from '../support/served-venue';
+import { startServedVenue, type ServedVenue } from '../venues/served-venue';
 import { startSystem, type ApiClient, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
-import { exampleProgram } from '../system/installation';
+import { exampleProgram } from '../installation/installation';
 
 const TIMEOUT_MS = 240_000;
 const project = mkdtempSync(join(tmpdir(), 'tekil-program-'));

@@ -1,7 +1,7 @@
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { anAcknowledgement, anEvent } from '../support/execution-events';
-import { finalAnswer } from '../support/final-answer';
-import type { KillPoint } from '../support/kill-points';
+import { finalAnswer } from './final-answer';
+import type { KillPoint } from '../support/crashing/kill-points';
 import { aBody, startSystem, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
 
@@ -30,7 +30,7 @@ export function testKilledWorker(points: readonly KillPoint[]): void {
         const killed = await system.start(
           'order-worker',
           { TEKIL_TEST_KILL_POINT: point },
-          'test/support/killed-order-worker.ts',
+          'test/support/crashing/killed-order-worker.ts',
         );
         const submitted = client.submit(body);
         const order = { accountId: client.accountId, clientOrderId: body.clientOrderId };
@@ -94,7 +94,7 @@ export function testKilledApi(points: readonly KillPoint[]): void {
         const killed = await system.start(
           'order-api',
           { TEKIL_TEST_KILL_POINT: point },
-          'test/support/killed-order-api.ts',
+          'test/support/crashing/killed-order-api.ts',
         );
         await expect(client.submit(body)).rejects.toThrow();
         expect(await killed.exited).toBe('SIGKILL');

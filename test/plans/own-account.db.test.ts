@@ -5,7 +5,7 @@ import { findClosedHolders } from '../../src/db/operators/close-account';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { inTransaction } from '../../src/db/transaction';
 import { TESTER } from '../support/author';
-import { publishAtOnce } from '../support/transfers';
+import { publishAtOnce } from '../money/transfers';
 import { countLockWaits } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 import { anInstrument, FULL, FundedAccount, openMarket } from '../money/funded-account';

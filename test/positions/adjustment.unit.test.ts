@@ -1,7 +1,7 @@
 import { applyAdjustment, type Adjustment } from '../../src/domain/adjustment';
 import { fixedPoint } from '../../src/domain/decimal';
 import type { Position } from '../../src/domain/position';
-import { shown, type ShownPosition } from '../support/trades';
+import { shown, type ShownPosition } from './trades';
 
 const held = (quantity: string, average: string): Position => ({
   quantity: fixedPoint(quantity),

@@ -11,7 +11,7 @@ import {
   tradeOf,
   type ReportedTrade,
   type ShownPosition,
-} from '../support/trades';
+} from './trades';
 
 // Most of the time would be spent in `expect`, so the laws compare with `node:assert`.
 

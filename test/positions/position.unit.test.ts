@@ -1,6 +1,6 @@
 import { decimal } from '../../src/domain/decimal';
 import { EMPTY_POSITION, foldTrades, type Trade } from '../../src/domain/position';
-import { shown, tradeOf } from '../support/trades';
+import { shown, tradeOf } from './trades';
 
 const trade = (side: 'buy' | 'sell', quantity: string, price: string): Trade =>
   tradeOf({ side, quantity: decimal(quantity), price: decimal(price) });

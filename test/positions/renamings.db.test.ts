@@ -9,7 +9,7 @@ import type { Execution } from '../../src/domain/execution';
 import type { OrderRequest } from '../../src/domain/order';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { seeded } from '../support/seeded';
-import { bookBesideOrders } from '../support/splits';
+import { bookBesideOrders } from './splits';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 const SYMBOLS = ['EUROLD', 'EURNEW', 'EURLAST'] as const;

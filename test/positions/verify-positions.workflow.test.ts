@@ -7,7 +7,7 @@ import {
   connectMaintenance,
   maintenanceDependencies,
   type MaintenanceHarness,
-} from '../support/maintenance-harness';
+} from '../temporal/maintenance-harness';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { accountRows } from '../support/rows';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';

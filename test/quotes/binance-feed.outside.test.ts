@@ -5,7 +5,7 @@ import {
   recordedFrames,
   recordedSnapshot,
   SlowDepth,
-} from '../support/binance';
+} from './binance';
 import { counted, total } from '../support/counted';
 import { testWithRecordings } from '../support/recordings';
 import { waitFor } from '../support/wait-for';

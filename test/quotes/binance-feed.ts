@@ -4,7 +4,7 @@ import { createMetrics } from '../../src/platform/metrics';
 import { openBinanceFeed, type BinanceFeedOptions, type BinancePace } from '../../src/quotes/binance/feed';
 import { createGateClient } from '../../src/quotes/client/gate-client';
 import { startGateServer } from '../../src/quotes/gate/gate-server';
-import { BinanceServer } from '../support/binance-server';
+import { BinanceServer } from './binance-server';
 import { THRESHOLDS } from '../support/quote-source';
 import { waitFor } from '../support/wait-for';
 

@@ -1,8 +1,8 @@
 import { MAX_HELD_EVENTS } from '../../src/quotes/binance/depth-book';
 import { MAX_SNAPSHOT_BYTES } from '../../src/quotes/binance/snapshot-queue';
 import { MAX_FRAME_BYTES } from '../../src/quotes/binance/stream-socket';
-import { depthFrame, tickerFrame } from '../support/binance';
-import { BinanceServer } from '../support/binance-server';
+import { depthFrame, tickerFrame } from './binance';
+import { BinanceServer } from './binance-server';
 import { counted, total } from '../support/counted';
 import { freeTestPort } from '../support/ports';
 import { THRESHOLDS } from '../support/quote-source';

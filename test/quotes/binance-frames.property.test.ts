@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import { createMetrics } from '../../src/platform/metrics';
 import { BINANCE_STREAMS, type BinanceStream } from '../../src/quotes/binance/messages';
 import { BinanceQuotes } from '../../src/quotes/binance/stream-quotes';
-import { asSnapshot, depthFrame, tickerFrame } from '../support/binance';
+import { asSnapshot, depthFrame, tickerFrame } from './binance';
 import { counted, total } from '../support/counted';
-import { fakeClock } from '../support/fake-clock';
+import { fakeClock } from './fake-clock';
 import { THRESHOLDS } from '../support/quote-source';
 
 const RUNS = 300;

@@ -11,7 +11,7 @@ import {
   type RecordedFrame,
   type RecordedSnapshot,
   type SlowEvent,
-} from '../support/binance';
+} from './binance';
 import { counted, total } from '../support/counted';
 import { testWithRecordings } from '../support/recordings';
 import { seeded } from '../support/seeded';

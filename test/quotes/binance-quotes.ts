@@ -1,8 +1,8 @@
 import { createMetrics } from '../../src/platform/metrics';
 import { type BinanceStream } from '../../src/quotes/binance/messages';
 import { BinanceQuotes } from '../../src/quotes/binance/stream-quotes';
-import { asSnapshot, depthFrame } from '../support/binance';
-import { fakeClock } from '../support/fake-clock';
+import { asSnapshot, depthFrame } from './binance';
+import { fakeClock } from './fake-clock';
 import { THRESHOLDS } from '../support/quote-source';
 
 export const SYMBOL = 'BTCUSDT';

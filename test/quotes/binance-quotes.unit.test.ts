@@ -1,5 +1,5 @@
 import { MAX_STALE_EVENTS } from '../../src/quotes/binance/symbol-quotes';
-import { tickerFrame } from '../support/binance';
+import { tickerFrame } from './binance';
 import { counted, total } from '../support/counted';
 import { SYMBOL, SNAPSHOT, setup } from './binance-quotes';
 

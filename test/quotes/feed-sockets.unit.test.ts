@@ -8,7 +8,7 @@ import { encodeQuoteMessage, type QuoteMessage } from '../../src/quotes/feed/quo
 import { openUdpFeed, type UdpFeedOptions } from '../../src/quotes/feed/udp-feed';
 import { counted } from '../support/counted';
 import { THRESHOLDS } from '../support/quote-source';
-import { startRerequestServer, type Answer } from '../support/rerequest-server';
+import { startRerequestServer, type Answer } from './rerequest-server';
 import { waitFor } from '../support/wait-for';
 
 const HOST = '127.0.0.1';

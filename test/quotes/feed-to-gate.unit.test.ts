@@ -5,7 +5,7 @@ import { encodeMoldPacket } from '../../src/quotes/feed/moldudp64';
 import { encodeQuoteMessage } from '../../src/quotes/feed/quote-decoder';
 import { SimulatedFeed } from '../../src/venues/simulated/simulated-feed';
 import { createQuoteReader } from '../../src/quotes/client/quote-reader';
-import { startScriptedServer } from '../support/scripted-server';
+import { startScriptedServer } from '../client/scripted-server';
 import { waitFor } from '../support/wait-for';
 import { HOST, SYMBOL, SHORT_THRESHOLDS, closers, setup, setupWithFeed } from './feed-to-gate';
 

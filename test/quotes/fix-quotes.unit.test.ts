@@ -1,7 +1,7 @@
 import { createMetrics } from '../../src/platform/metrics';
 import { FixQuotes } from '../../src/quotes/fix/fix-quotes';
 import { FixMessage, isoTime } from '../../src/fix/fix-message';
-import { fakeClock } from '../support/fake-clock';
+import { fakeClock } from './fake-clock';
 import { THRESHOLDS } from '../support/quote-source';
 
 function setup() {

@@ -7,7 +7,7 @@ import { QuoteBook } from '../../src/quotes/feed/quote-book';
 import { encodeQuoteMessage } from '../../src/quotes/feed/quote-decoder';
 import { listenUdp } from '../../src/quotes/feed/udp-feed';
 import { counted } from '../support/counted';
-import { fakeClock } from '../support/fake-clock';
+import { fakeClock } from './fake-clock';
 import { THRESHOLDS } from '../support/quote-source';
 import { waitFor } from '../support/wait-for';
 

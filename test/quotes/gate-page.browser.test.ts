@@ -5,7 +5,7 @@ import type { Listening } from '../../src/platform/http-server';
 import { silentLogger } from '../../src/platform/logger';
 import { startGateServer } from '../../src/quotes/gate/gate-server';
 import { testWithBrowser } from '../support/browser';
-import { launchBrowser } from '../support/chromium';
+import { launchBrowser } from '../support/programs/chromium';
 import { freeTestPort } from '../support/ports';
 import { aClosedVerdict, aVerdict, FakeQuotes } from '../support/quote-source';
 import { waitFor } from '../support/wait-for';

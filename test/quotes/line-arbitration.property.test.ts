@@ -3,8 +3,8 @@ import { applyHeartbeat, applyOther, newFeed, type FeedState } from '../../src/d
 import { GapRecovery } from '../../src/quotes/feed/gap-recovery';
 import { LineArbitration, type LineOutcome } from '../../src/quotes/feed/line-arbitration';
 import type { NumberedPacket } from '../../src/quotes/feed/moldudp64';
-import { expectEqual } from '../support/expect-equal';
-import { LinesOracle } from '../support/lines-oracle';
+import { expectEqual } from './expect-equal';
+import { LinesOracle } from './lines-oracle';
 
 const RUNS = 2_000;
 const WINDOW_MS = 20;

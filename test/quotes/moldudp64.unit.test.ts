@@ -4,7 +4,7 @@ import {
   parseMoldPacket,
   type MoldFault,
 } from '../../src/quotes/feed/moldudp64';
-import { vector } from '../support/quote-feed-vectors';
+import { vector } from './quote-feed-vectors';
 
 const SESSION = 'TEKIL01';
 const text = (...messages: string[]) => messages.map((message) => Buffer.from(message));

@@ -7,7 +7,7 @@ import { loadDecoder, tekilQuoteDecoder } from '../../src/quotes/feed/quote-deco
 import { encodeMoldPacket } from '../../src/quotes/feed/moldudp64';
 import { QuoteBook } from '../../src/quotes/feed/quote-book';
 import { counted } from '../support/counted';
-import { fakeClock } from '../support/fake-clock';
+import { fakeClock } from './fake-clock';
 import { THRESHOLDS } from '../support/quote-source';
 
 const EXAMPLE = join(packageRoot(), 'docs/examples/csv-decoder.cjs');

@@ -7,7 +7,7 @@ import { encodeEndOfSession, encodeMoldPacket, parseMoldPacket } from '../../src
 import { QuoteBook } from '../../src/quotes/feed/quote-book';
 import { encodeQuoteMessage } from '../../src/quotes/feed/quote-decoder';
 import { counted, total } from '../support/counted';
-import { fakeClock } from '../support/fake-clock';
+import { fakeClock } from './fake-clock';
 import { THRESHOLDS } from '../support/quote-source';
 import { seeded } from '../support/seeded';
 

@@ -4,7 +4,7 @@ import { SimulatedFeed } from '../../src/venues/simulated/simulated-feed';
 import { freeTestPort } from '../support/ports';
 import type { ServiceProcess } from '../support/service-process';
 import { aBody, startSystem, SYMBOL, type ApiClient, type TestSystem } from '../support/system';
-import { startUdpRelay, type UdpRelay } from '../support/udp-relay';
+import { startUdpRelay, type UdpRelay } from './udp-relay';
 import { waitFor } from '../support/wait-for';
 
 const HOST = '127.0.0.1';

@@ -10,8 +10,8 @@ import {
   type FeedRules,
   type FeedState,
 } from '../../src/domain/quote-health';
-import { expectEqual } from '../support/expect-equal';
-import { QuoteHealthOracle, type OracleInput } from '../support/quote-health-oracle';
+import { expectEqual } from './expect-equal';
+import { QuoteHealthOracle, type OracleInput } from './quote-health-oracle';
 
 const RUNS = 3_000;
 /** Runs of the tests that copy the state before each step. */

@@ -6,7 +6,7 @@ import { encodeEndOfSession, encodeMoldPacket } from '../../src/quotes/feed/mold
 import type { FeedAlarm } from '../../src/quotes/alarm-log';
 import { QuoteBook } from '../../src/quotes/feed/quote-book';
 import { counted } from '../support/counted';
-import { fakeClock } from '../support/fake-clock';
+import { fakeClock } from './fake-clock';
 import { THRESHOLDS } from '../support/quote-source';
 
 const [A, B] = [0, 1];

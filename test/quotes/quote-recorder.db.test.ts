@@ -3,7 +3,7 @@ import { startGateServer } from '../../src/quotes/gate/gate-server';
 import { QuoteRecorder } from '../../src/services/tasks/quote-recorder';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder } from '../support/orders';
-import { purge } from '../support/purging';
+import { purge } from '../retention/purging';
 import { aClosedVerdict, aVerdict, FakeQuotes } from '../support/quote-source';
 
 const MINUTE_MS = 60_000;

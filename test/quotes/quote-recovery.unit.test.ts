@@ -9,7 +9,7 @@ import { MAX_HELD_PACKETS } from '../../src/quotes/feed/arbitration-buffers';
 import { encodeEndOfSession, encodeMoldPacket } from '../../src/quotes/feed/moldudp64';
 import { QuoteBook } from '../../src/quotes/feed/quote-book';
 import { counted } from '../support/counted';
-import { fakeClock } from '../support/fake-clock';
+import { fakeClock } from './fake-clock';
 import { THRESHOLDS } from '../support/quote-source';
 
 const TIMEOUT_MS = 100;

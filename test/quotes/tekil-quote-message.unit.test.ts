@@ -7,7 +7,7 @@ import {
   type QuoteMessage,
 } from '../../src/quotes/feed/quote-decoder';
 import { codeBlocks } from '../support/documentation';
-import { vector } from '../support/quote-feed-vectors';
+import { vector } from './quote-feed-vectors';
 import { THRESHOLDS } from '../support/quote-source';
 
 const { decode } = tekilQuoteDecoder;

@@ -11,7 +11,7 @@ import { listDifferences } from '../../src/db/reconciliation/differences';
 import type { Execution } from '../../src/domain/execution';
 import { balancesOf } from '../money/movements';
 import { api, setup as setupGroup } from '../order-groups/played-venues';
-import { importStatement } from '../support/import-statement';
+import { importStatement } from './import-statement';
 import { secondText } from '../support/report-time';
 import { runTekil } from '../support/run-tekil';
 

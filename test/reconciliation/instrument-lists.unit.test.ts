@@ -3,7 +3,7 @@ import { registerCommission } from '../../src/cli/commission';
 import { registerTrading } from '../../src/cli/trading';
 import { HOLIDAY_LIST, INSTRUMENT_LIST, NAME_LIST } from '../../src/files/reference-data';
 import { readList } from '../../src/files/tables/read-list';
-import { textRow, workbookOf } from '../support/workbooks';
+import { textRow, workbookOf } from './workbooks';
 import { fileOf } from './read-exports';
 
 const HEAD = 'symbol,base,quote,lot,tick,minQty,maxQty,settlement,moneyDecimals';

@@ -1,6 +1,6 @@
 import { formatOfAnswers } from '../../src/files/statements/statement-answers';
 import { describeQuestion, openStatement } from '../../src/files/statements/statement-file';
-import { textRow, workbookOf } from '../support/workbooks';
+import { textRow, workbookOf } from './workbooks';
 import { fileOf, readExport, readStatement } from './read-exports';
 
 const GIVEN = ['accounts=west', 'timeZone=UTC', 'decimalSign=.'];

@@ -7,7 +7,7 @@ import {
   readFixReports,
   sideOfReport,
   type FixReport,
-} from '../support/fix-executions';
+} from '../executions/fix-executions';
 import { anOrderCommand } from '../support/orders';
 import { recordingPath, testWithRecordings } from '../support/recordings';
 import { compareWithRandomChanges, database } from './statements';

@@ -12,7 +12,7 @@ import type { OrderKey } from '../../src/domain/order';
 import { decideDifference, listDifferences } from '../../src/db/reconciliation/differences';
 import { withdrawStatement, type ImportedStatement } from '../../src/db/reconciliation/statements';
 import type { Execution } from '../../src/domain/execution';
-import { importStatement } from '../support/import-statement';
+import { importStatement } from './import-statement';
 import { seeded } from '../support/seeded';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 

@@ -8,7 +8,7 @@ import {
   connectMaintenance,
   maintenanceDependencies,
   type MaintenanceHarness,
-} from '../support/maintenance-harness';
+} from '../temporal/maintenance-harness';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 const HEADER = 'executionId,symbol,side,quantity,price,executedAt';

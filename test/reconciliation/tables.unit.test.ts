@@ -6,7 +6,7 @@ import { HOLIDAY_LIST, INSTRUMENT_LIST, NAME_LIST } from '../../src/files/refere
 import { readList } from '../../src/files/tables/read-list';
 import type { TableRow } from '../../src/files/tables/table-rows';
 import { workbookRows } from '../../src/files/tables/workbook-rows';
-import { textRow, workbookOf } from '../support/workbooks';
+import { textRow, workbookOf } from './workbooks';
 
 const file =
   (text: string, encoding: BufferEncoding = 'utf8') =>

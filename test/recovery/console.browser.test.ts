@@ -3,7 +3,7 @@ import { applyRuleChange } from '../../src/db/trading/trading-rules';
 import { listLostActions } from '../../src/db/recovery/lost-actions';
 import { recordRecovery } from '../../src/db/recovery/recovery-runs';
 import { testWithBrowser } from '../support/browser';
-import { launchBrowser } from '../support/chromium';
+import { launchBrowser } from '../support/programs/chromium';
 import { serverAddress } from '../support/environment';
 import { freeTestPort } from '../support/ports';
 import { startService } from '../support/service-process';

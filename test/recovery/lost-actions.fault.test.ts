@@ -18,7 +18,7 @@ import { restoreActions } from '../../src/recovery/lost-actions';
 import { recover } from '../../src/recovery/recovery';
 import { TESTER } from '../support/author';
 import { startHttpApi } from '../support/http-api';
-import { importStatement } from '../support/import-statement';
+import { importStatement } from '../reconciliation/import-statement';
 import { anAcceptedOrder, anExecutionOf, anOrderCommand, applyTo, DEADLINE_RULES } from '../support/orders';
 import { runTekil } from '../support/run-tekil';
 import { filledBy } from './restores';

@@ -16,7 +16,7 @@ import { restoreActions } from '../../src/recovery/lost-actions';
 import { recover } from '../../src/recovery/recovery';
 import { TESTER } from '../support/author';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
-import { aCharge, aDeposit } from '../support/transfers';
+import { aCharge, aDeposit } from '../money/transfers';
 import { findState, lose, makeBackup, parts, pool, publish, said, send, topics, waiting } from './stores';
 
 const WITHDRAWAL = aDeposit({ transferId: 'out', kind: 'WITHDRAWAL', amount: '400' });

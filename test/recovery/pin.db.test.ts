@@ -14,7 +14,7 @@ import { openJournal, refuseCopiedJournal } from '../../src/venues/kit/open-jour
 import { registerAll } from '../operators/desk';
 import { freeTestPort } from '../support/ports';
 import { runTekil } from '../support/run-tekil';
-import { grantServiceRole } from '../support/service-role';
+import { grantServiceRole } from '../database/service-role';
 import { startTcpRelay, type TcpRelay } from '../support/tcp-relay';
 import { createEmptyDatabase, createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';

@@ -8,7 +8,12 @@ import { BooksGuard } from '../../src/recovery/books-guard';
 import { lossChecks, startLossSampling } from '../../src/recovery/loss-sampling';
 import { recover } from '../../src/recovery/recovery';
 import { connectMovementPorts } from '../../src/services/fill-bridge';
-import { newGroupId, RecordingDelivery, startFillBridge, type FillBridgeParts } from '../support/fill-bridge';
+import {
+  newGroupId,
+  RecordingDelivery,
+  startFillBridge,
+  type FillBridgeParts,
+} from '../executions/fill-bridge';
 import { anAcceptedOrder, anExecutionOf } from '../support/orders';
 import { waitFor } from '../support/wait-for';
 import { findState, lifecycle, logger, makeBackup, parts, pool, publish, send, topics } from './stores';

@@ -1,5 +1,5 @@
 import { parseSentCommand } from '../../src/recovery/forgotten-orders';
-import { aCommand } from '../support/venue-commands';
+import { aCommand } from '../venues/venue-commands';
 
 test.each([
   ['main', undefined],

@@ -3,7 +3,7 @@ import { createApiKey } from '../../src/db/operators/api-keys';
 import { recover } from '../../src/recovery/recovery';
 import { haltTrading, logIn, startProvider } from '../operators/sign-on';
 import { testWithBrowser } from '../support/browser';
-import { launchBrowser } from '../support/chromium';
+import { launchBrowser } from '../support/programs/chromium';
 import { serverAddress } from '../support/environment';
 import { freeTestPort } from '../support/ports';
 import { startService } from '../support/service-process';

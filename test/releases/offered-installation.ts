@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { environment } from '../../src/config/config';
 import { createMetrics } from '../../src/platform/metrics';
 import { packageRoot } from '../../src/platform/package-root';
-import { alertRules } from '../support/deployed-rules';
+import { alertRules } from '../repository/deployed-rules';
 import type { Offers } from './offered';
 import { schemasOf, type Schema } from './schema';
 

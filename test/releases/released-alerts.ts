@@ -1,7 +1,7 @@
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../src/platform/package-root';
-import { RULE_TESTS, ruleTestsIn, type RuleTest } from '../support/deployed-rules';
+import { RULE_TESTS, ruleTestsIn, type RuleTest } from '../repository/deployed-rules';
 
 const RECORD = join(packageRoot(), 'test', 'releases', 'released-alerts.jsonl');
 

@@ -3,7 +3,7 @@ import { findRule } from '../../src/db/trading/trading-rules';
 import type { HttpAnswer } from '../support/http-api';
 import { newKeyFor } from '../support/idempotency-keys';
 import { aBody, type TestSystem } from '../support/system';
-import { aDeposit } from '../support/transfers';
+import { aDeposit } from '../money/transfers';
 import { waitFor } from '../support/wait-for';
 import { BACKEND, CLOSE, CLOSING, DEPARTED, GOLD, MAIN, MAX_OPEN_ORDERS } from './installations';
 import type { RecordedRequest } from './recorder/running-release';

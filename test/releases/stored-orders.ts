@@ -11,7 +11,7 @@ import { silentLogger } from '../../src/platform/logger';
 import { createTestTopics, type TestTopics } from '../support/kafka-topics';
 import { startSystem, type TestSystem } from '../support/system';
 import { temporalClient } from '../support/temporal-client';
-import { createTestVenue, type TestVenue } from '../support/test-venue';
+import { createTestVenue, type TestVenue } from '../venues/test-venue';
 import { waitFor } from '../support/wait-for';
 import {
   CALLED,

@@ -1,5 +1,5 @@
-import { alertRules, readYaml } from '../support/deployed-rules';
-import { ADVISED_SILENCES, ALL_RULES, labelsOf, MONEY, ROUTED_AS_TICKETS } from '../support/paging';
+import { alertRules, readYaml } from './deployed-rules';
+import { ADVISED_SILENCES, ALL_RULES, labelsOf, MONEY, ROUTED_AS_TICKETS } from './paging';
 
 type Matchers = readonly string[];
 

@@ -6,7 +6,7 @@ import { SERVICE_NAMES } from '../../src/dev/running-system';
 import { packageRoot } from '../../src/platform/package-root';
 import { releasedAlertCases } from '../releases/released-alerts';
 import { anchorsOf } from '../support/documentation';
-import { alertRules, readYaml, RULE_TESTS, ruleTestsIn } from '../support/deployed-rules';
+import { alertRules, readYaml, RULE_TESTS, ruleTestsIn } from './deployed-rules';
 
 const rules = alertRules();
 

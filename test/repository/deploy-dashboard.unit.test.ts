@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { packageRoot } from '../../src/platform/package-root';
-import { alertRules, grafanaDashboard, readYaml, type Panel } from '../support/deployed-rules';
-import { namesUsedBy } from '../support/promql';
+import { alertRules, grafanaDashboard, readYaml, type Panel } from './deployed-rules';
+import { namesUsedBy } from './promql';
 
 const { panels, uid, title } = grafanaDashboard();
 const drawn = panels.filter(({ type }) => type !== 'row');

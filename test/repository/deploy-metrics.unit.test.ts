@@ -1,6 +1,6 @@
 import { createMetrics } from '../../src/platform/metrics';
-import { alertRules, grafanaDashboard } from '../support/deployed-rules';
-import { namesUsedBy } from '../support/promql';
+import { alertRules, grafanaDashboard } from './deployed-rules';
+import { namesUsedBy } from './promql';
 
 /** The labels that Prometheus adds to every series. */
 const TARGET_LABELS = ['job', 'instance', 'installation'];
@@ -10,7 +10,7 @@ const FOREIGN: Readonly<Record<string, readonly string[]>> = {
   // Created by Prometheus for each target.
   up: [],
   ALERTS: ['alertname', 'alertstate', 'severity'],
-  // From the Temporal SDK. test/system/worker-metrics.workflow.test.ts reads them from a real worker.
+  // From the Temporal SDK. test/temporal/worker-metrics.workflow.test.ts reads them from a real worker.
   temporal_workflow_task_execution_failed_total: ['workflow_type', 'failure_reason'],
   temporal_workflow_task_schedule_to_start_latency_seconds_bucket: ['le'],
   temporal_worker_task_slots_available: ['worker_type'],

@@ -7,7 +7,7 @@ import { tekilProgram } from '../../src/cli/program';
 import { CONFIG_VARIABLES } from '../../src/config/config';
 import { ERROR_CODES } from '../../src/contracts/error-codes';
 import { packageRoot } from '../../src/platform/package-root';
-import { commandReference, COMMANDS_PAGE } from '../support/command-reference';
+import { commandReference, COMMANDS_PAGE } from './command-reference';
 import { isRunnable } from '../support/commands';
 import {
   anchorsOf,

@@ -4,8 +4,8 @@ import { CONFIG_VARIABLES, loadConfig } from '../../src/config/config';
 import { SERVICE_NAMES } from '../../src/dev/running-system';
 import { nodeFlagsOf } from '../../src/dev/supervised-service';
 import { packageRoot } from '../../src/platform/package-root';
-import { readYaml } from '../support/deployed-rules';
-import { environmentOf, kustomization, pods, resources } from '../support/kubernetes';
+import { readYaml } from './deployed-rules';
+import { environmentOf, kustomization, pods, resources } from './kubernetes';
 
 const named = (kind: string): string[] =>
   resources.filter((each) => each.kind === kind).map(({ metadata }) => metadata.name);

@@ -8,7 +8,7 @@ import { createSearch, excerptOf, summaryOf, type Entry } from '../../src/consol
 import { ERROR_CODES } from '../../src/contracts/error-codes';
 import { packageRoot } from '../../src/platform/package-root';
 import { commandsOf } from '../support/commands';
-import { alertRules } from '../support/deployed-rules';
+import { alertRules } from './deployed-rules';
 import { anchorsOf, documentationPages, readPage } from '../support/documentation';
 
 const { files, sources } = buildManual(packageRoot());

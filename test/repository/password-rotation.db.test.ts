@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { Client } from 'pg';
 import { codeBlocks } from '../support/documentation';
-import { grantServiceRole } from '../support/service-role';
+import { grantServiceRole } from '../database/service-role';
 import { createTestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 

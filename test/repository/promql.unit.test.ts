@@ -1,4 +1,4 @@
-import { namesUsedBy } from '../support/promql';
+import { namesUsedBy } from './promql';
 
 describe('the metrics and labels of an expression', () => {
   test.each([

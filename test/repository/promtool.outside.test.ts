@@ -10,7 +10,7 @@ import {
   RULE_TESTS,
   ruleTestsIn,
   type RuleTest,
-} from '../support/deployed-rules';
+} from './deployed-rules';
 import { describeWith } from '../support/outside';
 
 const PROMTOOL_TIMEOUT_MS = 300_000;

@@ -60,7 +60,7 @@ describeWith('git')('the rotation of the slowest files', () => {
   });
 
   test.each([
-    ['system/start.e2e', true],
+    ['installation/start.e2e', true],
     ['operators/console.browser', true],
     ['venues/fix-session.fault', true],
     ['repository/promtool.outside', true],

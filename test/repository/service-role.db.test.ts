@@ -1,5 +1,5 @@
 import { allRows } from '../../src/db/pool';
-import { grantServiceRole } from '../support/service-role';
+import { grantServiceRole } from '../database/service-role';
 import { createTestDatabase } from '../support/test-database';
 
 test('the role of the processes may delete what triggers delete', async () => {

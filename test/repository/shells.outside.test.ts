@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { codeBlocks, commandsOfSession } from '../support/documentation';
 import { describeWith } from '../support/outside';
-import { pasteInto, type Shell } from '../support/shell';
+import { pasteInto, type Shell } from './shell';
 
-/** No program runs here: these only print their arguments. test/system/start.e2e runs the real ones. */
+/** No program runs here: these only print their arguments. test/installation/start.e2e runs the real ones. */
 const STAND_INS = ['curl', 'date', 'node', 'npm', 'npx', 'sleep', 'tekil'].map(
   (name) => `${name}() { printf '[%s]' ${name} "$@"; echo; }`,
 );

@@ -54,7 +54,7 @@ describe('the jobs of a suite', () => {
   });
 
   test('do not end with a file whose duration is unknown', () => {
-    const code = `return jobsOf(['system/request-limits.db', 'system/new.e2e'])[0].names;`;
+    const code = `return jobsOf(['api/request-limits.db', 'system/new.e2e'])[0].names;`;
     expect(evaluate(['test-jobs.mjs'], code)).toEqual(['system/new.e2e']);
   });
 
@@ -71,9 +71,9 @@ describe('the jobs of a suite', () => {
     ['orders/accept-order.db', true],
     ['operators/operator-actions.db', false],
     ['system/workflow-replay.unit', false],
-    ['system/summaries.workflow', true],
-    ['system/lean-sandbox.workflow', false],
-    ['system/worker-metrics.workflow', false],
+    ['temporal/summaries.workflow', true],
+    ['temporal/lean-sandbox.workflow', false],
+    ['temporal/worker-metrics.workflow', false],
     ['recovery/repairs.workflow', false],
     ['orders/submitting.e2e', false],
   ])('let %s share a process: %s', (name, isShared) => {

@@ -6,7 +6,7 @@ import type { WorkflowHandle } from '@temporalio/client';
 import { startPostgres, type PostgresServer } from '../../src/dev/postgres';
 import { maintenanceTaskQueue } from '../../src/temporal/schedules';
 import type { dedupCleanupWorkflow } from '../../workflows';
-import { countProcessedEvents, insertProcessedEvents, WINDOW_MS } from '../support/dedup-rows';
+import { countProcessedEvents, insertProcessedEvents, WINDOW_MS } from './dedup-rows';
 import { startSystem, type TestSystem } from '../support/system';
 import { temporalClient, type OperatorClient } from '../support/temporal-client';
 import { waitFor } from '../support/wait-for';
@@ -47,7 +47,7 @@ export function testKilledCleanup(point: keyof typeof LEFT_AT): void {
         const doomed = await system.start(
           'order-worker',
           { TEKIL_TEST_KILL_POINT: point },
-          'test/support/killed-cleanup-worker.ts',
+          'test/support/crashing/killed-cleanup-worker.ts',
         );
         const handle = await startCleanup(operator, system);
         expect(await doomed.exited).toBe('SIGKILL');

@@ -9,19 +9,13 @@ import {
 import { openPurgeSession } from '../../src/db/retention/purge-session';
 import { createMetrics } from '../../src/platform/metrics';
 import type { dedupCleanupWorkflow } from '../../workflows';
-import {
-  aTopic,
-  countProcessedEvents,
-  DAY_MS,
-  insertProcessedEvents,
-  WINDOW_MS,
-} from '../support/dedup-rows';
+import { aTopic, countProcessedEvents, DAY_MS, insertProcessedEvents, WINDOW_MS } from './dedup-rows';
 import {
   connectMaintenance,
   maintenanceDependencies,
   type MaintenanceHarness,
-} from '../support/maintenance-harness';
-import { aPlan } from '../support/purging';
+} from '../temporal/maintenance-harness';
+import { aPlan } from './purging';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 

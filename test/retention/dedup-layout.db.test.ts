@@ -15,7 +15,7 @@ import {
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { requireSafeDatabase } from '../../src/services/shared/process-resources';
-import { dayAt, passMidnight } from '../support/dedup-layouts';
+import { dayAt, passMidnight } from './dedup-layouts';
 import { runTekil } from '../support/run-tekil';
 import { createEmptyDatabase, createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';

@@ -3,7 +3,7 @@ import { ConfigResourceTypes } from 'kafkajs';
 import type { WorkflowFailedError } from '@temporalio/client';
 import { readTopicRetention } from '../../src/kafka/topics';
 import { applySchedules, maintenanceTaskQueue } from '../../src/temporal/schedules';
-import { countProcessedEvents, DAY_MS, insertProcessedEvents, WINDOW_MS } from '../support/dedup-rows';
+import { countProcessedEvents, DAY_MS, insertProcessedEvents, WINDOW_MS } from './dedup-rows';
 import { startSystem, type TestSystem } from '../support/system';
 import { temporalClient, type OperatorClient } from '../support/temporal-client';
 import { waitFor } from '../support/wait-for';

@@ -1,5 +1,5 @@
 import { durationText, judgeWindow, type TopicRetention } from '../../src/domain/dedup-window';
-import { aTopic, DAY_MS } from '../support/dedup-rows';
+import { aTopic, DAY_MS } from './dedup-rows';
 
 const topic = (change: Partial<TopicRetention> = {}) => aTopic('executions', change);
 const deadLetters = aTopic('executions.dlq');

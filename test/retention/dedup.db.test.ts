@@ -4,7 +4,7 @@ import { findAlreadyHandled, findProcessed } from '../../src/db/executions/dedup
 import { DEDUP_LAYOUTS } from '../../src/db/retention/dedup-layout';
 import { executionContentHash } from '../../src/domain/content-hash';
 import { executionIdentityText, type Execution } from '../../src/domain/execution';
-import { noonOfDay } from '../support/dedup-layouts';
+import { noonOfDay } from './dedup-layouts';
 import { anAcceptedOrder, anExecutionOf, applyTo, verdictsOf } from '../support/orders';
 import { accountRows } from '../support/rows';
 import { countLockWaits, createTestDatabase, type TestDatabase } from '../support/test-database';

@@ -3,9 +3,9 @@ import { DuplicateLog, listDuplicates } from '../../src/db/orders/duplicates';
 import { findSubmission } from '../../src/db/orders/submissions';
 import type { OrderStatus } from '../../src/domain/order';
 import { silentLogger } from '../../src/platform/logger';
-import { age, DAY_MS, WINDOW_MS } from '../support/dedup-rows';
+import { age, DAY_MS, WINDOW_MS } from './dedup-rows';
 import { anOrderCommand, keyOf } from '../support/orders';
-import { aPlan, purge as runPurge, type PurgeOptions } from '../support/purging';
+import { aPlan, purge as runPurge, type PurgeOptions } from './purging';
 import { accountRows } from '../support/rows';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 

@@ -2,7 +2,7 @@ import { ConfigResourceTypes } from 'kafkajs';
 import { createKafka } from '../../src/kafka/client';
 import { readTopicRetention } from '../../src/kafka/topics';
 import { silentLogger } from '../../src/platform/logger';
-import { aTopic, DAY_MS } from '../support/dedup-rows';
+import { aTopic, DAY_MS } from './dedup-rows';
 import { createTestTopics, type TestTopics } from '../support/kafka-topics';
 import { freeTestPort } from '../support/ports';
 import { waitFor } from '../support/wait-for';

@@ -23,7 +23,7 @@ import { FakeOrderWorkflows } from './fake-order-workflows';
 import { newKeyFor } from './idempotency-keys';
 import { DEADLINE_RULES } from './orders';
 import { aVerdict } from './quote-source';
-import { connectAsService } from './service-role';
+import { connectAsService } from '../database/service-role';
 import { createTestDatabase, type TestDatabase } from './test-database';
 
 export interface HttpAnswer {

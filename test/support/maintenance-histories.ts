@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { ApplicationFailure } from '@temporalio/common';
 import type { MaintenanceActivities } from '../../activities';
 import type { PurgeResult, VerifyPage } from '../../src/contracts/maintenance';
-import { connectMaintenance, type MaintenanceHarness } from './maintenance-harness';
+import { connectMaintenance, type MaintenanceHarness } from '../temporal/maintenance-harness';
 import { writeHistory } from './history-file';
 
 const DONE: PurgeResult = {

@@ -5,7 +5,7 @@ import { workflowBundlePath } from '../../src/temporal/worker';
 import { writeHistory } from './history-file';
 import { anExecutionOf, anOrderCommand } from './orders';
 import { recordMaintenance } from './maintenance-histories';
-import { ACCEPTED_UNSENT, recordingActivities, REFUSED } from './recording-activities';
+import { ACCEPTED_UNSENT, recordingActivities, REFUSED } from '../temporal/recording-activities';
 import { recordSubmission } from './submission-histories';
 import {
   connectHarness,

@@ -8,7 +8,7 @@ import { createTestTopics, type TestTopics } from './kafka-topics';
 import { freeTestPort } from './ports';
 import { startService, type ServiceProcess } from './service-process';
 import { createTestDatabase, type TestDatabase } from './test-database';
-import { createTestVenue, type TestVenue } from './test-venue';
+import { createTestVenue, type TestVenue } from '../venues/test-venue';
 import { waitFor } from './wait-for';
 
 export type ServiceName = 'order-api' | 'order-worker' | 'fill-bridge' | 'quote-health' | 'console';

@@ -13,10 +13,10 @@ import type { lateExecutionsWorkflow, orderWorkflow } from '../../workflows';
 import { cancelUpdate, cancelUpdateId, executionsSignal } from '../../workflows/messages';
 import { serverAddress } from './environment';
 import { anExecutionOf, anOrderCommand } from './orders';
-import { recordingActivities, type Recorded, type RecordingOptions } from './recording-activities';
+import { recordingActivities, type Recorded, type RecordingOptions } from '../temporal/recording-activities';
 import { provideRuntime, runningWorkers } from './test-worker';
 import { waitFor } from './wait-for';
-import { patientBundlePath } from './workflow-bundles';
+import { patientBundlePath } from '../temporal/workflow-bundles';
 
 /** A stall of the machine must not repeat a step. A local activity gets 10 s of it, like a regular one. */
 const TASK_TIMEOUT_MS = 25_000;

@@ -8,7 +8,7 @@ import { run } from '../../src/dev/programs/commands';
 import { silentLogger } from '../../src/platform/logger';
 import { packageRoot } from '../../src/platform/package-root';
 import { TASKS } from '../../src/services/tasks/task-list';
-import { listedSamples } from '../support/listed-samples';
+import { listedSamples } from '../monitoring/listed-samples';
 import {
   ageBooks,
   BUSY_ACCOUNT,
@@ -16,8 +16,8 @@ import {
   settleBrackets,
   TRADED,
   type Installation,
-} from '../support/aged-books';
-import { costsDuring, daysAgo, openReader, shortText, type StatementCost } from '../support/aged-reads';
+} from '../database/aged-books';
+import { costsDuring, daysAgo, openReader, shortText, type StatementCost } from '../database/aged-reads';
 import { startOwnServer } from '../support/own-server';
 import { freeTestPort } from '../support/ports';
 import { startService, type ServiceProcess } from '../support/service-process';

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { DEFAULT_ID_FORMAT, orderId } from '../../src/venues/kit/order-ids';
 import { venueBehaviour, type VenueBehaviour } from '../../src/venues/simulated/venue-behaviour';
-import type { ServedVenue } from '../support/served-venue';
+import type { ServedVenue } from '../venues/served-venue';
 import { aBody, type ApiAnswer, type ApiClient } from '../support/system';
 import { waitFor } from '../support/wait-for';
 

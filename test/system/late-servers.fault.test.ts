@@ -13,7 +13,7 @@ import { maintenanceTaskQueue } from '../../src/temporal/schedules';
 import { freeTestPort } from '../support/ports';
 import { aBody, startSystem, type TestSystem } from '../support/system';
 import { startTcpRelay } from '../support/tcp-relay';
-import { blockTemporalWrites } from '../support/temporal-writes';
+import { blockTemporalWrites } from '../temporal/temporal-writes';
 import { createTestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 import { startProgram } from '../torture/program';

@@ -9,7 +9,7 @@ import { countMessages } from '../../src/kafka/topic-reader';
 import { packageRoot } from '../../src/platform/package-root';
 import { TESTER } from '../support/author';
 import { copyFiles, startOwnServer, type OwnServer, type Store } from '../support/own-server';
-import { startServedVenue, type ServedVenue } from '../support/served-venue';
+import { startServedVenue, type ServedVenue } from '../venues/served-venue';
 import type { ServiceProcess } from '../support/service-process';
 import { aBody, startSystem, type ApiAnswer, type ApiClient, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';

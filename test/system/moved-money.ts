@@ -6,7 +6,7 @@ import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { TESTER } from '../support/author';
 import type { Store } from '../support/own-server';
 import { SYMBOL, type TestSystem } from '../support/system';
-import { aDeposit } from '../support/transfers';
+import { aDeposit } from '../money/transfers';
 import { waitFor } from '../support/wait-for';
 
 async function reportFinancing(system: TestSystem, accountId: string): Promise<void> {

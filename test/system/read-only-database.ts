@@ -4,7 +4,7 @@ import type { Execution } from '../../src/domain/execution';
 import { Tekil } from '../../src/client/tekil';
 import { createApiKey } from '../../src/db/operators/api-keys';
 import { venueBehaviour } from '../../src/venues/simulated/venue-behaviour';
-import { startServedVenue, type ServedVenue } from '../support/served-venue';
+import { startServedVenue, type ServedVenue } from '../venues/served-venue';
 import type { ServiceProcess } from '../support/service-process';
 import { aBody, startSystem, type ServiceName, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';

@@ -4,7 +4,7 @@ import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { DeterminismViolationError } from '@temporalio/workflow';
 import { workflowBundlePath } from '../../src/temporal/worker';
 import { replayHistories } from '../../src/temporal/worker-failures';
-import { withYieldRounds } from '../support/workflow-bundles';
+import { withYieldRounds } from '../temporal/workflow-bundles';
 import { historyOf, testHistories, VERSIONS } from './replayed-versions';
 
 beforeAll(() => {

@@ -5,7 +5,7 @@ import { startKafka, type KafkaServer } from '../../src/dev/kafka';
 import { freePort } from '../../src/dev/ports';
 import { startPostgres, type PostgresServer } from '../../src/dev/postgres';
 import { startTemporal, type TemporalServer } from '../../src/dev/temporal';
-import { prepareTemporalOnPostgres } from '../support/temporal-on-postgres';
+import { prepareTemporalOnPostgres } from '../temporal/temporal-on-postgres';
 import { startRelay, type Relay } from './relay';
 
 /** As in deploy/temporal. With several partitions, new tasks overtake a backlog. */

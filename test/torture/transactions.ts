@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { provide } from '../../src/dev/programs/program';
 import type { Lifecycle } from '../../src/platform/lifecycle';
 import { createTestTopics } from '../support/kafka-topics';
-import { confluentKafka } from '../support/librdkafka';
+import { confluentKafka } from '../support/programs/librdkafka';
 import type { TestSystem } from '../support/system';
 import type { Violation } from './checker/check';
 import { startProgram } from './program';

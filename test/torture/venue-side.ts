@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { request, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { fixEngine } from '../support/fix-venues';
+import { fixEngine } from '../venues/fix-venues';
 import { freeTestPort } from '../support/ports';
 import { startProgram, type Program, type ProgramOptions } from './program';
 import { COMP_IDS } from './venue/fix-session';

@@ -1,7 +1,7 @@
 import { checkAdapter, type DutyResult } from '../../src/venues/kit';
 import { anEvent } from '../support/execution-events';
 import { createTestTopics } from '../support/kafka-topics';
-import { startServedVenue } from '../support/served-venue';
+import { startServedVenue } from './served-venue';
 
 const ORDERS = {
   accountId: 'check',

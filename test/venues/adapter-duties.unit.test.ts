@@ -3,7 +3,7 @@ import type { VenueCommand } from '../../src/contracts/venue-command';
 import type { Execution } from '../../src/domain/execution';
 import { answerDuties } from '../../src/venues/kit/answer-duties';
 import { adapterDuties, cancelOrders, type AdapterProbe } from '../../src/venues/kit/adapter-duties';
-import { aCommand } from '../support/venue-commands';
+import { aCommand } from './venue-commands';
 
 /** Duties that the model of a venue adapter below can break. */
 interface Faults {

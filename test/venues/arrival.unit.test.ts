@@ -2,9 +2,9 @@ import { movementEvent } from '../../src/contracts/movement-event';
 import { decimal, decimalText } from '../../src/domain/decimal';
 import { MovementBook } from '../../src/domain/movement';
 import { orderStateOf, type VenueReport } from '../../src/venues/kit';
-import { reportToKit } from '../support/kit-fees';
+import { reportToKit } from './kit-fees';
 import { permutations } from '../support/permutations';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 
 type Report = Omit<VenueReport, 'id'>;
 

@@ -7,7 +7,7 @@ import type { Report } from '../../src/venues/kit/adapter-options';
 import { CommandSender, NotSentError } from '../../src/venues/kit/command-sender';
 import type { IdentifiedCommand } from '../../src/venues/kit/journal-commands';
 import { isUrgent } from '../../src/venues/kit/urgent-commands';
-import { aCommand, anIdentifiedCommand } from '../support/venue-commands';
+import { aCommand, anIdentifiedCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 
 function setup(send: (command: IdentifiedCommand, report: Report) => Promise<void>) {

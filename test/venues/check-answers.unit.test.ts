@@ -6,7 +6,7 @@ import type { OrderRecord } from '../../src/venues/kit/journal';
 import { OpenChecks } from '../../src/venues/kit/open-checks';
 import { MAX_ANSWER_AGE_MS } from '../../src/venues/kit/unknown-order';
 import { NO_STATEMENT, type Statement } from '../../src/venues/kit/venue-report';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 
 const ORDER = anIdentifiedCommand();
 const REPLACE = anIdentifiedCommand({ command: 'REPLACE' });

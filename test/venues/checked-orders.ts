@@ -19,7 +19,7 @@ import { createCheckTurn } from '../../src/services/tasks/order-checks';
 import { anInstrument } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
-import { connectAsService } from '../support/service-role';
+import { connectAsService } from '../database/service-role';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 /** Each test of a file that imports this starts without open orders, and takes the turns of the checks itself. */

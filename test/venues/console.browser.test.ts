@@ -2,7 +2,7 @@ import type { Browser, Page } from 'playwright-core';
 import { problemOf } from '../../src/contracts/error-codes';
 import { recordVenueHealth } from '../../src/db/venues/venues';
 import { testWithBrowser } from '../support/browser';
-import { launchBrowser } from '../support/chromium';
+import { launchBrowser } from '../support/programs/chromium';
 import { freeTestPort } from '../support/ports';
 import { startSystem, SYMBOL, type TestSystem } from '../support/system';
 import { bootstrapVenues } from '../torture/two-venues';

@@ -9,7 +9,7 @@ import { storeCommands } from '../../src/venues/kit/journal-commands';
 import { openJournal, type OpenJournal } from '../../src/venues/kit/open-journal';
 import { ReportWriter } from '../../src/venues/kit/report-writer';
 import { createEmptyDatabase, type TestDatabase } from '../support/test-database';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 
 /** A journal with one order, which is emptied before each test of the file that imports this. */
 

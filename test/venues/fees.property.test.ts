@@ -1,6 +1,6 @@
 import { MovementBook, type Movement } from '../../src/domain/movement';
-import { CHARGING_STYLES, ChargingVenue, type ChargingStyle } from '../support/charging-venue';
-import { publishedFeesOf, withCopiesInAnyOrder } from '../support/kit-fees';
+import { CHARGING_STYLES, ChargingVenue, type ChargingStyle } from '../money/charging-venue';
+import { publishedFeesOf, withCopiesInAnyOrder } from './kit-fees';
 import { seeded } from '../support/seeded';
 
 const ORDERS = 15;

@@ -1,7 +1,7 @@
-import { startFixHarness } from '../support/fix-harness';
-import { MARKET_PRICE, STANDARD, startMarket } from '../support/fix-market';
-import { fixEngine } from '../support/fix-venues';
-import { aCommand } from '../support/venue-commands';
+import { startFixHarness } from './fix-harness';
+import { MARKET_PRICE, STANDARD, startMarket } from './fix-market';
+import { fixEngine } from './fix-venues';
+import { aCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 
 const stops: (() => Promise<unknown>)[] = [];

@@ -1,5 +1,5 @@
 import { NotSentError } from '../../src/venues/kit';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 import { line, TRADE, useSession } from './fix-session';
 

@@ -1,5 +1,5 @@
 import type { VenueCommand } from '../../src/contracts/venue-command';
-import { aCheck } from '../support/venue-commands';
+import { aCheck } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 import { idOf, line, TRADE, useSession } from './fix-session';
 

@@ -7,7 +7,7 @@ import { readFixSettings } from '../../src/venues/fix/fix-settings';
 import { translate } from '../../src/venues/fix/incoming';
 import { OrderFates } from '../../src/venues/fix/order-fates';
 import { NotSentError, type IdentifiedCommand } from '../../src/venues/kit';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 
 const SESSION = { host: 'venue.test', port: 1, senderCompId: 'US', targetCompId: 'VENUE' };
 const settings = readFixSettings({ ...SESSION, numbers: 'restart' });

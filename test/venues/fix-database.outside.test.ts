@@ -6,10 +6,10 @@ import { startPostgres, type PostgresServer } from '../../src/dev/postgres';
 import { openEngineDatabase } from '../../src/fix/engine-database';
 import { silentLogger } from '../../src/platform/logger';
 import { createCertificates, type Certificates } from '../support/certificates';
-import { fixEngine, startStandIn, type StandIn } from '../support/fix-venues';
+import { fixEngine, startStandIn, type StandIn } from './fix-venues';
 import { createTestTopics, type TestTopics } from '../support/kafka-topics';
 import { describeWith } from '../support/outside';
-import { securePostgres } from '../support/secured-postgres';
+import { securePostgres } from '../database/secured-postgres';
 import { startService } from '../support/service-process';
 
 describeWith('openssl')('the FIX engine, with a database that demands TLS', () => {

@@ -1,7 +1,7 @@
-import { startFixHarness, type FixHarness } from '../support/fix-harness';
-import { CTRADER, LMAX, MARKET_PRICE, STANDARD, startMarket, TIME, type Market } from '../support/fix-market';
-import { fixEngine, startExecutor } from '../support/fix-venues';
-import { aCommand } from '../support/venue-commands';
+import { startFixHarness, type FixHarness } from './fix-harness';
+import { CTRADER, LMAX, MARKET_PRICE, STANDARD, startMarket, TIME, type Market } from './fix-market';
+import { fixEngine, startExecutor } from './fix-venues';
+import { aCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 
 const stops: (() => Promise<unknown>)[] = [];

@@ -13,11 +13,11 @@ import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { ensureTopics, topicNames } from '../../src/kafka/topics';
 import { silentLogger } from '../../src/platform/logger';
 import { FixMessage } from '../../src/fix/fix-message';
-import { CTRADER, startMarket } from '../support/fix-market';
-import { fixEngine, startExecutor } from '../support/fix-venues';
+import { CTRADER, startMarket } from './fix-market';
+import { fixEngine, startExecutor } from './fix-venues';
 import { startService, type ServiceProcess } from '../support/service-process';
 import { startTcpRelay } from '../support/tcp-relay';
-import { aCommand, anIdentifiedCommand } from '../support/venue-commands';
+import { aCommand, anIdentifiedCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 
 const PATIENCE_MS = 120_000;

@@ -6,7 +6,7 @@ import { FixMessage, fixDecimal, formatFields } from '../../src/fix/fix-message'
 import { translate, type OrderContext } from '../../src/venues/fix/incoming';
 import { messageOf } from '../../src/venues/fix/outgoing';
 import { readFixSettings, type FixSettings } from '../../src/venues/fix/fix-settings';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 
 const SESSION = { host: 'venue.test', port: 1, senderCompId: 'US', targetCompId: 'VENUE' };
 const NOW = '2026-03-14T09:26:53.589Z';

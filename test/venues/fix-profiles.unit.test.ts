@@ -5,14 +5,8 @@ import { messageOf } from '../../src/venues/fix/outgoing';
 import { readFixSettings } from '../../src/venues/fix/fix-settings';
 import { engineSettings, logonFields } from '../../src/fix/session-settings';
 import type { IdentifiedCommand } from '../../src/venues/kit';
-import {
-  CTRADER_TAGS,
-  LMAX_TAGS,
-  standardTags,
-  violationsOf,
-  type Dictionary,
-} from '../support/fix-dictionaries';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { CTRADER_TAGS, LMAX_TAGS, standardTags, violationsOf, type Dictionary } from './fix-dictionaries';
+import { anIdentifiedCommand } from './venue-commands';
 
 const SESSION = { host: 'venue.test', port: 1, senderCompId: 'US', targetCompId: 'VENUE' };
 const NOW = '2026-03-14T09:26:53.589Z';

@@ -2,7 +2,7 @@ import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { openFixFeed } from '../../src/quotes/fix/feed';
 import { readQuoteSettings } from '../../src/quotes/fix/quote-settings';
-import { fixEngine, startStandIn } from '../support/fix-venues';
+import { fixEngine, startStandIn } from './fix-venues';
 import { THRESHOLDS } from '../support/quote-source';
 import { waitFor } from '../support/wait-for';
 

@@ -1,9 +1,9 @@
 import { decimalText, ZERO, type Decimal } from '../../src/domain/decimal';
-import { orderOfReport, readFixReports, sideOfReport, type FixReport } from '../support/fix-executions';
-import { startFixHarness } from '../support/fix-harness';
-import { startStandIn } from '../support/fix-venues';
+import { orderOfReport, readFixReports, sideOfReport, type FixReport } from '../executions/fix-executions';
+import { startFixHarness } from './fix-harness';
+import { startStandIn } from './fix-venues';
 import { recordingPath, testWithRecordings } from '../support/recordings';
-import { aCommand } from '../support/venue-commands';
+import { aCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 
 /** The fields of a recorded report that the venue had sent, beside the ids of the order. */

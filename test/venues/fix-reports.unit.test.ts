@@ -4,7 +4,7 @@ import { FixMessage } from '../../src/fix/fix-message';
 import { translate, type Translation } from '../../src/venues/fix/incoming';
 import { readFixSettings } from '../../src/venues/fix/fix-settings';
 import { orderStateOf, type IdentifiedCommand } from '../../src/venues/kit';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 
 const SESSION = { host: 'venue.test', port: 1, senderCompId: 'US', targetCompId: 'VENUE' };
 const RESTART = { numbers: 'restart' };

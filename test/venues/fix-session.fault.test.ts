@@ -1,4 +1,4 @@
-import { aCommand, anIdentifiedCommand } from '../support/venue-commands';
+import { aCommand, anIdentifiedCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 import { idOf, line, TRADE, useSession } from './fix-session';
 

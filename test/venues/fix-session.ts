@@ -1,7 +1,7 @@
 import type { VenueCommand } from '../../src/contracts/venue-command';
-import { startFixHarness } from '../support/fix-harness';
-import { fixEngine, startStandIn } from '../support/fix-venues';
-import { aCommand, anIdentifiedCommand } from '../support/venue-commands';
+import { startFixHarness } from './fix-harness';
+import { fixEngine, startStandIn } from './fix-venues';
+import { aCommand, anIdentifiedCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 
 export const TRADE = '150=F|39=2|32=10|31=1.08|14=10';

@@ -1,4 +1,4 @@
-import { aCommand } from '../support/venue-commands';
+import { aCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 import { idOf } from './fix-session';
 import { awaitFills, fill, place, received, tekil, venue } from './resending-venue';

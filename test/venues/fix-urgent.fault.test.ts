@@ -1,7 +1,7 @@
 import type { OrderOriginHeader } from '../../src/contracts/order-groups';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import { kafkaMessageOf, outgoingCommand } from '../../src/kafka/venue-commands';
-import { aCommand } from '../support/venue-commands';
+import { aCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 import { idOf, line, useSession } from './fix-session';
 

@@ -1,6 +1,6 @@
 import type { VenueReport } from '../../src/venues/kit';
 import { storeCommands } from '../../src/venues/kit/journal-commands';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 import {
   bust,
   containing,

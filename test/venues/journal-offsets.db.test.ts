@@ -1,5 +1,5 @@
 import { storeCommands } from '../../src/venues/kit/journal-commands';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 import { journal } from './report-journal';
 

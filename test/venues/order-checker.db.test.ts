@@ -4,7 +4,7 @@ import { storeCommands, type IdentifiedCommand } from '../../src/venues/kit/jour
 import { OpenChecks } from '../../src/venues/kit/open-checks';
 import { createOrderChecker } from '../../src/venues/kit/order-checker';
 import { ReportWriter } from '../../src/venues/kit/report-writer';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 import { faults, journal } from './report-journal';
 

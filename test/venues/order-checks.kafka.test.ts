@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import { REQUESTS_AFTER_CHECKS } from '../../src/domain/venue-command';
 import { NotSentError, type VenueAdapterOptions, type VenueReport } from '../../src/venues/kit';
-import { createAdapterStage, type AdapterStage } from '../support/kit-adapters';
-import { aCheck, aCommand, anIdentifiedCommand } from '../support/venue-commands';
+import { createAdapterStage, type AdapterStage } from './kit-adapters';
+import { aCheck, aCommand, anIdentifiedCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 
 /** The kit's side of the checks. Each test scripts what the venue says when it is asked. */

@@ -4,7 +4,7 @@ import { orderStateOf, type VenueReport } from '../../src/venues/kit';
 import { declarationsOf } from '../../src/venues/kit/adapter-options';
 import type { OrderRecord } from '../../src/venues/kit/journal';
 import { ReportBatch } from '../../src/venues/kit/report-batch';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 
 /** A model of one order: a venue that trades and ends it, reports that are late or lost, and outages of both sides. */
 

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createOrderReader } from '../../src/venues/kit/order-reader';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 import { id, journal, NEW, setup } from './report-journal';
 
 const { id: questionId } = anIdentifiedCommand({ command: 'STATUS_REQUEST' });

@@ -7,7 +7,7 @@ import type { OpenChecks } from '../../src/venues/kit/open-checks';
 import { openJournal, type OpenJournal } from '../../src/venues/kit/open-journal';
 import { ReportWriter } from '../../src/venues/kit/report-writer';
 import { createEmptyDatabase, type TestDatabase } from '../support/test-database';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 
 /** Each test of a file that imports this has an empty journal, and a writer for its reports. */
 

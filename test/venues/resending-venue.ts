@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import type { VenueCommand } from '../../src/contracts/venue-command';
-import { startFixHarness, type FixHarness } from '../support/fix-harness';
-import { aCommand } from '../support/venue-commands';
+import { startFixHarness, type FixHarness } from './fix-harness';
+import { aCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 import { COMP_IDS, FixSession, type Fields } from '../torture/venue/fix-session';
 import { idOf } from './fix-session';

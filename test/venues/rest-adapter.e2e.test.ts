@@ -6,7 +6,7 @@ import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { checkAdapter, connectProbe, type AdapterCheckOptions } from '../../src/venues/kit';
 import { createTestTopics } from '../support/kafka-topics';
-import { startRestVenue } from '../support/rest-venue';
+import { startRestVenue } from './rest-venue';
 import { offeredFile } from '../releases/records';
 import { createEmptyDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';

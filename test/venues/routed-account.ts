@@ -10,7 +10,7 @@ import { listVenueQuantities } from '../../src/db/positions/venue-positions';
 import { claimSources } from '../../src/db/venues/venue-sources';
 import type { Execution } from '../../src/domain/execution';
 import type { OrderRequest } from '../../src/domain/order';
-import { LimitedAccount } from '../support/limited-account';
+import { LimitedAccount } from '../orders/limited-account';
 import { anExecutionOf, applyTo } from '../support/orders';
 
 export const sell = (quantity: number) => ({ side: 'sell', quantity: String(quantity) }) as const;

@@ -6,8 +6,8 @@ import { startControlApi, type FeedControls } from '../../src/venues/simulated/c
 import { behaviourSettings } from '../../src/venues/simulated/venue-behaviour';
 import { send } from '../support/http-api';
 import { createTestTopics, type TestTopics } from '../support/kafka-topics';
-import { startServedVenue } from '../support/served-venue';
-import { aCommand } from '../support/venue-commands';
+import { startServedVenue } from './served-venue';
+import { aCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 
 let topics: TestTopics;

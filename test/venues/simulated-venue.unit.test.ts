@@ -4,7 +4,7 @@ import { NotSentError, type IdentifiedCommand, type VenueReport } from '../../sr
 import { behaviourSettings, type VenueBehaviour } from '../../src/venues/simulated/venue-behaviour';
 import { SimulatedFeed } from '../../src/venues/simulated/simulated-feed';
 import { SimulatedVenue, type SimulatedVenueParts } from '../../src/venues/simulated/simulated-venue';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 
 function setup(behaviour: Partial<VenueBehaviour> = {}, { isKafkaAway = false } = {}) {

@@ -14,11 +14,11 @@ import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { readStatus } from '../../src/services/shared/status';
 import { aMessage, anAcknowledgement, anEvent } from '../support/execution-events';
-import { finalAnswer } from '../support/final-answer';
+import { finalAnswer } from '../orders/final-answer';
 import type { ServiceProcess } from '../support/service-process';
 import { aBody, startSystem, type ApiAnswer, type ApiClient, type TestSystem } from '../support/system';
 import { temporalClient, type OperatorClient } from '../support/temporal-client';
-import { createTestVenue, type TestVenue } from '../support/test-venue';
+import { createTestVenue, type TestVenue } from './test-venue';
 import { waitFor } from '../support/wait-for';
 import { bootstrapVenues } from '../torture/two-venues';
 
@@ -220,7 +220,7 @@ test('an order whose worker dies between commit and publishing goes to its venue
   const killed = await system.start(
     'order-worker',
     { TEKIL_TEST_KILL_POINT: 'acceptOrder:after' },
-    'test/support/killed-order-worker.ts',
+    'test/support/crashing/killed-order-worker.ts',
   );
   const body = aBody();
   expect((await finalAnswer(client, body)).json).toMatchObject({ venue: 'main' });

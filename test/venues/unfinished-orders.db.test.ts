@@ -10,7 +10,7 @@ import {
   type CommandState,
 } from '../../src/venues/kit/journal-commands';
 import { readJournalTimes } from '../../src/venues/kit/stored-messages';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 import { bust, fill, id, isOpen, journal, NEW, setup, status } from './report-journal';
 

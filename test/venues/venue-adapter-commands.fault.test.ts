@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { checkOrderId } from '../../src/domain/check-orders';
 import { NotSentError } from '../../src/venues/kit';
-import { aGroupId, createAdapterStage, forgetfulVenue, type AdapterStage } from '../support/kit-adapters';
+import { aGroupId, createAdapterStage, forgetfulVenue, type AdapterStage } from './kit-adapters';
 import { startTcpRelay } from '../support/tcp-relay';
-import { aCommand, anIdentifiedCommand } from '../support/venue-commands';
+import { aCommand, anIdentifiedCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 
 let stage: AdapterStage;

@@ -1,7 +1,7 @@
 import type { VenueReport } from '../../src/venues/kit';
 import { readHistory, recordStart } from '../../src/venues/kit/journal';
 import { pruneOrders, storeCommands } from '../../src/venues/kit/journal-commands';
-import { anIdentifiedCommand } from '../support/venue-commands';
+import { anIdentifiedCommand } from './venue-commands';
 import {
   bust,
   containing,

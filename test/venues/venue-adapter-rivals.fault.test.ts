@@ -1,9 +1,9 @@
 import { Client } from 'pg';
 import { createKafka } from '../../src/kafka/client';
 import { silentLogger } from '../../src/platform/logger';
-import { aGroupId, createAdapterStage, forgetfulVenue, type AdapterStage } from '../support/kit-adapters';
+import { aGroupId, createAdapterStage, forgetfulVenue, type AdapterStage } from './kit-adapters';
 import { createEmptyDatabase, createTestDatabase } from '../support/test-database';
-import { aCommand, anIdentifiedCommand } from '../support/venue-commands';
+import { aCommand, anIdentifiedCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 
 let stage: AdapterStage;

@@ -14,7 +14,7 @@ import {
 import { DEFAULT_ID_FORMAT, orderId } from '../../src/venues/kit/order-ids';
 import { createTestTopics, type TestTopics } from '../support/kafka-topics';
 import { createEmptyDatabase, type TestDatabase } from '../support/test-database';
-import { aCommand } from '../support/venue-commands';
+import { aCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 
 let topics: TestTopics;

@@ -7,7 +7,7 @@ import {
   type OrderPlan,
   type VenueBehaviour,
 } from '../../src/venues/simulated/venue-behaviour';
-import { aCommand } from '../support/venue-commands';
+import { aCommand } from './venue-commands';
 
 const receivedAtMs = Date.UTC(2026, 2, 14, 9, 26, 53, 589);
 

@@ -7,7 +7,7 @@ import { samplePage } from '../../../src/services/tasks/margin-prices';
 import { anInstrument, PROFIT } from '../../money/funded-account';
 import { TESTER } from '../../support/author';
 import { seeded } from '../../support/seeded';
-import { publishAtOnce } from '../../support/transfers';
+import { publishAtOnce } from '../../money/transfers';
 import { MarginAccount, Market, SAMPLING } from '../market';
 import { CLOSED } from '../symbol-states';
 import { Clock } from './clock';

@@ -2,8 +2,8 @@ import { bookMovements } from '../../../src/db/executions/movements';
 import { inTransaction } from '../../../src/db/transaction';
 import type { Movement } from '../../../src/domain/movement';
 import type { VenueReport } from '../../../src/venues/kit';
-import { CHARGING_STYLES, ChargingVenue } from '../../support/charging-venue';
-import { publishedFeesOf, withCopiesInAnyOrder } from '../../support/kit-fees';
+import { CHARGING_STYLES, ChargingVenue } from '../charging-venue';
+import { publishedFeesOf, withCopiesInAnyOrder } from '../../venues/kit-fees';
 import type { Order, Sign, Trade } from './books';
 import type { Step, World } from './world';
 

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { listSetAside } from '../../../src/db/executions/set-aside-events';
 import { decideDifference, listDifferences } from '../../../src/db/reconciliation/differences';
-import { importStatement } from '../../support/import-statement';
+import { importStatement } from '../../reconciliation/import-statement';
 import { anExecutionOf, anOrderCommand } from '../../support/orders';
 import { permutations } from '../../support/permutations';
 import { aFee, balancesOf, deliverMovements } from '../movements';

@@ -7,7 +7,7 @@ import { silentLogger } from '../../../src/platform/logger';
 import { NotSentError, startVenueAdapter, type VenueAdapterOptions } from '../../../src/venues/kit';
 import { createTestTopics, type TestTopics } from '../../support/kafka-topics';
 import { createEmptyDatabase } from '../../support/test-database';
-import { aCommand } from '../../support/venue-commands';
+import { aCommand } from '../../venues/venue-commands';
 import { waitFor } from '../../support/wait-for';
 import { dumpRows } from './dump-rows';
 

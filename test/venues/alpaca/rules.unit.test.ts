@@ -6,7 +6,7 @@ import { OrderWatch } from '../../../src/venues/alpaca/order-watch';
 import { readAlpacaSettings } from '../../../src/venues/alpaca/settings';
 import type { AlpacaOrder } from '../../../src/venues/alpaca/trading-api';
 import type { VenueReport } from '../../../src/venues/kit';
-import { anIdentifiedCommand } from '../../support/venue-commands';
+import { anIdentifiedCommand } from '../venue-commands';
 
 // Nothing in this file can make a request.
 
