@@ -1,3 +1,4 @@
+// runs: system, waiting
 import { createApiKey, limitAccount } from '../../src/db/operators/api-keys';
 import type { ApiKeyScope } from '../../src/domain/api-key-scopes';
 import { RequestLimits, type RequestLimitRules } from '../../src/http/request-limits';

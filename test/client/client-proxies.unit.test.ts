@@ -1,3 +1,4 @@
+// runs: system
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { RESULT_MEMBERS } from '../../src/client/result-members';

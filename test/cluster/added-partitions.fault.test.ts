@@ -1,3 +1,4 @@
+// runs: every-landing, waiting
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { createAdapterStage, type AdapterStage } from '../venues/kit-adapters';
 import { aCommand } from '../venues/venue-commands';

@@ -1,3 +1,4 @@
+// runs: every-landing
 import { randomUUID } from 'node:crypto';
 import type { Kafka } from 'kafkajs';
 import { z } from 'zod';

@@ -1,3 +1,4 @@
+// runs: system
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client } from 'pg';

@@ -1,3 +1,4 @@
+// runs: system
 import { Client } from 'pg';
 import { listDifferences } from '../../src/db/reconciliation/differences';
 import { listOpenDays } from '../../src/db/reconciliation/open-days';

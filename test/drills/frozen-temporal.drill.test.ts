@@ -1,3 +1,4 @@
+// runs: waiting
 import { silentLogger } from '../../src/platform/logger';
 import { connectClient } from '../../src/temporal/connection';
 import { connectWorker } from '../../src/temporal/worker-connection';

@@ -1,3 +1,4 @@
+// runs: system, waiting
 import { randomUUID } from 'node:crypto';
 import { consumerLagSample, readConsumerLag } from '../../src/kafka/consumer-lag';
 import { createMetrics } from '../../src/platform/metrics';

@@ -1,3 +1,4 @@
+// runs: system
 import { unreadForMs, withoutStuckOrders } from '../../src/domain/backlog';
 import { keepAdmin } from '../../src/kafka/connections';
 import { readConsumerLag } from '../../src/kafka/consumer-lag';

@@ -1,3 +1,4 @@
+// runs: system, waiting
 import { createServer, type AddressInfo } from 'node:net';
 import { KafkaJSNonRetriableError } from 'kafkajs';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';

@@ -1,3 +1,4 @@
+// runs: system
 import { randomUUID } from 'node:crypto';
 import { CompressionTypes } from 'kafkajs';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';

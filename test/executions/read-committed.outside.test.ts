@@ -1,3 +1,4 @@
+// runs: waiting
 import { compareWithKcat } from './read-committed';
 
 compareWithKcat(1, 200);

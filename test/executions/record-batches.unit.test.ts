@@ -1,3 +1,4 @@
+// runs: system
 import * as zlib from 'node:zlib';
 import type { KafkaMessage } from 'kafkajs';
 import Decoder from 'kafkajs/src/protocol/decoder';

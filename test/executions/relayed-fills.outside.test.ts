@@ -1,3 +1,4 @@
+// runs: waiting
 import { relayThroughFaults } from './relayed-fills';
 
 relayThroughFaults(['SIGKILL'], 1);

@@ -1,3 +1,4 @@
+// runs: system
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';

@@ -1,3 +1,4 @@
+// runs: system, waiting
 import { randomUUID } from 'node:crypto';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { createAcknowledgedProducer, KafkaUnavailableError } from '../../src/kafka/producers';

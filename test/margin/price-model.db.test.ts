@@ -1,3 +1,4 @@
+// runs: system
 import { walkPrices } from './model/walk';
 
 test('in random markets, a doubtful price moves no money, and an account that fails is closed out or shown', async () => {

@@ -1,3 +1,4 @@
+// runs: every-landing
 import { setPair } from '../../src/db/valuation/currency-pairs';
 import { requirePrice, setPrice } from '../../src/db/valuation/operator-prices';
 import { listAccounts, nameAccount } from '../../src/db/operators/accounts';

@@ -1,3 +1,4 @@
+// runs: every-landing
 import type { TradingRuleChange } from '../../src/contracts/trading';
 import { findRates } from '../../src/db/trading/rates';
 import { importInstruments } from '../../src/db/trading/instruments';

@@ -1,3 +1,4 @@
+// runs: every-landing
 import { findNight } from '../../src/db/nights/night-state';
 import { recover } from '../../src/recovery/recovery';
 import { findState, makeBackup, parts, pool, publish, waiting } from '../recovery/stores';

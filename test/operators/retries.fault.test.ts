@@ -1,3 +1,4 @@
+// runs: every-landing
 import { listActions } from '../../src/db/audit-log';
 import { listLostActions } from '../../src/db/recovery/lost-actions';
 import { openApiDocument } from '../../src/http/openapi';

@@ -1,3 +1,4 @@
+// runs: system
 import { randomUUID } from 'node:crypto';
 import { beginRecovery } from '../../src/db/books';
 import { bookExecutions } from '../../src/db/executions/apply-executions';

@@ -1,3 +1,4 @@
+// runs: system
 import { setTimeout as sleep } from 'node:timers/promises';
 import { streamedEvent, type StreamedEvent } from '../../src/contracts/event-stream';
 import { bookExecutions } from '../../src/db/executions/apply-executions';

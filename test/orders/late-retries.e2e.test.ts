@@ -1,3 +1,4 @@
+// runs: npm-test
 import { orderWorkflowId } from '../../src/domain/order';
 import { anAcknowledgement } from '../support/execution-events';
 import { aBody, startSystem, type ApiClient, type TestSystem } from '../support/system';

@@ -1,3 +1,4 @@
+// runs: system, waiting
 import { ApplicationFailure } from '@temporalio/common';
 import { orderWorkflowId } from '../../src/domain/order';
 import type { Routed } from '../../src/domain/venue';

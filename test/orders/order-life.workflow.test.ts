@@ -1,3 +1,4 @@
+// runs: system, waiting
 import { Worker } from '@temporalio/worker';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import type { Execution } from '../../src/domain/execution';

@@ -1,3 +1,4 @@
+// runs: every-landing
 import { testRandomOrders } from './random-orders';
 
 testRandomOrders(30);

@@ -1,3 +1,4 @@
+// runs: every-landing
 import { testRandomSessions } from './random-sessions';
 
 testRandomSessions(3_000);

@@ -1,3 +1,4 @@
+// runs: system
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from '@temporalio/worker';
 import { workflowBundlePath } from '../../src/temporal/worker';

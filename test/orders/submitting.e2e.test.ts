@@ -1,3 +1,4 @@
+// runs: npm-test
 import { orderWorkflowId } from '../../src/domain/order';
 import { aBody, startSystem, type ApiClient, type TestSystem } from '../support/system';
 import { temporalClient } from '../support/temporal-client';

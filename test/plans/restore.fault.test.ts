@@ -1,3 +1,4 @@
+// runs: every-landing
 import type { PlanChange } from '../../src/contracts/plans';
 import type { TradingRuleChange } from '../../src/contracts/trading';
 import { listSchedules, setSchedule } from '../../src/db/money/commission-schedules';

@@ -1,3 +1,4 @@
+// runs: system
 import { registerPositions } from '../../src/cli/positions';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { bookExecutionsWithin } from '../../src/db/executions/apply-executions';

@@ -1,3 +1,4 @@
+// runs: system
 import { randomUUID } from 'node:crypto';
 import { createMaintenanceActivities, type MaintenanceDependencies } from '../../activities';
 import type { VerifyPage } from '../../src/contracts/maintenance';

@@ -1,3 +1,4 @@
+// runs: system
 import { registerReconcile } from '../../src/cli/reconcile';
 import { importStatementFile } from '../../src/db/reconciliation/import-statement-file';
 import { startHttpApi, type HttpApi } from '../support/http-api';

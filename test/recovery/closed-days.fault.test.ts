@@ -1,3 +1,4 @@
+// runs: every-landing
 import { findDayReport } from '../../src/db/reconciliation/day-reports';
 import { findPublicationState, recordChecked } from '../../src/db/books';
 import { at, Broker, MON, tradingDayEnd } from '../nights/broker';

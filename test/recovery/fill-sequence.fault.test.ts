@@ -1,3 +1,4 @@
+// runs: every-landing, waiting
 import { instrumentLine } from '../../src/contracts/instruments';
 import { findFunds } from '../../src/db/money/balances';
 import { verifyPositions } from '../../src/db/positions/verify-positions';

@@ -1,3 +1,4 @@
+// runs: every-landing, waiting
 import type { Activities, ActivityDependencies } from '../../activities';
 import { acceptOrder } from '../../activities/accept-order';
 import type { AcceptOrderCommand, ApplyExecutionsResult } from '../../src/contracts/order-messages';

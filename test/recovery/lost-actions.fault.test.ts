@@ -1,3 +1,4 @@
+// runs: every-landing, waiting
 import { Readable } from 'node:stream';
 import { registerRecover } from '../../src/cli/recover';
 import type { AdjustmentRequest } from '../../src/contracts/adjustments';

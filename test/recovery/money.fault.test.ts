@@ -1,3 +1,4 @@
+// runs: every-landing, waiting
 import { instrumentLine } from '../../src/contracts/instruments';
 import type { TransferRequest } from '../../src/contracts/transfers';
 import { listActions } from '../../src/db/audit-log';

@@ -1,3 +1,4 @@
+// runs: system
 import { findOrder } from '../../src/db/orders/orders';
 import { forgetSettledCancels, recordCancels, takeCancelsForWorkflows } from '../../src/db/orders/cancels';
 import { recordGivenUp } from '../../src/db/orders/venue-commands';

@@ -1,3 +1,4 @@
+// runs: every-landing, waiting
 import { listOpenGaps, readOffsetsOf, type ReadOffsets } from '../../src/db/recovery/read-offsets';
 import { startMovementConsumer } from '../../src/fill-bridge/movement-consumer';
 import { connectBroker } from '../../src/kafka/internals/brokers';

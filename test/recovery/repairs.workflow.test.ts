@@ -1,3 +1,4 @@
+// runs: system
 import { randomBytes } from 'node:crypto';
 import { registerOrder } from '../../src/cli/order';
 import { recordCancels } from '../../src/db/orders/cancels';

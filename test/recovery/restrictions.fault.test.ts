@@ -1,3 +1,4 @@
+// runs: waiting
 import { asyncLocalStorage, type Context } from '@temporalio/activity';
 import type { ActivityDependencies } from '../../activities';
 import { acceptOrder } from '../../activities/accept-order';

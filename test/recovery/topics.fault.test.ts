@@ -1,3 +1,4 @@
+// runs: waiting
 import { randomUUID } from 'node:crypto';
 import { temporal as protocol } from '@temporalio/proto';
 import { Partitioners } from 'kafkajs';

@@ -1,3 +1,4 @@
+// runs: every-landing, waiting
 import type { ActivityDependencies } from '../../activities';
 import { sendToVenue } from '../../activities/order-lifecycle';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';

@@ -1,3 +1,4 @@
+// runs: system
 import { DefaultLogger, Runtime } from '@temporalio/worker';
 import { testHistories, VERSIONS } from '../system/replayed-versions';
 import { isOfNewestRelease, STORED_RECORDS, UNSENT_EXITS_RECORD } from './stored';

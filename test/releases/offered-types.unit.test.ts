@@ -1,3 +1,4 @@
+// runs: system
 import { offeredTypes } from './offered-types';
 import { LATEST_RELEASE, readTypes } from './records';
 import { brokenTypes } from './type-changes';

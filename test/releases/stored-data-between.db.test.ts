@@ -1,3 +1,4 @@
+// runs: system
 import { randomBytes } from 'node:crypto';
 import { migrate } from '../../src/db/migrations';
 import { allRows } from '../../src/db/pool';

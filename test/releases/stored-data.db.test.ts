@@ -1,3 +1,4 @@
+// runs: system
 import { isOfOuterRelease, STORED_RECORDS, UNSENT_EXITS_RECORD } from './stored';
 import { testMigration, testStoredData } from './stored-data';
 

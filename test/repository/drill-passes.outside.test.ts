@@ -1,3 +1,4 @@
+// runs: every-landing
 import { describeWith } from '../support/outside';
 import { commit, git, root, useScratchRepository, write } from './scratch-repository';
 import { evaluate } from './script-modules';

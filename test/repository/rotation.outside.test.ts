@@ -1,3 +1,4 @@
+// runs: every-landing
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeWith } from '../support/outside';

@@ -1,3 +1,4 @@
+// runs: system, waiting
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';

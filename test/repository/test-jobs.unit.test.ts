@@ -54,8 +54,8 @@ describe('the jobs of a suite', () => {
   });
 
   test('do not end with a file whose duration is unknown', () => {
-    const code = `return jobsOf(['api/request-limits.db', 'system/new.e2e'])[0].names;`;
-    expect(evaluate(['test-jobs.mjs'], code)).toEqual(['system/new.e2e']);
+    const code = `return jobsOf(['api/request-limits.db', 'drills/kubernetes.drill'])[0].names;`;
+    expect(evaluate(['test-jobs.mjs'], code)).toEqual(['drills/kubernetes.drill']);
   });
 
   test('begin with the one that runs alone, and go on with the longest', () => {

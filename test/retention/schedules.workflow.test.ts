@@ -1,3 +1,4 @@
+// runs: system, waiting
 import { randomUUID } from 'node:crypto';
 import type { ScheduleDescription } from '@temporalio/client';
 import { applySchedules, readSchedules, type ScheduleOptions } from '../../src/temporal/schedules';

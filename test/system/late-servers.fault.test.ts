@@ -1,3 +1,4 @@
+// runs: waiting
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

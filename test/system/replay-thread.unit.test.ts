@@ -1,3 +1,4 @@
+// runs: system
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { packageRoot } from '../../src/platform/package-root';

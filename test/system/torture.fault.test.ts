@@ -1,3 +1,4 @@
+// runs: alone
 import { SHORT_RUN, testTorture } from '../torture/torture-test';
 
 testTorture({

@@ -1,3 +1,4 @@
+// runs: waiting
 import { aCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 import { idOf } from './fix-session';

@@ -1,3 +1,4 @@
+// runs: system, waiting
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import { createVenueCommandProducer, type VenueCommandProducer } from '../../src/kafka/venue-commands';
 import { silentLogger } from '../../src/platform/logger';

@@ -1,3 +1,4 @@
+// runs: every-landing, waiting
 import { randomUUID } from 'node:crypto';
 import { checkOrderId } from '../../src/domain/check-orders';
 import { NotSentError } from '../../src/venues/kit';

@@ -1,3 +1,4 @@
+// runs: every-landing, waiting
 import { Client } from 'pg';
 import { createKafka } from '../../src/kafka/client';
 import { silentLogger } from '../../src/platform/logger';

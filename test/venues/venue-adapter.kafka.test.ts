@@ -1,3 +1,4 @@
+// runs: system, waiting
 import { randomUUID } from 'node:crypto';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import type { Execution } from '../../src/domain/execution';

@@ -1,3 +1,4 @@
+// runs: waiting
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { decimal } from '../../../src/domain/decimal';
