@@ -2,7 +2,6 @@ import type { ApplyExecutionsResult } from '../src/contracts/order-messages';
 import { assert } from '../src/domain/assert';
 import { fittingLength } from '../src/domain/batches';
 import { isExecution, type Execution } from '../src/domain/execution';
-import { appliedCount } from './earlier-releases';
 
 /** Maximum number of executions that one transaction applies. */
 const MAX_EXECUTIONS_PER_BATCH = 500;
@@ -39,7 +38,7 @@ export function settleBatch(
   batch: readonly Execution[],
   result: ApplyExecutionsResult,
 ): Execution[] {
-  const count = appliedCount(result, batch);
+  const count = result.batchSize ?? batch.length;
   queue.unshift(...batch.slice(count));
   return batch.slice(0, count);
 }

@@ -68,8 +68,6 @@ export interface OrderWorkflowInput {
   readonly answerTimeoutMs: number;
   /** The run continues as new after this many signals. The server accepts at most 10,000 per run. */
   readonly maxSignalsPerRun: number;
-  /** Every new run has it; see `earlier-releases.ts`. */
-  readonly resumesLast?: true;
   /** For the link in the details. */
   readonly consoleUrl?: string | undefined;
   /** The state of the previous run; absent in the first run. */
@@ -97,7 +95,7 @@ export function orderStartOptions(settings: OrderRunSettings, input: ChangingInp
     workflowId: orderWorkflowId(request),
     workflowTaskTimeout: workflowTaskTimeoutMs,
     priority: { priorityKey: priorityKeyOf(request) },
-    args: [{ ...input, sendWindowMs, answerTimeoutMs, maxSignalsPerRun, resumesLast: true, consoleUrl }],
+    args: [{ ...input, sendWindowMs, answerTimeoutMs, maxSignalsPerRun, consoleUrl }],
     memo: { acceptBy },
     staticSummary: orderTitle(request),
     ...(input.startReason !== undefined && {

@@ -6,7 +6,6 @@ import { isTerminal, type OrderStatus } from '../src/domain/order';
 import { orderDetails } from '../src/domain/order-story/details';
 import { afterProgress, type Dispatch } from '../src/domain/order-story/dispatch';
 import { START_REASONS } from '../src/domain/order-story/start';
-import { applies, resumesLast } from './earlier-releases';
 import { canBeCarried } from './execution-queue';
 import { localFirst, type ActivityArgument, type ActivityName, type ActivityResult } from './local-first';
 import { attentionAttribute, type CarriedOrder, type OrderWorkflowInput, type ShownStatus } from './messages';
@@ -44,7 +43,7 @@ export function createRun(input: OrderWorkflowInput): OrderRun {
   const expiry = expiresAt === undefined ? {} : { expiresMs: Date.parse(expiresAt) };
   return {
     input,
-    rules: commandRules(request, { sendWindowMs, answerTimeoutMs, receivedMs, applies }),
+    rules: commandRules(request, { sendWindowMs, answerTimeoutMs, receivedMs }),
     accepted: undefined,
     status: 'PENDING_NEW',
     cumulativeQuantity: '0',
@@ -75,7 +74,7 @@ export function runActivity<N extends ActivityName>(
   argument: ActivityArgument<N>,
   summary: string,
 ): Promise<ActivityResult<N>> {
-  const step = run.lastStep.then(() => localFirst(name, argument, summary, resumesLast(run.input)));
+  const step = run.lastStep.then(() => localFirst(name, argument, summary, true));
   run.lastStep = step.catch(() => undefined);
   return step;
 }
@@ -100,14 +99,15 @@ export function isFinished(run: OrderRun): boolean {
 /** True if the order had ended, so that no commands are sent, and is open after all. */
 export function isOpenAgain(run: OrderRun): boolean {
   const isOpen = run.accepted?.outcome === 'accepted' && !isTerminal(run.status);
-  return isOpen && !run.isSending && !isLong(run) && applies('open-again');
+  return isOpen && !run.isSending && !isLong(run);
 }
 
 /** True if the history is so long that the run must continue as new soon. */
 export function isLong(run: OrderRun): boolean {
   const { continueAsNewSuggested, historyLength } = workflowInfo();
-  if (continueAsNewSuggested || run.signals >= run.input.maxSignalsPerRun) return true;
-  return historyLength >= MAX_EVENTS_PER_RUN && applies('short-history');
+  return (
+    continueAsNewSuggested || run.signals >= run.input.maxSignalsPerRun || historyLength >= MAX_EVENTS_PER_RUN
+  );
 }
 
 export function canContinueAsNew(run: OrderRun): boolean {

@@ -26,7 +26,6 @@ import { afterPublication } from '../src/domain/order-story/dispatch';
 import { stepSummary } from '../src/domain/order-story/steps';
 import { venueOf, type Routed } from '../src/domain/venue';
 import { MAY_BE_PUBLISHED, type Publication } from '../src/domain/venue-command';
-import { applies } from './earlier-releases';
 import { isLong, runActivity, showDetails, showStatus, type OrderRun } from './order-run';
 
 type PublishStep = Extract<CommandStep, { readonly do: 'publish' }>;
@@ -50,7 +49,7 @@ export async function sendCommands(run: OrderRun): Promise<void> {
 
 /** A restored database can open an order again while its run is closing. The next run then goes on with it. */
 function sendsCommands(run: OrderRun): boolean {
-  return !isTerminal(run.status) && !isLong(run) && !(run.isClosing && applies('close-together'));
+  return !isTerminal(run.status) && !isLong(run) && !run.isClosing;
 }
 
 async function perform(run: OrderRun, step: CommandStep): Promise<void> {
@@ -74,7 +73,7 @@ async function perform(run: OrderRun, step: CommandStep): Promise<void> {
     case 'request cancel': {
       const command = { ...key, ...cancelRequest(run, step.attempt) };
       const result = await runActivity(run, 'requestCancel', command, summaryOf(run, step));
-      run.ledger = withRecordedCancel(run.ledger, result, run.rules, Date.now());
+      run.ledger = withRecordedCancel(run.ledger, result, Date.now());
       showStatus(run, result.status);
       return;
     }
@@ -117,7 +116,7 @@ async function giveUp(run: OrderRun, step: Extract<CommandStep, { readonly do: '
   const result = await runActivity(run, 'giveUpCommand', given, summaryOf(run, step));
   run.ledger =
     result.waitMs === undefined
-      ? withGivenUp(run.ledger, command, result, run.rules, Date.now())
+      ? withGivenUp(run.ledger, command, result, Date.now())
       : withPostponement(run.ledger, command, Date.now() + result.waitMs);
   showStatus(run, result.status);
 }

@@ -111,7 +111,7 @@ function planAt(before: CommandLedger, rules: CommandRules, nowMs: number): Plan
 /** Plans a question about an order that should end at once, but is acknowledged and open. */
 function expectEnd(ledger: CommandLedger, status: OrderStatus, rules: CommandRules): CommandLedger {
   const isUnwatched = isAcknowledged(status) && ledger.question === undefined;
-  return isUnwatched && rules.endsAtOnce && rules.applies('ask-until-ended')
+  return isUnwatched && rules.endsAtOnce
     ? withQuestion(ledger, rules.receivedMs + rules.answerTimeoutMs)
     : ledger;
 }
@@ -120,7 +120,7 @@ function expectEnd(ledger: CommandLedger, status: OrderStatus, rules: CommandRul
 function numbered(plan: Plan, rules: CommandRules, nowMs: number): Plan {
   const { ledger, step } = plan;
   const isNew = step.do === 'publish' && step.command === 'STATUS_REQUEST' && !step.isDoubtful;
-  if (!isNew || !rules.applies('ask-numbers')) return plan;
+  if (!isNew) return plan;
   const attempt = statusRequestNumber(step.attempt - 1, rules.receivedMs, nowMs);
   return {
     ledger: withAttempt(ledger, 'STATUS_REQUEST', { ...ledger.attempts.STATUS_REQUEST, attempt }),
@@ -220,7 +220,7 @@ export function withAcceptance(
   const ledger =
     publication === undefined ? before : withPublication(before, 'NEW_ORDER', publication, rules, nowMs);
   const isReset = isAcknowledged(status) && !isTerminal(status);
-  return isReset && rules.applies('ask-after-reset') ? withQuestion(ledger, nowMs) : ledger;
+  return isReset ? withQuestion(ledger, nowMs) : ledger;
 }
 
 /** The workflow is told to pursue a cancel. Requests for the same attempt are one request. */
@@ -235,12 +235,11 @@ export function withCancelRequest(ledger: CommandLedger, attempt: number): Comma
 export function withRecordedCancel(
   ledger: CommandLedger,
   latest: { readonly attempt: number; readonly isPending: boolean; readonly answerBy?: string },
-  rules: CommandRules,
   nowMs: number,
 ): CommandLedger {
   const { attempt, isPending, answerBy } = latest;
   const cancel: CommandAttempt =
-    answerBy !== undefined && rules.applies('join-cancel')
+    answerBy !== undefined
       ? { attempt, state: 'sent', dueMs: Date.parse(answerBy) }
       : { attempt, state: isPending ? 'wanted' : 'closed', dueMs: nowMs + PATIENT_WINDOW_MS };
   const next = withAttempt(ledger, 'CANCEL', cancel);
@@ -292,7 +291,6 @@ export function withGivenUp(
   before: CommandLedger,
   command: CommandName,
   recorded: { readonly status: OrderStatus; readonly nextCancel?: number },
-  rules: CommandRules,
   nowMs: number,
 ): CommandLedger {
   const { status, nextCancel } = recorded;
@@ -300,8 +298,8 @@ export function withGivenUp(
   const closed = withEvent(before, command, 'RECORDED');
   // An unanswered status request leaves its question open, so it is repeated.
   const ledger = command === 'STATUS_REQUEST' ? closed : withQuestion(closed, nowMs);
-  return nextCancel !== undefined && rules.applies('repeat-cancel')
-    ? withRecordedCancel(ledger, { attempt: nextCancel, isPending: true }, rules, nowMs)
+  return nextCancel !== undefined
+    ? withRecordedCancel(ledger, { attempt: nextCancel, isPending: true }, nowMs)
     : ledger;
 }
 

@@ -12,30 +12,7 @@ export interface CommandRules {
   readonly atExpiry: 'CANCEL' | 'STATUS_REQUEST';
   /** True if a venue doesn't let the order rest. */
   readonly endsAtOnce: boolean;
-  readonly applies: RuleCheck;
 }
-
-/** The rules that were added after the first release. `workflows/earlier-releases.ts` says what each one changed. */
-export type LaterRule =
-  | 'ask-doubtful'
-  | 'ask-numbers'
-  | 'open-again'
-  | 'ask-after-reset'
-  | 'ask-again'
-  | 'ask-until-ended'
-  | 'repeat-cancel'
-  | `late-cancel-${string}`
-  | 'check-input'
-  | 'ask-replacement'
-  | 'join-cancel'
-  | 'close-together'
-  | 'short-history';
-
-/**
- * Returns false while a run replays what it did without this rule. The first call for a rule leaves a marker in the run's history, so
- * it is the last part of a condition, and an existing call never moves.
- */
-export type RuleCheck = (rule: LaterRule) => boolean;
 
 export function commandRules(
   request: OrderRequest,

@@ -20,10 +20,10 @@ export function withExecutions(
 ): CommandLedger {
   const ledger = reports
     // The venue never saw a late cancel. The attempt stays unanswered, so it is repeated.
-    .filter((each) => !(isLateCancel(each) && rules.applies(`late-cancel-${each.attempt}`)))
+    .filter((each) => !isLateCancel(each))
     .reduce((next, each) => withReport(next, each, status, rules, nowMs), withOrderStatus(before, status));
   const isDoubtful = !isTerminal(status) && reports.some(({ type }) => DOUBTFUL.has(type));
-  return isDoubtful && rules.applies('ask-doubtful') ? withQuestion(ledger, nowMs) : ledger;
+  return isDoubtful ? withQuestion(ledger, nowMs) : ledger;
 }
 
 function withReport(
@@ -36,7 +36,7 @@ function withReport(
   const { type, attempt, orderStatus } = report;
   // The order is still live, so the venue had acknowledged it before. One of the two reports is wrong.
   if (type === 'REJECTED') return withQuestion(ledger, nowMs);
-  if (isUnknownRefusal(ledger, report) && rules.applies('ask-replacement'))
+  if (isUnknownRefusal(ledger, report))
     return withQuestion(
       withAttempt(ledger, 'REPLACE', { attempt: Number(attempt), state: 'closed', dueMs: 0 }),
       nowMs,
@@ -68,9 +68,8 @@ function keepsAsking(
   rules: CommandRules,
 ): boolean {
   // The venue may have answered before the event that raised the present question.
-  if (question?.tries === 0 && rules.applies('ask-again')) return true;
-  const shouldHaveEnded = !isTerminal(status) && (answer === 'FILLED' || rules.endsAtOnce);
-  return shouldHaveEnded && rules.applies('ask-until-ended');
+  if (question?.tries === 0) return true;
+  return !isTerminal(status) && (answer === 'FILLED' || rules.endsAtOnce);
 }
 
 /**
