@@ -31,7 +31,7 @@ const rulesOf = (timeInForce: TimeInForce): CommandRules =>
       limitPrice: '1.1',
       timeInForce,
     },
-    { sendWindowMs: 5_000, answerTimeoutMs: 10_000, receivedMs: 0, applies: () => true },
+    { sendWindowMs: 5_000, answerTimeoutMs: 10_000, receivedMs: 0 },
   );
 
 const GTC = rulesOf('gtc');
@@ -87,11 +87,6 @@ describe('the number of an attempt', () => {
 
   test('is the age of the order in seconds for a new status request', () => {
     expect(stepOf(asking)).toMatchObject({ command: 'STATUS_REQUEST', attempt: 60 });
-  });
-
-  test('starts at 1 for a status request of a run from before that rule', () => {
-    const earlier: CommandRules = { ...GTC, applies: (rule) => rule !== 'ask-numbers' };
-    expect(stepOf(asking, earlier)).toMatchObject({ command: 'STATUS_REQUEST', attempt: 1 });
   });
 
   test('does not depend on the age for another command', () => {

@@ -47,7 +47,7 @@ const SEND_BY_MS = 25_000;
 const EXPIRES_MS = 100_000;
 /** Longer than any command may wait. */
 const OUTAGE_MS = 3_700_000;
-const RULES = { sendWindowMs: 15_000, answerTimeoutMs: 30_000, receivedMs: 0, applies: () => true };
+const RULES = { sendWindowMs: 15_000, answerTimeoutMs: 30_000, receivedMs: 0 };
 const REQUEST = { accountId: 'acme', clientOrderId: 'order-1', symbol: 'EURUSD', side: 'buy' } as const;
 
 export type OrderKind = Pick<OrderRequest, 'type' | 'timeInForce'>;
@@ -251,12 +251,7 @@ export class LedgerModel {
         const { cancelAttempt: attempt, isCancelPending: isPending } = this.order;
         const published =
           this.#answerByMs === undefined ? {} : { answerBy: new Date(this.#answerByMs).toISOString() };
-        this.ledger = withRecordedCancel(
-          this.ledger,
-          { attempt, isPending, ...published },
-          this.#rules,
-          this.nowMs,
-        );
+        this.ledger = withRecordedCancel(this.ledger, { attempt, isPending, ...published }, this.nowMs);
         this.#status = this.order.status;
         return;
       }
@@ -273,7 +268,7 @@ export class LedgerModel {
     if (command !== 'REPLACE') this.order = giveUpCommand(this.order, command, given) ?? this.order;
     const { status, cancelAttempt, isCancelPending } = this.order;
     const next = command === 'CANCEL' && isCancelPending ? { nextCancel: cancelAttempt } : {};
-    this.ledger = withGivenUp(this.ledger, command, { status, ...next }, this.#rules, this.nowMs);
+    this.ledger = withGivenUp(this.ledger, command, { status, ...next }, this.nowMs);
     this.#status = status;
   }
 

@@ -177,7 +177,7 @@ export async function startOrderWorkflow(
     taskQueue,
     workflowId,
     workflowTaskTimeout: taskTimeoutMs,
-    args: [{ command, sendWindowMs: 10_000, answerTimeoutMs, maxSignalsPerRun, resumesLast: true }],
+    args: [{ command, sendWindowMs: 10_000, answerTimeoutMs, maxSignalsPerRun }],
   });
   return client.workflow.getHandle<typeof orderWorkflow>(workflowId);
 }
