@@ -155,7 +155,7 @@ function report({ pages, memoryMb }: Build, other: Build | undefined): void {
       Math.max(...times.sizes).toFixed(0),
     ];
   });
-  console.log(`${heading('npm run bench:console')} ${ACCOUNTS} accounts, ${ROUNDS} rounds.\n`);
+  console.log(`${heading('npm run bench -- console')} ${ACCOUNTS} accounts, ${ROUNDS} rounds.\n`);
   console.log(
     table(
       ['page', 'shown after, ms', 'with all data, ms', 'on the first visit, ms', 'largest answer, kB'],

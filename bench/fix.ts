@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { KafkaMessage } from 'kafkajs';
+import { startTestServers } from '../src/dev/test-servers';
 import { orderWorkflowId } from '../src/domain/order';
 import { createAcknowledgedProducer } from '../src/kafka/producers';
 import { startFixHarness } from '../test/venues/fix-harness';
@@ -14,6 +15,7 @@ import { heading, percentile, runBenchmark } from './support/measurements';
 /** Measures the time from a command to the fill of its order, both in Kafka, with the simulated venue and over FIX. */
 const ROUNDS = 5;
 const ORDERS = 100;
+const CONNECTIONS = 100;
 const WRITE_TIMEOUT_MS = 10_000;
 
 type Messages = readonly Pick<KafkaMessage, 'value' | 'timestamp'>[];
@@ -37,7 +39,10 @@ async function measure(send: (clientOrderId: string) => Promise<void>, messages:
   };
 }
 
-runBenchmark(async () => {
+runBenchmark(async (defer) => {
+  const servers = await startTestServers({}, CONNECTIONS);
+  defer(servers.stop);
+  Object.assign(process.env, servers.addresses);
   const executor = await startExecutor();
   const fix = await startFixHarness(executor.port, { ...executor.session, maxMessagesPerSecond: 1_000 });
   const topics = await createTestTopics();
@@ -56,7 +61,7 @@ runBenchmark(async () => {
   ];
   // Warms up.
   for (const { run } of cases) await run();
-  console.log(`${heading('npm run bench:fix')} ${ROUNDS} rounds of ${ORDERS} orders, alternating.\n`);
+  console.log(`${heading('npm run bench -- fix')} ${ROUNDS} rounds of ${ORDERS} orders, alternating.\n`);
   await runRounds('from the command to the fill in Kafka', cases, ROUNDS);
   await listener.stop();
   await simulated.stop();
@@ -64,5 +69,4 @@ runBenchmark(async () => {
   await topics.drop();
   await fix.stop();
   await executor.stop();
-  process.exit(0);
 });

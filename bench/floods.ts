@@ -78,7 +78,7 @@ async function warmUp(rig: Rig): Promise<void> {
   await finish();
 }
 
-const command = new Command('npm run bench:floods --').addOption(againstOption()).parse();
+const command = new Command('npm run bench -- floods').addOption(againstOption()).parse();
 
 runBenchmark(async (defer) => {
   // The defaults. Other benchmarks need higher limits.
@@ -92,6 +92,6 @@ runBenchmark(async (defer) => {
     await warmUp(rig);
     cases.push({ name: id, run: () => measureRound(rig, key) });
   }
-  console.log(`${heading('npm run bench:floods')}\n`);
+  console.log(`${heading('npm run bench -- floods')}\n`);
   await runRounds('orders of another account', cases, ROUNDS);
 });

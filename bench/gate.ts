@@ -103,7 +103,7 @@ async function measureMemory(): Promise<void> {
 
 runBenchmark(async () => {
   const rounds = `${ROUNDS} rounds of ${REQUESTS} requests`;
-  console.log(`${heading('npm run bench:gate')} ${rounds} over kept-alive connections.\n`);
+  console.log(`${heading('npm run bench -- gate')} ${rounds} over kept-alive connections.\n`);
   await measureLatency();
   await measureMemory();
 });

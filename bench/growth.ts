@@ -59,7 +59,7 @@ runBenchmark(() =>
       ];
       await runRounds('p50 ms', cases, ROUNDS);
     };
-    console.log(`${heading('npm run bench:growth')} ${ROUNDS} rounds of ${ORDERS} orders.\n`);
+    console.log(`${heading('npm run bench -- growth')} ${ROUNDS} rounds of ${ORDERS} orders.\n`);
     for (const [index, size] of SIZES.entries()) {
       await Promise.all([growOrders, growJournal].map((grow) => grow(pool, SIZES[index - 1] ?? 0, size)));
       await compare(`${size} orders, not analyzed`);

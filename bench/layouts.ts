@@ -90,7 +90,7 @@ runBenchmark(() =>
     }
     const partitions = DAYS + DAYS_AHEAD + 2;
     console.log(
-      `${heading('npm run bench:layouts')} ${ROWS} dedup rows of ${DAYS} days, ${partitions} partitions.\n`,
+      `${heading('npm run bench -- layouts')} ${ROWS} dedup rows of ${DAYS} days, ${partitions} partitions.\n`,
     );
     await compareLayouts({ plain, partitioned });
     await plain.end();

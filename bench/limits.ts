@@ -111,7 +111,7 @@ runBenchmark(() =>
     await importInstruments(pool, [anInstrument('ACME', FULL)], TESTER);
     const funds = [await compareFunds(pool, 0), await compareFunds(pool, OPEN_ORDERS)];
     await pool.end();
-    console.log(`${heading('npm run bench:limits')} ${ROUNDS} rounds of ${CALLS} orders, alternating.\n`);
+    console.log(`${heading('npm run bench -- limits')} ${ROUNDS} rounds of ${CALLS} orders, alternating.\n`);
     const rows = CASES.map(({ name }, index) => {
       const added = (results[index] ?? []).map((ms, round) => ms - (results[0]?.[round] ?? 0));
       return [name, spreadText(results[index] ?? [], 2), index === 0 ? '' : spreadText(added, 2)];

@@ -61,7 +61,7 @@ runBenchmark(() =>
       for (const books of all) books.timesMs.push(await measureRound(books));
     }
     await Promise.all([server, ...all.map(({ pool }) => pool)].map((pool) => pool.end()));
-    console.log(`${heading('npm run bench:money')} ${ROUNDS} rounds of ${FILLS_PER_ROUND} fills.\n`);
+    console.log(`${heading('npm run bench -- money')} ${ROUNDS} rounds of ${FILLS_PER_ROUND} fills.\n`);
     console.log(
       table(
         ['entries of the balance', 'ms per fill'],

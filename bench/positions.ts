@@ -100,7 +100,7 @@ runBenchmark(() =>
     await giveUncheckedTerms(pool, ACCOUNT_ID);
     const rows = await measureAll(pool);
     await pool.end();
-    console.log(`${heading('npm run bench:positions')} ${TRIES} executions per row.\n`);
+    console.log(`${heading('npm run bench -- positions')} ${TRIES} executions per row.\n`);
     console.log(table(['execution', 'ms'], rows));
   }),
 );

@@ -178,7 +178,7 @@ async function measureMethod(url: string, template: string, method: Method): Pro
 runBenchmark(async () => {
   const fillsPerSecond = LOAD.batchesPerSecond * LOAD.fillsPerBatch;
   console.log(
-    `${heading('npm run bench:purge')} ${ROWS} rows, half of them past the window; ${fillsPerSecond} fills per second ` +
+    `${heading('npm run bench -- purge')} ${ROWS} rows, half of them past the window; ${fillsPerSecond} fills per second ` +
       `in batches of ${LOAD.fillsPerBatch}; windows of ${WINDOW_SECONDS} s.\n`,
   );
   await withPostgres(async (url) => {

@@ -29,7 +29,7 @@ const HOST = '127.0.0.1';
 const MEMORY_SYMBOLS = 10_000;
 const THRESHOLDS = { maxSilenceMs: 1_000, maxSourceAgeMs: 2_000, maxClockOffsetMs: 500 };
 
-const roots = rootsOf(new Command('npm run bench:quotes --').addOption(againstOption()).parse().opts());
+const roots = rootsOf(new Command('npm run bench -- quotes').addOption(againstOption()).parse().opts());
 
 type Build = typeof Books & typeof Metrics & typeof Udp;
 
@@ -159,7 +159,7 @@ function memoryOfSymbols(): string {
 }
 
 runBenchmark(async () => {
-  console.log(`${heading('npm run bench:quotes')} ${ROUNDS} rounds, alternating.\n`);
+  console.log(`${heading('npm run bench -- quotes')} ${ROUNDS} rounds, alternating.\n`);
   const rows = [...(await compare(100, 1)), ...(await compare(10_000, 10))];
   console.log(
     table(

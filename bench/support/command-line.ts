@@ -2,7 +2,26 @@ import { Argument, Command, InvalidArgumentError, Option } from 'commander';
 import { againstOption } from './builds';
 import { TRIGGERS } from './recovery-triggers';
 
+/** Parts with a file of their own in bench/. Each runs alone, and only `floods` and `quotes` take an option, `--against`. */
+export const PROGRAMS = [
+  'console',
+  'fix',
+  'floods',
+  'gate',
+  'growth',
+  'import',
+  'layouts',
+  'limits',
+  'money',
+  'positions',
+  'purge',
+  'quotes',
+];
+
 const HELP = `
+These parts run alone, and take none of these options, except that "floods" and "quotes" take --against:
+  ${PROGRAMS.join(', ')}
+
 "aged" counts buffers with no history, a month and a year. Its defaults are --orders 300000 --seconds 30.
 "retail" compares plain orders with those of margin accounts that pay a commission.
 "cost" divides the processor time of a filled order among the processes, and that of PostgreSQL among its users.

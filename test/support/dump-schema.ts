@@ -58,7 +58,7 @@ export async function dumpSchema(database: Queryable): Promise<string> {
     ].join('\n');
   });
   blocks.push(...(await readViews(database)));
-  return `-- Written by "npm run db:dump". Do not edit: change it with a migration.\n\n${blocks.join('\n\n')}\n`;
+  return `-- Written by "npm run generate". Do not edit: change it with a migration.\n\n${blocks.join('\n\n')}\n`;
 }
 
 function commentsOf(table: TableRow, columns: readonly CommentRow[]): string[] {
@@ -197,7 +197,7 @@ function readColumnComments(database: Queryable): Promise<CommentRow[]> {
   });
 }
 
-/** `npm run db:dump`: writes the schema of a newly migrated database to test/support/schema.sql. */
+/** `npm run generate`: writes the schema of a newly migrated database to test/support/schema.sql. */
 async function main(): Promise<void> {
   const dataDir = mkdtempSync(join(tmpdir(), 'tekil-schema-'));
   const server = await startPostgres({ dataDir, durable: false });

@@ -1,4 +1,4 @@
--- Written by "npm run db:dump". Do not edit: change it with a migration.
+-- Written by "npm run generate". Do not edit: change it with a migration.
 
 create table account_limits (
   account_id text not null,

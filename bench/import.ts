@@ -73,7 +73,7 @@ runBenchmark(() =>
       rows.push(row);
     }
     await pool.end();
-    console.log(`${heading('npm run bench:statements')}\n`);
+    console.log(`${heading('npm run bench -- import')}\n`);
     console.log(table(['trades', 'differences', 's', 'µs per trade', 'peak memory, MiB'], rows));
   }),
 );
