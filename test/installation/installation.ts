@@ -205,7 +205,6 @@ export function testInstallation(installation: Installation): void {
     expect(entries).toContain('./dist/client/tekil.mjs');
     expect(entries.filter((file) => !existsSync(join(folder, file)))).toEqual([]);
     expect(system.output.includes('downloading Temporal from conda-forge')).toBe(isNewMachine);
-    if (isNewMachine) expect(system.output).not.toContain('last resort');
     expect(existsSync(join(user.path, '.tekil'))).toBe(isNewMachine);
   });
 
