@@ -1,5 +1,6 @@
+import { sha256 } from '@noble/hashes/sha2.js';
+import { bytesToHex } from '@noble/hashes/utils.js';
 import type { Schemas } from './operations';
-import { sha256 } from './sha256';
 
 /**
  * `tekil/temporal`: places orders from a Temporal workflow or client. It imports nothing of Temporal and is given the caller's own
@@ -221,7 +222,10 @@ function hashOf(value: unknown): string {
       ? Object.fromEntries(Object.entries(member).toSorted(([one], [other]) => (one < other ? -1 : 1)))
       : member,
   );
-  return sha256(encodeURIComponent(json));
+  // Workflow code has neither `node:crypto` nor Web Crypto. The encoded text is ASCII.
+  return bytesToHex(
+    sha256(Uint8Array.from(encodeURIComponent(json), (character) => character.charCodeAt(0))),
+  );
 }
 
 async function start<Result>(

@@ -12,5 +12,6 @@ export default defineConfig({
     outDir: '../../dist/client',
     emptyOutDir: false,
     minify: false,
+    license: { fileName: 'BUNDLED-LICENSES.md' },
   },
 });

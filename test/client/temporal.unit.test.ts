@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { sha256 } from '../../src/client/sha256';
 import {
   idOfStep,
   startOrder,
@@ -21,9 +20,13 @@ async function workflowIdOf(order: object): Promise<string> {
   return (await startOrder({ workflow: { start } }, order as SubmitOrderInput)).workflowId;
 }
 
-test("the hash equals Node's SHA-256 for every length around the block boundaries", () => {
-  const texts = Array.from({ length: 200 }, (_, length) => 'Tekil%7B~'.repeat(30).slice(0, length));
-  expect(texts.map(sha256)).toEqual(texts.map((text) => createHash('sha256').update(text).digest('hex')));
+test("an id has Node's SHA-256 of the input, for every length around the block boundaries", async () => {
+  for (let length = 0; length < 200; length += 1) {
+    const order = { accountId: 'acme', symbol: 'Tekil{~ä'.repeat(30).slice(0, length) };
+    const text = encodeURIComponent(JSON.stringify(['tekil-submissions', order]));
+    const hash = createHash('sha256').update(text).digest('hex');
+    expect(await workflowIdOf(order)).toBe(`submit:acme:${hash.slice(0, 32)}`);
+  }
 });
 
 test('every step of every workflow has a valid id of its own', () => {
