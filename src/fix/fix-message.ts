@@ -1,4 +1,3 @@
-import { isUtf8 } from 'node:buffer';
 import { z } from 'zod';
 import { decimal, decimalText } from '../domain/decimal';
 import { canonicalTimestamp } from '../domain/timestamp';
@@ -97,10 +96,9 @@ export class FixMessage {
   }
 }
 
-/** Decodes the venue's bytes as UTF-8 if they are valid UTF-8, and otherwise as Latin-1. */
+/** Decodes the venue's bytes as UTF-8, for people. A byte that isn't valid there becomes U+FFFD. */
 export function readableText(text: string): string {
-  const bytes = Buffer.from(text.replaceAll(SOH, '|'), 'latin1');
-  return bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1');
+  return Buffer.from(text.replaceAll(SOH, '|'), 'latin1').toString('utf8');
 }
 
 /** Encodes a value as Latin-1 if that has all of its characters, and otherwise as UTF-8. One character is one byte. */

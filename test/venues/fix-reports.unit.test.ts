@@ -226,8 +226,8 @@ test.each(['150=8|39=8|58', '150=4|39=4|355', '35=9|434=1|58', '35=3|58', '35=j|
   },
 );
 
-test('a text that is not UTF-8 is Latin-1', () => {
-  expect(new FixMessage('58=ungültig').reason).toBe('ungültig');
+test('a text that is not UTF-8 loses only its invalid bytes', () => {
+  expect(new FixMessage('58=ungültig').reason).toBe('ung\uFFFDltig');
 });
 
 describe('done for day', () => {
