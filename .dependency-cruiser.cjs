@@ -150,6 +150,7 @@ module.exports = {
       CONTRACTS,
       PLATFORM,
       `${KIT}index`,
+      `${FILES}tables/zip-parts`,
       '^src/quotes/feed/',
     ]),
     ...layer('the-alpaca-adapter-uses-the-kit', '^src/venues/alpaca/', [
@@ -200,7 +201,8 @@ module.exports = {
     ]),
     // It also runs in browsers.
     ...layer('client-knows-only-the-api', '^src/client/', []),
-    packages('client-has-no-dependencies', '^src/client/(?!vite)', ['^$']),
+    // The build bundles the hash.
+    packages('client-has-no-dependencies', '^src/client/(?!vite)', ['node_modules/@noble/hashes/']),
 
     {
       name: 'nothing-imports-services-cli-or-dev',

@@ -24,7 +24,7 @@ interface Workbook extends CellContext {
 }
 
 /**
- * Opens an .xlsx file. Only its shared strings stay in memory; the sheets are unpacked again at each call of the result.
+ * Opens an .xlsx file. Only the packed file and its shared strings stay in memory; the sheets are unpacked again at each call of the result.
  * @returns the rows of all sheets, without the empty ones
  * @throws {TableError} also while the rows are read
  */
@@ -55,10 +55,25 @@ function refuse(cause: unknown): never {
   throw new TableError(`is not a workbook that can be read (${reason}). Save it as .xlsx or CSV`, { cause });
 }
 
-async function openWorkbook(file: FileBytes): Promise<Workbook> {
-  const parts = await zipParts(file);
-  if ([...parts.values()].reduce((sum, { size }) => sum + size, 0) > MAX_WORKBOOK_MIB * 1_048_576)
+function requireSmall(bytes: number): void {
+  if (bytes > MAX_WORKBOOK_MIB * 1_048_576)
     throw new Error(`it is too large: only CSV may have more than ${MAX_WORKBOOK_MIB} MiB unpacked`);
+}
+
+async function readArchive(file: FileBytes): Promise<Buffer> {
+  const pieces: Uint8Array[] = [];
+  let length = 0;
+  for await (const bytes of file()) {
+    length += bytes.length;
+    requireSmall(length);
+    pieces.push(bytes);
+  }
+  return Buffer.concat(pieces);
+}
+
+async function openWorkbook(file: FileBytes): Promise<Workbook> {
+  const parts = await zipParts(await readArchive(file));
+  requireSmall([...parts.values()].reduce((sum, { size }) => sum + size, 0));
   const links = await readDefinitions(parts.get('xl/_rels/workbook.xml.rels'), 'Relationships/Relationship');
   const linked = (isWanted: (link: XmlElement['attributes']) => boolean): ZipPart | undefined =>
     parts.get(
