@@ -102,9 +102,9 @@ async function changedFiles(folder: string, importTimes: ReadonlyMap<string, num
 
 /** @throws {StatementError} */
 async function formatOf(folder: string): Promise<StatementFormat> {
-  const text = await readFile(join(folder, FORMAT_FILE), 'utf8').catch(() => '{}');
+  const bytes = await readFile(join(folder, FORMAT_FILE)).catch(() => Buffer.from('{}'));
   try {
-    return statementFormat.parse(JSON.parse(text.replace(/^\uFEFF/, '')));
+    return statementFormat.parse(JSON.parse(new TextDecoder().decode(bytes)));
   } catch (error) {
     throw new StatementError(`${FORMAT_FILE} ${error instanceof Error ? error.message : String(error)}`);
   }

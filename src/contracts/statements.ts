@@ -91,7 +91,7 @@ export const statementFormat = z
       .string()
       .refine(isEncoding, 'must be the name of an encoding, e.g. "windows-1252"')
       .exactOptional()
-      .meta({ description: 'The encoding of a file that is not in Unicode.' }),
+      .meta({ description: 'The encoding of a file that is not UTF-8 and has no byte-order mark.' }),
     timeZone: z
       .string()
       .refine(

@@ -71,7 +71,7 @@ const WAYS: readonly (readonly [way: string, file: string | Buffer])[] = [
   ['as it is', clean],
   ['with a byte-order mark', `\uFEFF${clean}`],
   ['in UTF-16', utf16(clean)],
-  ['in UTF-16 of the other byte order, without a mark', Buffer.from(clean, 'utf16le').swap16()],
+  ['in UTF-16 of the other byte order', utf16(clean).swap16()],
   ['with Windows line ends', clean.replaceAll('\n', '\r\n')],
   ['with line ends of old Macs', clean.replaceAll('\n', '\r')],
   ['with two kinds of line ends', clean.replace('\n', '\r\n')],
@@ -183,8 +183,9 @@ const FAULTS: readonly (readonly [fault: string, file: string | Buffer, message:
   [
     'in a code page',
     Buffer.from(csv(withColumn('symbol', () => 'ZÜRICH')), 'latin1'),
-    'line 2: is not text in UTF-8',
+    'encoding=windows-1252',
   ],
+  ['in UTF-16 without a mark', Buffer.from(clean, 'utf16le'), 'encoding=utf-16le'],
   ['that is cut off', clean.slice(0, -22), 'line 5: is cut off'],
   [
     'with a quotation mark that stays open',

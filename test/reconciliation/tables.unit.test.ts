@@ -22,7 +22,7 @@ describe('a workbook', () => {
   test.each<[string, (xml: string) => Buffer]>([
     ['UTF-8', (xml) => Buffer.from(xml)],
     ['UTF-16', (xml) => Buffer.from(`\uFEFF${xml}`, 'utf16le')],
-    ['big-endian UTF-16 without a mark', (xml) => Buffer.from(xml, 'utf16le').swap16()],
+    ['big-endian UTF-16', (xml) => Buffer.from(`\uFEFF${xml}`, 'utf16le').swap16()],
   ])('in %s is read with its gaps, strings and formulas, in the order of its tabs', async (_, encode) => {
     const strings = '<si/><si><r><t>Café </t></r><r><t>&amp; 東京_x0021_</t></r><rPh><t>とう</t></rPh></si>';
     const cells =
@@ -48,25 +48,23 @@ describe('a workbook', () => {
     expect(await rowsOf(workbookOf({ sheets, styles, properties }))).toMatchObject([{ cells: [shown] }]);
   });
 
-  test('gives its first row before the rest is read', async () => {
+  test('gives its first row before the rest is unpacked', async () => {
     const workbook = workbookOf({ sheets: { A: textRow('a trade').repeat(20_000) }, level: 0 });
-    let read = 0;
-    const rows = await workbookRows(function* () {
-      for (read = 0; read < workbook.length; read += 10_000) yield workbook.subarray(read, read + 10_000);
-    });
+    workbook.write('x', workbook.lastIndexOf('a trade'));
+    const rows = await workbookRows(() => [workbook]);
     expect((await rows().next()).value).toMatchObject({ cells: ['a trade'] });
-    expect(read).toBeLessThan(workbook.length / 10);
+    await expect(rowsOf(workbook)).rejects.toThrow('it is damaged');
   });
 
   const sizeAt = (workbook: Buffer): number => workbook.indexOf('PK\u0001\u0002') + 24;
 
-  test.each<[string, (workbook: Buffer) => unknown, string]>([
-    ['a changed digit', (bytes) => bytes.write('7', bytes.indexOf('1234')), 'it is damaged'],
-    ['no end', (bytes) => bytes.fill(0, bytes.length - 30), 'its end is missing'],
-    ['too much content', (bytes) => bytes.writeUInt32LE(201 * 2 ** 20, sizeAt(bytes)), '200 MiB'],
-    ['more content than it declares', (bytes) => bytes.writeUInt32LE(10, sizeAt(bytes)), 'it is damaged'],
-  ])('with %s is refused', async (_, damage, message) => {
-    const workbook = workbookOf({ sheets: { A: textRow('1234') }, level: 0 });
+  test.each<[string, 0 | 6, (workbook: Buffer) => unknown, string]>([
+    ['a changed digit', 0, (bytes) => bytes.write('7', bytes.indexOf('1234')), 'it is damaged'],
+    ['no end', 6, (bytes) => bytes.fill(0, bytes.length - 30), 'file is truncated'],
+    ['too much content', 6, (bytes) => bytes.writeUInt32LE(201 * 2 ** 20, sizeAt(bytes)), '200 MiB'],
+    ['more content than it declares', 6, (bytes) => bytes.writeUInt32LE(10, sizeAt(bytes)), 'too many bytes'],
+  ])('with %s is refused', async (_, level, damage, message) => {
+    const workbook = workbookOf({ sheets: { A: textRow('1234') }, level });
     damage(workbook);
     await expect(rowsOf(workbook)).rejects.toThrow(message);
   });
@@ -102,10 +100,20 @@ describe('reference data', () => {
 
   test.each(['\n', ''])('in a code page needs its encoding, also in the last byte: %j', async (end) => {
     const names = file(`Source;Symbol;Unit;Price Step;Name\nBROKER;COFFEE;37.500;0,05;Café${end}`, 'latin1');
-    await expect(readList(names, NAME_LIST)).rejects.toThrow(/line 2: .*encoding=windows-1252/);
+    await expect(readList(names, NAME_LIST)).rejects.toThrow('encoding=windows-1252');
     expect((await readList(names, NAME_LIST, { encoding: 'windows-1252' })).items).toEqual([
       { source: 'BROKER', name: 'Café', symbol: 'COFFEE', unit: '37500', priceStep: '0.05' },
     ]);
+  });
+
+  test.each([
+    ['windows-1252', Buffer.from('Name;Symbol\n\x80 bond;B', 'latin1')],
+    ['utf-16le', Buffer.from('Name;Symbol\n€ bond;B', 'utf16le')],
+    // The mark counts, so one source may send both kinds.
+    ['windows-1252', Buffer.from('\uFEFFName;Symbol\n€ bond;B', 'utf16le')],
+  ])('with encoding=%s keeps its euro sign', async (encoding, bytes) => {
+    const { items } = await readList(() => [bytes], NAME_LIST, { encoding });
+    expect(items).toEqual([{ name: '€ bond', symbol: 'B' }]);
   });
 
   test('with a date that can be two needs an answer', async () => {

@@ -1,6 +1,7 @@
+import { legacyHookDecode } from '@exodus/bytes/encoding.js';
 import type { StatementTrade } from '../../contracts/statement-lines';
 import type { StatementFormat, StatementQuestion } from '../../contracts/statements';
-import { decodeText, markedEncoding, TableError } from '../tables/decode-text';
+import { decodeText, TableError } from '../tables/decode-text';
 import { openTable, readSample } from '../tables/open-table';
 import type { FileBytes } from '../tables/table-rows';
 import { closestTable, feeRateNotes, missingColumns } from './column-questions';
@@ -49,7 +50,7 @@ export async function openStatement(
   const known = knowledgeOf(answers, background);
   const { format, learned } = known;
   try {
-    if (await isJson(file)) {
+    if (await isJson(file, format.encoding)) {
       const lines = (): ReturnType<typeof linesOf> => linesOf(decodeText(file(), format.encoding));
       return {
         format,
@@ -67,9 +68,8 @@ export async function openStatement(
   }
 }
 
-async function isJson(file: FileBytes): Promise<boolean> {
-  const sample = await readSample(file);
-  return /^\s*\{/.test(new TextDecoder(markedEncoding(sample)).decode(sample));
+async function isJson(file: FileBytes, encoding: string | undefined): Promise<boolean> {
+  return /^\s*\{/.test(legacyHookDecode(await readSample(file), encoding));
 }
 
 async function openStatementTable(file: FileBytes, known: Knowledge): Promise<OpenStatement> {

@@ -1,4 +1,5 @@
-import { decodeText, markedEncoding, TableError } from './decode-text';
+import { legacyHookDecode } from '@exodus/bytes/encoding.js';
+import { decodeText, TableError } from './decode-text';
 import { csvRows, type FileBytes, type TableRow, type TableRows } from './table-rows';
 import { workbookRows } from './workbook-rows';
 
@@ -75,7 +76,7 @@ async function sampleRows(
 ): Promise<TableRow[]> {
   const rows: TableRow[] = [];
   // The sample may end within a character.
-  const text = new TextDecoder(markedEncoding(sample) ?? encoding).decode(sample);
+  const text = legacyHookDecode(sample, encoding);
   try {
     for await (const row of csvRows(decodeText([Buffer.from(text)]), separator)) {
       if (rows.push(row) === MAX_SAMPLE_ROWS) break;
