@@ -7,13 +7,12 @@ import type { StoredSymbol } from './prices';
 /** Maximum number of a symbol's latest fills that can confirm its jump. */
 const MAX_FILLS = 100;
 
-/**
- * True if the fill `f` counts for the wanted symbol `w`. Only a possible price confirms a jump. Any fill puts a first price in doubt, because
- * it may seem impossible only beside a wrong feed. That matters only to a trailing stop.
- */
-const COUNTS = `f.effective_quantity > 0 and case
-  when w."isFirst" then w.symbol in (select symbol from order_groups g where g.status in ('WAITING', 'OPEN') and g.request -> 'stopLoss' ? 'trailingDistance')
-  else not is_impossible_fill(f.source, f.execution_id) end`;
+/** True if the symbol `w` needs its fills. A doubtful first price matters only to a trailing stop. */
+const NEEDS_FILLS = `not w."isFirst"
+  or w.symbol in (select symbol from order_groups g where g.status in ('WAITING', 'OPEN') and g.request -> 'stopLoss' ? 'trailingDistance')`;
+
+/** Only a possible price confirms a jump. Any fill puts a first price in doubt, because it may seem impossible only beside a wrong feed. */
+const COUNTS = `f.effective_quantity > 0 and (w."isFirst" or not is_impossible_fill(f.source, f.execution_id))`;
 
 /** Returns the fills that `followJumps` needs, the latest first. */
 export async function findVenuePrices(
@@ -31,7 +30,8 @@ export async function findVenuePrices(
     text: `
       select w.symbol as "symbol", json_agg(json_build_object(
                'price', f.effective_price::text, 'executedMs', ${millisecondsOf('f.executed_at')}) order by f.executed_at desc) as "fills"
-      from json_to_recordset($1::json) as w (symbol text, "fromMs" float8, "isFirst" boolean), to_timestamp(w."fromMs" / 1000) since, lateral (
+      from (select symbol, "fromMs", "isFirst" from json_to_recordset($1::json) as w (symbol text, "fromMs" float8, "isFirst" boolean)
+            where ${NEEDS_FILLS} offset 0) w, to_timestamp(w."fromMs" / 1000) since, lateral (
         select effective_price, executed_at from fills f
         -- A venue's clock may be ahead.
         where f.symbol collate "C" = w.symbol and f.executed_at > since and f.booked_at > since and ${COUNTS}
