@@ -1,13 +1,11 @@
+import { setTimeout } from 'node:timers/promises';
 import { Option, type Command } from 'commander';
 import { z } from 'zod';
 import { loadConfig } from '../config/config';
-import { noteAllWithoutTerms } from '../db/plans/default-plan';
 import { checkAgainIfBusy } from '../platform/busy-process';
-import type { NamedResult } from '../platform/check-result';
-import { noteMissingPin } from '../services/shared/installation-pin';
-import { readStatus } from '../services/shared/status';
+import { readStatus, type StatusLine } from '../services/shared/status';
 import { cellsIn, jsonOption, printRows, tableOption, type OutputOptions } from './output';
-import { parseField, printNotes, withPool } from './shared';
+import { parseField, printNotes } from './shared';
 
 /** A daily backup, and another day until the recovery has run. */
 const BACKUP_AGE_HOURS = 48;
@@ -20,6 +18,17 @@ const hours = z
   .regex(/^[1-9]\d{0,4}$/, 'must be a whole number of hours from 1 to 99999')
   .transform(Number);
 
+const seconds = z
+  .string()
+  .regex(/^\d{1,5}$/, 'must be a whole number of seconds from 0 to 99999')
+  .transform(Number);
+const WAIT_PAUSE_MS = 2_000;
+
+interface StatusOptions extends OutputOptions {
+  readonly backupAgeHours: number;
+  readonly wait: number;
+}
+
 /** `tekil status` */
 export function registerStatus(program: Command): void {
   program
@@ -29,39 +38,40 @@ export function registerStatus(program: Command): void {
         .argParser(parseField(hours))
         .default(BACKUP_AGE_HOURS),
     )
+    .addOption(
+      new Option('--wait <seconds>', 'check again until it is safe to trade, for up to this time')
+        .argParser(parseField(seconds))
+        .default(0),
+    )
     .addOption(tableOption())
     .addOption(jsonOption())
-    .action(async ({ backupAgeHours, json, table }: OutputOptions & { readonly backupAgeHours: number }) => {
+    .action(async ({ backupAgeHours, wait, json, table }: StatusOptions) => {
       const config = loadConfig();
-      const { result: lines, isDoubtful } = await checkAgainIfBusy(
-        () => readStatus(config, backupAgeHours * HOUR_MS),
-        hasTimedOut,
-        MAX_BUSY_MS,
-      );
+      const check = () =>
+        checkAgainIfBusy(() => readStatus(config, backupAgeHours * HOUR_MS), hasTimedOut, MAX_BUSY_MS);
+      const giveUpAt = performance.now() + wait * 1_000;
+      let { result: lines, isDoubtful } = await check();
+      while (exitCodeOf(lines) !== 0 && performance.now() < giveUpAt) {
+        await setTimeout(WAIT_PAUSE_MS);
+        ({ result: lines, isDoubtful } = await check());
+      }
       const width = Math.max(...lines.map(({ name }) => name.length));
       const text = lines.map(
         ({ state, name, detail }) => `${state.padEnd(7)}  ${name.padEnd(width)}  ${detail}`,
       );
       await printRows({ json, table }, lines, () => text, cellsIn(['state', 'name', 'detail']));
       if (isDoubtful) printNotes([BUSY_NOTE]);
-      if (lines.some(({ name, state }) => name === 'PostgreSQL' && state === 'ok')) {
-        // A note never changes the exit code.
-        await withPool('status', config.DATABASE_URL, async (pool) => {
-          printNotes(await noteAllWithoutTerms(pool).catch(() => []));
-          printNotes(await noteMissingPin(pool, config).catch(() => []));
-        });
-      }
       // Connections to a silent server would keep the process alive.
       process.stdout.write('', () => process.exit(exitCodeOf(lines)));
     });
 }
 
 /** Each client has its own words for that. */
-function hasTimedOut(lines: readonly NamedResult[]): boolean {
+function hasTimedOut(lines: readonly StatusLine[]): boolean {
   return lines.some(({ state, detail }) => state === 'FAILED' && /answer|time(d )?out/i.test(detail));
 }
 
-function exitCodeOf(lines: readonly NamedResult[]): number {
+function exitCodeOf(lines: readonly StatusLine[]): number {
   if (lines.some(({ state }) => state === 'FAILED')) return 1;
   return lines.some(({ state }) => state === 'UNSAFE') ? 2 : 0;
 }

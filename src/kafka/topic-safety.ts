@@ -90,6 +90,11 @@ export function replicationRisk({ replicas, settings }: TopicFacts): string | un
   return `${risk}; set min.insync.replicas to ${MIN_IN_SYNC_REPLICAS}`;
 }
 
+/** True if the topic has too few replicas, but as many as the operator has asked for. */
+export function hasChosenReplicas({ replicas }: TopicFacts, chosen = SAFE_REPLICAS): boolean {
+  return replicas < SAFE_REPLICAS && replicas >= chosen;
+}
+
 /** Names the partitions whose replicas in sync are all down. */
 export function leaderFault({ leaderless }: TopicFacts): string | undefined {
   if (leaderless.length === 0) return undefined;

@@ -1,6 +1,7 @@
 import type { Config } from '../../config/config';
 import { gateBoard, type GateBoard } from '../../contracts/quote-gate';
 import { nounFor } from '../../domain/noun-for';
+import type { Market } from '../../domain/safety/market';
 import { okIf, type CheckResult } from '../../platform/check-result';
 
 const BOARD_SYMBOLS = 100;
@@ -17,21 +18,39 @@ export function readQuotes(config: GateConfig, filter: string): Promise<GateBoar
   return readBoard(config, query, AbortSignal.timeout(TIMEOUT_MS));
 }
 
-/** Good if the gate has symbols, and is open for all of them. */
-export async function checkQuotes(config: GateConfig): Promise<CheckResult> {
+/** Reads all pages, up to a bound. */
+export async function readAllQuotes(config: GateConfig): Promise<Omit<GateBoard, 'matching'>> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   const symbols: GateBoard['symbols'] = [];
+  let feeds: GateBoard['feeds'] = [];
   let after: string | null = '';
   for (let page = 0; page < MAX_PAGES && after !== null; page += 1) {
     const board: GateBoard = await readBoard(config, { limit: String(PAGE_SYMBOLS), after }, signal);
     symbols.push(...board.symbols);
-    after = board.next;
+    ({ feeds, next: after } = board);
   }
-  const closed = symbols.filter(({ verdict }) => verdict === 'closed');
-  if (closed.length === 0) {
-    const count = `${after === null ? '' : 'the first '}${symbols.length}`;
-    return okIf(symbols.length > 0, `open for ${count} ${nounFor(symbols.length, 'symbol')}`);
-  }
+  return { feeds, symbols, next: after };
+}
+
+/**
+ * Good if the gate has symbols, and is open for all of them. A market that is closed needs no quotes.
+ * @param listMarkets is only called if quotes are missing
+ */
+export async function checkQuotes(
+  config: GateConfig,
+  listMarkets: () => Promise<readonly Market[]>,
+): Promise<CheckResult> {
+  const { symbols, next } = await readAllQuotes(config);
+  const unusable = symbols.filter(({ verdict }) => verdict === 'closed');
+  const open = symbols.length - unusable.length;
+  const markets = open > 0 && unusable.length === 0 ? [] : await listMarkets();
+  const resting = new Set(markets.filter(({ isOpen }) => !isOpen).map(({ symbol }) => symbol));
+  if (open === 0 && markets.length > 0 && resting.size === markets.length)
+    return okIf(true, 'all markets are closed');
+  if (symbols.length === 0) return okIf(false, 'no quote has arrived; check the feed of quote-health');
+  const closed = unusable.filter(({ symbol }) => !resting.has(symbol));
+  if (closed.length === 0)
+    return okIf(true, `open for ${next === null ? '' : 'the first '}${open} ${nounFor(open, 'symbol')}`);
   const named = closed.slice(0, BOARD_SYMBOLS).map(({ symbol, reason }) => `${symbol} (${reason ?? ''})`);
   const more = closed.length > named.length ? ` and ${closed.length - named.length} more` : '';
   return { state: 'FAILED', detail: `closed for ${named.join(', ')}${more}` };

@@ -9,12 +9,14 @@ import { listMassCancels } from '../../db/orders/mass-cancels';
 import { checkRecovery } from '../../db/recovery/recovery-runs';
 import { requireWritable, type Pool } from '../../db/pool';
 import { requireAllVenues } from '../../db/venues/register-venues';
-import { listVenues } from '../../db/venues/venues';
 import { durationText } from '../../domain/dedup-window';
 import { nounFor } from '../../domain/noun-for';
+import { judgeTemporalVersion } from '../../domain/safety/deployment';
+import { noteIf, unsafeIf, type Finding } from '../../domain/safety/finding';
 import { withAdmin } from '../../kafka/connections';
 import {
   describeTopics,
+  hasChosenReplicas,
   laggingRisk,
   leaderFault,
   replicationRisk,
@@ -33,33 +35,36 @@ import { findSequenceFaults, listSequences } from '../../platform/sequences';
 import { dataConverterOf, serverOptions } from '../../temporal/connection';
 import { findUnsearchable } from '../../temporal/search-attributes';
 import { listJournals } from '../../venues/kit/stored-messages';
-import { guardCommand } from './installation-pin';
+import { guardCommand, noteMissingPin } from './installation-pin';
 import { createKafkaClient, topicOptions } from './kafka-settings';
 import { openJournals } from './operator-connections';
 import { openPool } from './process-resources';
+import { judgeInstallation, judgeSettings } from './safeguards';
 import { answerInTime, checkSystem, runCheck } from './system-checks';
 import { temporalServer } from './temporal-server';
+
+export type StatusLine = NamedResult | Finding;
 
 const CONNECTIONS = 4;
 const CLOSE_TIMEOUT_MS = 200;
 const GRANT_REMEDY = 'run service-role.sql as the owner of the tables';
 
 /**
- * Checks the three servers with their settings, and everything that the console's System page shows. All checks run at the same
- * time, each with a time limit.
+ * Checks the three servers with their settings, everything that the console's System page shows, and then the safeguards. Each
+ * check has a time limit.
  * @param backupAgeMs how far back a recovery must be able to read
  */
-export async function readStatus(config: Config, backupAgeMs: number): Promise<NamedResult[]> {
+export async function readStatus(config: Config, backupAgeMs: number): Promise<StatusLine[]> {
   const logger = silentLogger();
   const lifecycle = new Lifecycle(logger, CLOSE_TIMEOUT_MS);
   const pool = openPool(lifecycle, config, logger, 'tekil status', { size: CONNECTIONS });
   const temporal = openTemporal(lifecycle, config);
   const journals = openJournals(lifecycle, config, pool, logger);
   const venues = requireAllVenues(pool, config.VENUES).then(() => checkVenues(pool));
-  const lines = await Promise.all([
+  const [postgres, ...others] = await Promise.all([
     checkPostgres(pool, journals),
     checkTemporal(temporal, config.TEMPORAL_ADDRESS, backupAgeMs),
-    runCheck('Kafka', inspectKafka(config, backupAgeMs), `${config.KAFKA_BROKERS.join(',')}: `),
+    checkKafka(config, backupAgeMs),
     runCheck('recovery', checkRecovery(pool)),
     checkSystem(config, { temporal, pool, logger }),
     runCheck('venues', venues),
@@ -67,10 +72,25 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<N
     journals === pool ? [] : probeJournals(journals),
     nameRefusal(config),
     nameMassCancels(pool),
-    nameUncheckedVenues(pool),
   ]);
+  const isReadable = postgres.some(({ state }) => state === 'ok');
+  const safeguards = isReadable ? await checkSafeguards(config, pool, journals) : [];
   await lifecycle.stop();
-  return lines.flat();
+  return [...postgres, ...others.flat(), ...safeguards];
+}
+
+/** A safeguard that can't be read may be missing, so that fails. */
+async function checkSafeguards(config: Config, pool: Pool, journals: Pool): Promise<StatusLine[]> {
+  const judge = async (): Promise<Finding[]> => {
+    const [findings, gaps] = await Promise.all([
+      judgeInstallation(config, pool, journals),
+      noteMissingPin(pool, config),
+    ]);
+    return [...findings, ...gaps.flatMap((gap) => unsafeIf(true, 'pin', gap)), ...judgeSettings(config)];
+  };
+  return judge().catch((error: unknown) => [
+    { state: 'FAILED', name: 'safeguards', detail: failureText(error) },
+  ]);
 }
 
 /** Checks Tekil's database, and the sequences in it and in the adapters' journals. */
@@ -140,19 +160,6 @@ async function nameMassCancels(pool: Pool): Promise<NamedResult[]> {
     .map((request) => ({ state: 'pending', name: 'cancel-all', detail: noteOfMassCancel(request) }));
 }
 
-/** Trading works without checks, so they don't decide the exit code. */
-async function nameUncheckedVenues(pool: Pool): Promise<NamedResult[]> {
-  const venues = await answerInTime(listVenues(pool)).catch(() => []);
-  return venues.flatMap(({ name, checks }) => {
-    if (checks?.fromRecords === false) return [];
-    const detail =
-      checks === undefined
-        ? `open orders at ${name} are not checked; VENUE_CHECKS gives it 0, or no order-worker runs`
-        : `${name} takes no status requests or states no totals, so its open orders are only compared with its adapter`;
-    return [{ state: 'pending', name: 'checks', detail }];
-  });
-}
-
 /** Unlike the client of a process, this one neither waits for the server nor retries. */
 function openTemporal(lifecycle: Lifecycle, config: Config): Client {
   const server = temporalServer(config);
@@ -183,10 +190,18 @@ async function inspectTemporal(temporal: Client, neededMs: number): Promise<Chec
   const { config } = await temporal.workflowService.describeNamespace({ namespace });
   const keptMs = Number(config?.workflowExecutionRetentionTtl?.seconds ?? 0) * 1_000;
   const risk = `ended workflows are kept for ${durationText(keptMs)}, but a recovery needs ${durationText(neededMs)}; raise the namespace's retention`;
-  return working(`has the namespace ${namespace}`, keptMs < neededMs ? [risk] : []);
+  const { serverVersion } = await temporal.workflowService.getSystemInfo({});
+  const outdated = judgeTemporalVersion(serverVersion).map(({ detail }) => detail);
+  return working(`has the namespace ${namespace}`, [...(keptMs < neededMs ? [risk] : []), ...outdated]);
 }
 
-async function inspectKafka(config: Config, neededMs: number): Promise<CheckResult[]> {
+function checkKafka(config: Config, neededMs: number): Promise<StatusLine[]> {
+  return answerInTime(inspectKafka(config, neededMs)).catch((error: unknown) => [
+    { state: 'FAILED', name: 'Kafka', detail: `${config.KAFKA_BROKERS.join(',')}: ${failureText(error)}` },
+  ]);
+}
+
+async function inspectKafka(config: Config, neededMs: number): Promise<StatusLine[]> {
   const options = topicOptions(config);
   const optional = movementTopics(options);
   const names = topicConfigs(options)
@@ -211,13 +226,24 @@ async function inspectKafka(config: Config, neededMs: number): Promise<CheckResu
   const recovered = topics.filter(({ topic }) => topic !== deadLetters);
   const lacking = optional.filter((name) => !topics.some(({ topic }) => topic === name)).join(', ');
   const step = `fees and other movements wait for ${lacking}; run "tekil bootstrap" and "tekil kafka-acls" as an administrator`;
+  const isAsChosen = (topic: TopicFacts): boolean =>
+    hasChosenReplicas(topic, config.KAFKA_REPLICATION_FACTOR);
   const risks = [
-    ...risksOf(topics, replicationRisk),
+    ...(lacking === '' ? [] : [step]),
+    ...risksOf(topics, (topic) => (isAsChosen(topic) ? undefined : replicationRisk(topic))),
     ...risksOf(topics, laggingRisk),
     ...risksOf(recovered, (topic) => retentionRisk(topic, neededMs)),
   ];
-  const pending = [...(lacking === '' ? [] : [step]), ...risksOf(topics, sizeRisk)];
-  return working(lacking === '' ? 'has all topics' : 'has all topics for orders', risks, pending);
+  const detail = lacking === '' ? 'has all topics' : 'has all topics for orders';
+  const few = `KAFKA_REPLICATION_FACTOR is ${config.KAFKA_REPLICATION_FACTOR}, so a lost broker can stop trading or lose messages`;
+  return [
+    ...working(detail, risks, risksOf(topics, sizeRisk)).map((result) => ({
+      state: result.state,
+      name: 'Kafka',
+      detail: result.detail,
+    })),
+    ...noteIf(topics.some(isAsChosen), 'Kafka', few),
+  ];
 }
 
 /** The results of a server that works, with its unsafe settings and open steps. */

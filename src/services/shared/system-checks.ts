@@ -1,6 +1,7 @@
 import type { Client } from '@temporalio/client';
 import type { positionsVerifyWorkflow } from '../../../workflows';
 import type { Config } from '../../config/config';
+import { listMarkets } from '../../db/operators/safety-facts';
 import { listHeldRuns } from '../../db/orders/failing-runs';
 import { checkBackpressure } from '../../db/orders/late-orders';
 import { listStuckOrders } from '../../db/recovery/overdue-orders';
@@ -43,13 +44,11 @@ export async function checkSystem(
   { temporal, pool, logger }: SystemParts,
 ): Promise<NamedResult[]> {
   const checks: Readonly<Record<string, () => Promise<CheckResult>>> = {
-    'quote gate': () => checkQuotes(config),
+    'quote gate': () => checkQuotes(config, () => listMarkets(pool).catch(() => [])),
     'fill-bridge': () => checkLag(config, logger),
     'new orders': () => checkBackpressure(pool, config.API_MAX_ORDERS_WHILE_BEHIND),
     ...(config.FIX_ADAPTER_URLS.length === 0 ? {} : { 'FIX sessions': () => checkFixSessions(config) }),
-    ...((config.VENUES ?? config.VENUE_HEALTH_URLS) === undefined
-      ? {}
-      : { routing: () => checkRouting(config, pool) }),
+    routing: () => checkRouting(config, pool),
     stores: () => checkStores(config, { temporal, pool, logger }),
     workers: () => checkWorkers(temporal, config),
     workflows: () => checkWorkflows(pool),

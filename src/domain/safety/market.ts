@@ -1,0 +1,80 @@
+import { listOf, noteIf, unsafeIf, type Finding } from './finding';
+
+export interface VenueFacts {
+  readonly name: string;
+  readonly health: 'up' | 'down' | 'unknown';
+  readonly stopOrders: boolean;
+  /** Undefined while no order-worker checks its open orders. */
+  readonly checks?: { readonly fromRecords: boolean } | undefined;
+  /** True if VENUE_CHECKS gives it 0. */
+  readonly hasChecksOff: boolean;
+  /** True if VENUE_HEALTH_URLS names it. */
+  readonly hasHealthUrl: boolean;
+}
+
+/** An instrument, and whether it trades at this time. */
+export interface Market {
+  readonly symbol: string;
+  readonly isOpen: boolean;
+}
+
+/** What the quote gate knows. */
+export interface QuoteFacts {
+  readonly feeds: readonly { readonly feed: string }[];
+  readonly symbols: readonly { readonly symbol: string }[];
+}
+
+/** The name that the UDP feed has until an operator gives it another. */
+const SIMULATED_FEED = 'simulated';
+
+export function judgeVenue(venue: VenueFacts): Finding[] {
+  const { name, health, stopOrders, checks, hasChecksOff, hasHealthUrl } = venue;
+  return [
+    // With an address, an unknown health fails the check `routing`.
+    ...unsafeIf(
+      health === 'unknown' && !hasHealthUrl,
+      'routing',
+      `nobody watches the adapter of ${name}, so orders are accepted while it is gone; give order-worker VENUE_HEALTH_URLS=${name}=http://HOST:9464/readyz`,
+    ),
+    ...noteIf(
+      !stopOrders,
+      'routing',
+      `${name} gets no stop orders; "tekil venues set ${name} --stop-orders --reason TEXT" changes that`,
+    ),
+    ...unsafeIf(
+      checks === undefined && !hasChecksOff,
+      'checks',
+      `open orders at ${name} are not checked, so a lost fill stays lost; start order-worker, with the same VENUE_CHECKS as this command`,
+    ),
+    ...noteIf(
+      checks === undefined && hasChecksOff,
+      'checks',
+      `VENUE_CHECKS turns off the checks of open orders at ${name}, so a lost fill stays lost`,
+    ),
+    ...noteIf(
+      checks?.fromRecords === true,
+      'checks',
+      `${name} takes no status requests or states no totals, so its open orders are only compared with its adapter`,
+    ),
+  ];
+}
+
+/** A gate without any symbol fails its own check. */
+export function judgeQuotes(markets: readonly Market[], { feeds, symbols }: QuoteFacts): Finding[] {
+  const known = new Set(symbols.map(({ symbol }) => symbol));
+  const lacking = markets
+    .filter(({ symbol, isOpen }) => isOpen && !known.has(symbol))
+    .map(({ symbol }) => symbol);
+  return [
+    ...unsafeIf(
+      feeds.some(({ feed }) => feed === SIMULATED_FEED),
+      'quotes',
+      `they come from the feed "${SIMULATED_FEED}"; give quote-health a QUOTE_SOURCE, or a QUOTE_FEED_NAME if this is your own feed`,
+    ),
+    ...unsafeIf(
+      symbols.length > 0 && lacking.length > 0,
+      'quotes',
+      `the feed has none for ${listOf(lacking)}; add each to the feed, or run "tekil instruments remove SYMBOL"`,
+    ),
+  ];
+}

@@ -1,0 +1,84 @@
+/** Gathers what the rules of src/domain/safety judge. */
+import { Client as PostgresClient } from 'pg';
+import type { Config } from '../../config/config';
+import { givenText } from '../../config/given';
+import { listMarkets, listSessions, readTermFacts } from '../../db/operators/safety-facts';
+import type { Pool } from '../../db/pool';
+import { listVenues } from '../../db/venues/venues';
+import { judgeLink, judgeQuoteSenders, judgeSessions, type Link } from '../../domain/safety/deployment';
+import type { Finding } from '../../domain/safety/finding';
+import { judgeQuotes, judgeVenue } from '../../domain/safety/market';
+import { judgeTerms } from '../../domain/safety/terms';
+import { readAllQuotes } from './gate-board';
+
+/** Judges the settings alone. */
+export function judgeSettings(config: Config, given = givenText): Finding[] {
+  return [...linksOf(config, given).flatMap(judgeLink), ...judgeQuoteSenders(given('QUOTE_FEED_SENDERS'))];
+}
+
+/** Judges what is stored and what runs. If the gate or the journals' database doesn't answer, their own lines say so. */
+export async function judgeInstallation(config: Config, pool: Pool, journals: Pool): Promise<Finding[]> {
+  const { VENUE_CHECKS: rates = [], VENUE_HEALTH_URLS: addresses = [] } = config;
+  const [terms, markets, venues, sessions, adapters, quotes] = await Promise.all([
+    readTermFacts(pool),
+    listMarkets(pool),
+    listVenues(pool),
+    listSessions(pool),
+    journals === pool ? [] : listSessions(journals).catch(() => []),
+    readAllQuotes(config).catch(() => ({ feeds: [], symbols: [] })),
+  ]);
+  return [
+    ...judgeTerms(terms),
+    ...judgeQuotes(markets, quotes),
+    ...venues.flatMap((each) =>
+      judgeVenue({
+        ...each,
+        hasChecksOff: rates.some(({ venue, perMinute }) => venue === each.name && perMinute === 0),
+        hasHealthUrl: addresses.some(({ venue }) => venue === each.name),
+      }),
+    ),
+    ...judgeSessions([...sessions, ...adapters]),
+  ];
+}
+
+function linksOf(config: Config, given: typeof givenText): Link[] {
+  const client = (
+    setting: string,
+    addresses: readonly string[],
+    name: 'KAFKA_TLS' | 'TEMPORAL_TLS',
+  ): Link => ({
+    setting,
+    hosts: addresses.map((address) => address.replace(/:\d+$/, '')),
+    tls: config[name] ? 'on' : given(name) === undefined ? 'undecided' : 'turned off',
+    remedy: `set ${name}=on, or ${name}=off on a network that you trust`,
+  });
+  const server = (of: 'API' | 'CONSOLE'): Link => ({
+    setting: `${of}_HOST`,
+    hosts: [config[`${of}_HOST`]],
+    tls:
+      config[`${of}_TLS_CERT_FILE`] !== undefined || config.API_TRUSTED_PROXIES.length > 0
+        ? 'on'
+        : 'undecided',
+    remedy: `set ${of}_TLS_CERT_FILE and ${of}_TLS_KEY_FILE, or name the proxy that serves HTTPS in API_TRUSTED_PROXIES`,
+  });
+  const plainGates = config.QUOTE_GATE_URL.split(',').flatMap(
+    (url) => /^http:\/\/(\[.*\]|[^:/]*)/.exec(url.trim())?.[1] ?? [],
+  );
+  return [
+    ...(['DATABASE_URL', 'VENUE_DATABASE_URL'] as const).flatMap((name) => databaseLink(name, config[name])),
+    client('KAFKA_BROKERS', config.KAFKA_BROKERS, 'KAFKA_TLS'),
+    client('TEMPORAL_ADDRESS', [config.TEMPORAL_ADDRESS], 'TEMPORAL_TLS'),
+    server('API'),
+    server('CONSOLE'),
+    { setting: 'QUOTE_GATE_URL', hosts: plainGates, tls: 'turned off', remedy: 'use https://' },
+  ];
+}
+
+function databaseLink(setting: string, connectionString: string | undefined): Link[] {
+  if (connectionString === undefined) return [];
+  const { host, ssl } = new PostgresClient({ connectionString });
+  const isTurnedOff = /[?&]sslmode=(disable|no-verify)(&|$)/.test(connectionString);
+  const tls = isTurnedOff ? 'turned off' : ssl ? 'on' : 'undecided';
+  const remedy = 'add sslmode=verify-full to it, or sslmode=disable on a network that you trust';
+  return [{ setting, hosts: [host], tls, remedy }];
+}
