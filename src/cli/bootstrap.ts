@@ -21,7 +21,7 @@ export function registerBootstrap(program: Command): void {
       const config = loadConfig();
       const logger = createLogger('bootstrap', config.LOG_LEVEL);
       const isNew = !(await withDatabase(config.DATABASE_URL, hasMigrationsTable));
-      await bootstrap(config, logger, dedupLayout);
+      await bootstrap(config, logger, { dedupLayout });
       await withPool('bootstrap', config.DATABASE_URL, async (pool) => {
         printNotes(await noteAllWithoutTerms(pool));
         printNotes(await noteForeignClients({ config, pool, isNew }, logger));

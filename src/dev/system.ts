@@ -8,6 +8,7 @@ import { createPool, type Pool, type PoolClient } from '../db/pool';
 import { inTransaction } from '../db/transaction';
 import { Lifecycle } from '../platform/lifecycle';
 import { silentLogger } from '../platform/logger';
+import { listPinSchemas, storePin, waivePin } from '../platform/stored-pin';
 import { ALPACA_QUOTES, enterPaperAccount, readPaperAccount, type PaperAccount } from './alpaca';
 import { claimDataDirectory } from './data-directory';
 import {
@@ -112,7 +113,7 @@ export class TekilSystem {
     const operatorKeyFile = join(dataDir, 'operator-api-key');
     const keyFiles = { apiKeyFile, operatorKeyFile, marginKeyFile: join(dataDir, 'demo-margin-api-key') };
     const keys = await awaitLateServers(async () => {
-      await bootstrap(config, silentLogger());
+      await bootstrapUnpinned(config, environment);
       if (!environment['TEMPORAL_ADDRESS']) await ensureEndpoint(config);
       if (venue === 'two') await withPool(config, listSecondVenue);
       return withPool(config, (pool) =>
@@ -364,6 +365,17 @@ async function ensureKey(
   const { key } = await createApiKey(connection, accountId, scope, options);
   writeFileSync(file, `${key}\n`, { mode: 0o600 });
   return key;
+}
+
+/** The ports of its own servers can change, so it sets no pin. With a server of the user's, a pin that exists stays and counts. */
+async function bootstrapUnpinned(config: Config, environment: NodeJS.ProcessEnv): Promise<void> {
+  if (Object.keys(externalServersOf(environment)).length === 0) await withPool(config, removePin);
+  await bootstrap(config, silentLogger(), { skipsPin: true });
+  await withPool(config, waivePin);
+}
+
+async function removePin(pool: Pool): Promise<void> {
+  for (const schema of await listPinSchemas(pool, 'update')) await storePin(pool, schema, undefined);
 }
 
 async function withPool<T>(config: Config, work: (pool: Pool) => Promise<T>): Promise<T> {

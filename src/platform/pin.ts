@@ -36,7 +36,8 @@ function canonical(hostAndPort: string): string {
 
 /** Returns why a program may not use these servers with the database at `address`, or undefined if it may. */
 export function refusalOf(pin: Pin | undefined, address: string, servers: Servers): string | undefined {
-  if (pin === undefined || pin.addresses.includes(address)) return undefined;
+  if (pin === undefined) return undefined;
+  if (pin.addresses.includes(address)) return explainOtherNames(pin, servers);
   const shared = [
     ...(servers.topicPrefixes.some((prefix) => hasTopics(pin, servers, prefix))
       ? ['KAFKA_TOPIC_PREFIX']
@@ -45,6 +46,25 @@ export function refusalOf(pin: Pin | undefined, address: string, servers: Server
   ];
   if (shared.length === 0) return undefined;
   return explainPin(pin, address, `give it its own ${shared.join(' and ')}`);
+}
+
+/** On the pinned servers, another prefix or namespace may be another installation's. A setting that was left out is enough for that. */
+function explainOtherNames(pin: Pin, servers: Servers): string | undefined {
+  const [prefix = ''] = servers.topicPrefixes;
+  const [pinnedPrefix = ''] = pin.topicPrefixes;
+  const differences = [
+    ...(hasBroker(pin, servers) && !pin.topicPrefixes.includes(prefix)
+      ? [`KAFKA_TOPIC_PREFIX "${pinnedPrefix}", not "${prefix}"`]
+      : []),
+    ...(hasTemporal(pin, servers) && !hasNamespace(pin, servers)
+      ? [`TEMPORAL_NAMESPACE ${pin.temporal.namespace}, not ${servers.temporal?.namespace}`]
+      : []),
+  ];
+  if (differences.length === 0) return undefined;
+  return (
+    `the database is pinned to ${differences.join(', and to ')}. Give every program the settings of its installation. ` +
+    'If you have changed these on purpose, or added a venue, run "tekil installation pin" with the new settings'
+  );
 }
 
 export function explainPin({ addresses }: Pin, address: string, remedyForCopy: string): string {
@@ -62,13 +82,19 @@ export function covers(pin: Pin, servers: Servers): boolean {
   );
 }
 
-function hasTopics(pin: Pin, { brokers }: Servers, prefix: string): boolean {
+function hasBroker(pin: Pin, { brokers }: Servers): boolean {
   const pinned = new Set(pin.brokers.map(canonical));
-  return pin.topicPrefixes.includes(prefix) && brokers.some((broker) => pinned.has(canonical(broker)));
+  return brokers.some((broker) => pinned.has(canonical(broker)));
 }
 
-function hasNamespace({ temporal: pinned }: Pin, { temporal }: Servers): boolean {
-  return (
-    temporal?.namespace === pinned.namespace && canonical(temporal.address) === canonical(pinned.address)
-  );
+function hasTopics(pin: Pin, servers: Servers, prefix: string): boolean {
+  return pin.topicPrefixes.includes(prefix) && hasBroker(pin, servers);
+}
+
+function hasTemporal({ temporal: pinned }: Pin, { temporal }: Servers): boolean {
+  return temporal !== undefined && canonical(temporal.address) === canonical(pinned.address);
+}
+
+function hasNamespace(pin: Pin, servers: Servers): boolean {
+  return hasTemporal(pin, servers) && servers.temporal?.namespace === pin.temporal.namespace;
 }

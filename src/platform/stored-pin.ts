@@ -40,6 +40,27 @@ export async function storePin(queryable: Queryable, schema: string, pin: Pin | 
   );
 }
 
+/** True if Tekil's schema has neither a pin nor the record that it shall have none. */
+export async function awaitsPin(queryable: Queryable): Promise<boolean> {
+  if (!(await listPinSchemas(queryable, 'select')).includes('public')) return false;
+  return (await queryable.query('select from public.installation_pin where only_row')).rowCount === 0;
+}
+
+/** Lets processes start without a pin, as after `tekil installation unpin`. A pin that exists stays. */
+export async function waivePin(queryable: Queryable): Promise<void> {
+  await queryable.query(
+    'insert into public.installation_pin (pin) values (null) on conflict (only_row) do nothing',
+  );
+}
+
+/** Identifies a database while its server runs. A copy differs, even one that was made from the server's files. */
+export async function identifyDatabase(queryable: Queryable): Promise<string | undefined> {
+  const { rows } = await queryable.query<{ identity: string }>(
+    `select extract(epoch from pg_postmaster_start_time()) || '/' || current_database() as "identity"`,
+  );
+  return rows[0]?.identity;
+}
+
 /** Runs `work` on a connection of its own, before a program has opened its pools. */
 export async function withDatabase<T>(databaseUrl: string, work: (pool: Pool) => Promise<T>): Promise<T> {
   const options = { ...LIMITS, connectionString: databaseUrl, applicationName: 'tekil installation' };

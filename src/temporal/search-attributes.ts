@@ -2,6 +2,7 @@ import { Connection, type ConnectionLike } from '@temporalio/client';
 import { accountIdAttribute, attentionAttribute, symbolAttribute } from '../../workflows/messages';
 import { pollUntil } from '../platform/repeat';
 import { serverOptions, type TemporalServer } from './connection';
+import { ensureNamespace } from './namespace';
 
 /** The search attributes by which operators find workflows. All have the type Keyword. */
 export const SEARCH_ATTRIBUTES = [accountIdAttribute, symbolAttribute, attentionAttribute] as const;
@@ -15,8 +16,8 @@ const REGISTER_TIMEOUT_MS = 30_000;
 const POLL_INTERVAL_MS = 200;
 
 /**
- * Registers the search attributes that the namespace lacks, and waits until the server has registered them. Safe to
- * repeat.
+ * Creates the namespace if it is missing, registers the search attributes that it lacks, and waits until the server has
+ * registered them. Safe to repeat.
  * @throws {Error} if one exists with another type, or if the server takes too long.
  */
 export async function ensureSearchAttributes(server: TemporalServer): Promise<void> {
@@ -29,6 +30,7 @@ export async function ensureSearchAttributes(server: TemporalServer): Promise<vo
     throw new Error(`Temporal at ${address} did not answer: ${reason}`, { cause });
   });
   try {
+    await ensureNamespace(connection, namespace);
     await registerMissing(connection, namespace);
   } catch (error) {
     if (!isManagedElsewhere(error)) throw error;

@@ -6,7 +6,8 @@ import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { addressOf, PinError } from '../../src/platform/pin';
-import { noteMissingPin } from '../../src/services/shared/installation-pin';
+import { findPin, storePin } from '../../src/platform/stored-pin';
+import { noteMissingPin, pinInstallation } from '../../src/services/shared/installation-pin';
 import { openDatabase, openPool } from '../../src/services/shared/process-resources';
 import { readStatus } from '../../src/services/shared/status';
 import { startVenueAdapter } from '../../src/venues/kit';
@@ -140,7 +141,45 @@ describe('a command', () => {
   );
 });
 
+describe('bootstrap', () => {
+  const pinWith = (change: NodeJS.ProcessEnv, ownerUrl = database.url) =>
+    pinInstallation(loadConfig(settings(change)), ownerUrl);
+  const addresses = async () => (await findPin(database.pool))?.addresses;
+
+  test("adds a second address of the owner's database, and a new venue", async () => {
+    await pinWith({ ...onCopy(), VENUES: 'b' });
+    expect(await findPin(database.pool)).toMatchObject({
+      addresses: [database.url, copyOf(database.url)].map(addressOf),
+      topicPrefixes: ['', 'b.'],
+    });
+  });
+
+  test.each(['DATABASE_URL', 'VENUE_DATABASE_URL'])('does not add a copy that %s names', async (setting) => {
+    const copy = await createTestDatabase();
+    lifecycle.started('copy', () => copy.drop());
+    await storePin(copy.pool, 'public', await findPin(database.pool));
+    await expect(pinWith({ [setting]: copy.url })).rejects.toThrow(REFUSAL);
+    expect(await addresses()).toEqual([addressOf(database.url)]);
+  });
+
+  test('leaves a staging copy the pin of its original', async () => {
+    const before = await findPin(database.pool);
+    const staging = { ...onCopy(), KAFKA_TOPIC_PREFIX: 'staging.', TEMPORAL_NAMESPACE: 'staging' };
+    await pinWith(staging, staging.DATABASE_URL);
+    expect(await findPin(database.pool)).toEqual(before);
+  });
+});
+
 describe('a process', () => {
+  test('needs a pin, unless an operator has removed it', async () => {
+    await database.pool.query('delete from installation_pin');
+    await expect(startProcess({})).rejects.toThrow(/is not pinned.*"tekil bootstrap"/);
+    await pinInstallation(loadConfig(settings()), database.url);
+    await startProcess({});
+    await tekil('installation unpin');
+    await startProcess({});
+  });
+
   test('starts under a new address after the remedy that its refusal names, and still under the old one', async () => {
     const refusal = await startProcess(onCopy()).then(() => '', String);
     expect(refusal).toMatch(REFUSAL);

@@ -27,8 +27,22 @@ test.each([
 
 test('nothing is refused without a pin, or under a pinned address', () => {
   expect(refusalOf(undefined, 'copy:5432/tekil', PIN)).toBeUndefined();
-  for (const address of PIN.addresses)
-    for (const servers of [PIN, STAGING]) expect(refusalOf(PIN, address, servers)).toBeUndefined();
+  for (const address of PIN.addresses) expect(refusalOf(PIN, address, PIN)).toBeUndefined();
+});
+
+test.each<[string, Servers, string | undefined]>([
+  ['another prefix', { ...PIN, topicPrefixes: ['staging.'] }, 'KAFKA_TOPIC_PREFIX "", not "staging."'],
+  ['another namespace', { ...PIN, temporal: STAGING.temporal }, 'TEMPORAL_NAMESPACE tekil, not staging'],
+  ['a new venue', { ...PIN, topicPrefixes: ['', 'b.', 'c.'] }, undefined],
+  ["a venue's prefix, like its adapter", { brokers: PIN.brokers, topicPrefixes: ['b.'] }, undefined],
+  [
+    'other names on other servers',
+    { ...STAGING, brokers: ['new:9092'], temporal: { address: 'new:7233', namespace: 'moved' } },
+    undefined,
+  ],
+])('the original with %s stays on its own topics and namespace', (_, servers, difference) => {
+  const refusal = refusalOf(PIN, 'db:5432/tekil', servers);
+  expect(refusal?.replace(/.*pinned to (.+?)\. Give.*/, '$1')).toBe(difference);
 });
 
 test.each<[string, Partial<Servers>, string | undefined]>([

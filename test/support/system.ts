@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { createApiKey, type ApiKeyOptions } from '../../src/db/operators/api-keys';
 import type { ApiKeyScope } from '../../src/domain/api-key-scopes';
+import { waivePin } from '../../src/platform/stored-pin';
 import { SimulatedFeed } from '../../src/venues/simulated/simulated-feed';
 import { serverAddress } from './environment';
 import { newKeyFor } from './idempotency-keys';
@@ -85,6 +86,7 @@ export async function startSystem(options: SystemOptions): Promise<TestSystem> {
     freeTestPort(),
     freeTestPort('udp'),
   ]);
+  if (options.database !== undefined) await waivePin(database.pool);
   const taskQueue = `e2e-${randomUUID()}`;
   const apiUrl = `http://127.0.0.1:${apiPort}`;
   const env = {

@@ -7,6 +7,7 @@ import { migrate, MIGRATIONS_DIRECTORY } from '../../src/db/migrations';
 import { createPool, type Pool } from '../../src/db/pool';
 import type { DedupLayout } from '../../src/db/retention/dedup-layout';
 import { silentLogger } from '../../src/platform/logger';
+import { waivePin, withDatabase } from '../../src/platform/stored-pin';
 import { serverAddress } from './environment';
 
 /** Advisory lock that makes parallel test files create a template one after the other. */
@@ -46,13 +47,14 @@ export async function withUncheckedAccounts(database: TestDatabase): Promise<Tes
   await client.connect();
   try {
     await client.query(UNCHECKED_UNTIL_A_DEFAULT);
+    await waivePin(client);
   } finally {
     await client.end();
   }
   return database;
 }
 
-/** Creates a database exactly as `bootstrap` leaves it. It is a copy of a template, which is migrated only once per server. */
+/** Creates a database as `bootstrap` leaves it, but unpinned. It is a copy of a template, which is migrated only once per server. */
 export async function createBootstrappedDatabase(layout: DedupLayout = 'plain'): Promise<TestDatabase> {
   const template = await withServer((client) => ensureTemplate(client, layout));
   // Copying the files takes half the time of the default, which writes all pages to the log.
@@ -104,7 +106,7 @@ async function openTestDatabase(source: string): Promise<TestDatabase> {
 }
 
 async function ensureTemplate(client: Client, dedupLayout: DedupLayout): Promise<string> {
-  const name = `tekil_template_${templateDigest(dedupLayout)}`;
+  const name = `tekil_template_unpinned_${templateDigest(dedupLayout)}`;
   // The session holds the lock, so a test run that is killed doesn't block the next one.
   await client.query('select pg_advisory_lock($1::bigint)', [TEMPLATE_LOCK]);
   const found = await client.query('select 1 from pg_database where datname = $1::text', [name]);
@@ -113,6 +115,7 @@ async function ensureTemplate(client: Client, dedupLayout: DedupLayout): Promise
   await client.query(`drop database if exists ${building} with (force)`);
   await client.query(`create database ${building} template template0`);
   await migrate({ connectionString: urlOf(building), dedupLayout }, silentLogger());
+  await withDatabase(urlOf(building), waivePin);
   await client.query(`alter database ${building} rename to ${name}`);
   return name;
 }

@@ -11,13 +11,14 @@ import { failureText } from '../../platform/failure-text';
 import { Lifecycle, SERVER_WAIT_MS } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
+import { PinError } from '../../platform/pin';
 import { showProbeIn } from '../../platform/probe/show-result';
 import { startProbe } from '../../platform/probe/watch';
 import { pollUntil } from '../../platform/repeat';
 import { withDatabase } from '../../platform/stored-pin';
 import type { VenueAdapterOptions } from '../../venues/kit';
 import { refuseCopiedJournal, schemaOf } from '../../venues/kit/open-journal';
-import { guardCommand } from './installation-pin';
+import { findRefusal } from './installation-pin';
 import { openAdminServer } from './process-resources';
 
 const LIMITS = { timeoutMs: SERVER_WAIT_MS, intervalMs: 1_000 };
@@ -48,10 +49,11 @@ export function awaitInstallation(
   const { config } = parts;
   const { DATABASE_URL: databaseUrl } = config;
   return awaitDatabase(lifecycle, parts, { databaseUrl, program, check: 'database' }, async () => {
-    await guardCommand(config, databaseUrl);
-    const own = await withDatabase(databaseUrl, async (pool) =>
-      (await hasMigrationsTable(pool)) ? findInstallation(pool, config.KAFKA_TOPIC_PREFIX) : undefined,
-    );
+    const own = await withDatabase(databaseUrl, async (pool) => {
+      const refusal = await findRefusal(pool, config);
+      if (refusal !== undefined) throw new PinError(refusal);
+      return (await hasMigrationsTable(pool)) ? findInstallation(pool, config.KAFKA_TOPIC_PREFIX) : undefined;
+    });
     if (own === undefined) throw new Error('the database has no schema; run "tekil bootstrap"');
     return markOf(own);
   });

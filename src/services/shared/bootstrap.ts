@@ -10,16 +10,25 @@ import { pollUntil } from '../../platform/repeat';
 import { withDatabase } from '../../platform/stored-pin';
 import { applySchedules, maintenanceTaskQueue, type AppliedSchedule } from '../../temporal/schedules';
 import { ensureSearchAttributes } from '../../temporal/search-attributes';
-import { guardCommand } from './installation-pin';
+import { guardCommand, pinInstallation } from './installation-pin';
 import { topicOptions } from './kafka-settings';
 import { temporalServer } from './temporal-server';
 import { withTemporal } from './temporal-client';
 
-/**
- * Creates everything that the processes need in PostgreSQL, Temporal and Kafka. Repeated and concurrent calls are safe.
- * @param dedupLayout see `migrate`.
- */
-export async function bootstrap(config: Config, logger: Logger, dedupLayout?: DedupLayout): Promise<void> {
+export interface BootstrapOptions {
+  /** See `migrate`. */
+  readonly dedupLayout?: DedupLayout | undefined;
+  /** Leaves the pin to the caller. */
+  readonly skipsPin?: boolean;
+}
+
+/** Creates everything that the processes need in PostgreSQL, Temporal and Kafka. Repeated and concurrent calls are safe. */
+export async function bootstrap(
+  config: Config,
+  logger: Logger,
+  options: BootstrapOptions = {},
+): Promise<void> {
+  const { dedupLayout, skipsPin = false } = options;
   // These read files that the settings name, so a wrong path changes nothing.
   const temporal = temporalServer(config);
   const topics = topicOptions(config);
@@ -29,8 +38,10 @@ export async function bootstrap(config: Config, logger: Logger, dedupLayout?: De
   await ensureTopics(topics, logger);
   await ensureVenues(config, logger);
   await withDatabase(config.DATABASE_URL, alignHeartbeats);
-  // Last, because a scheduled cleanup can start at once and needs the tables and topics.
+  // Late, because a scheduled cleanup can start at once and needs the tables and topics.
   await ensureSchedules(config, logger);
+  // Last, so that settings which don't work are not pinned, and no process starts on half an installation.
+  if (!skipsPin) await pinInstallation(config, config.DATABASE_URL);
 }
 
 /** Adding the second venue reads the acknowledgements of all open orders. */

@@ -17,7 +17,15 @@ import {
   type Pin,
   type Servers,
 } from '../../platform/pin';
-import { findPin, listPinSchemas, refuseCopy, storePin, withDatabase } from '../../platform/stored-pin';
+import {
+  awaitsPin,
+  findPin,
+  identifyDatabase,
+  listPinSchemas,
+  refuseCopy,
+  storePin,
+  withDatabase,
+} from '../../platform/stored-pin';
 
 /** The SQLSTATE of a rejected connection, which counts as an outage. Any other error could fail a workflow of the original. */
 const CONNECTION_REJECTED = '08004';
@@ -34,7 +42,10 @@ function serversOf(config: StandaloneConfig): Required<Servers> {
   };
 }
 
-async function findRefusal(database: ClientBase, config: Config): Promise<string | undefined> {
+/** Returns why a process may not start, or undefined if it may. */
+export async function findRefusal(database: ClientBase | Pool, config: Config): Promise<string | undefined> {
+  if (await awaitsPin(database))
+    return 'the database is not pinned, so a copy of it could trade at your venues; run "tekil bootstrap"';
   return refusalOf(await findPin(database), addressOf(config.DATABASE_URL), serversOf(config));
 }
 
@@ -99,6 +110,33 @@ export async function extendPin(config: Config, named: readonly string[]): Promi
 }
 
 /**
+ * Pins the database to the addresses and servers of the settings, for `tekil bootstrap`. A copy that `guardCommand` has admitted keeps the
+ * pin of its original, which keeps it away from the original's servers.
+ * @throws {PinError} if another address of the settings leads to a copy
+ */
+export async function pinInstallation(config: Config, ownerUrl: string): Promise<void> {
+  const earlier = await withDatabase(ownerUrl, findPin);
+  if (earlier !== undefined && !earlier.addresses.includes(addressOf(ownerUrl))) return;
+  for (const url of urlsOf(config)) await refuseOtherCopy(url, ownerUrl);
+  const addresses = [...(earlier?.addresses ?? []), ...[ownerUrl, ...urlsOf(config)].map(addressOf)];
+  const pin = { addresses: [...new Set(addresses)], ...serversOf(config) };
+  await replacePin({ ...config, DATABASE_URL: ownerUrl }, { pin }, () => undefined);
+}
+
+/** An address that a pin lacks is only added if it leads to the owner's own database, as a pooler's does. */
+async function refuseOtherCopy(url: string, ownerUrl: string): Promise<void> {
+  const address = addressOf(url);
+  await withDatabase(url, async (pool) => {
+    for (const schema of await listPinSchemas(pool, 'select')) {
+      const pin = await findPin(pool, schema);
+      if (pin === undefined || pin.addresses.includes(address)) continue;
+      if ((await identifyDatabase(pool)) === (await withDatabase(ownerUrl, identifyDatabase))) return;
+      throw new PinError(explainPin(pin, address, 'take it out of these settings'));
+    }
+  });
+}
+
+/**
  * Writes or removes the pin in Tekil's schema, and in each journal that the users of the settings may change.
  * @param onStored is called once Tekil's database has the change, which decides whether its processes start
  */
@@ -112,7 +150,7 @@ export async function replacePin(
   await withDatabase(mainUrl, async (pool) => {
     const schemas = await listPinSchemas(pool, 'update');
     if (!schemas.includes('public'))
-      throw new Error(`DATABASE_URL can't store a pin; run "tekil bootstrap" and service-role.sql first`);
+      throw new Error(`DATABASE_URL can't store a pin; run "tekil bootstrap" first`);
     await inTransaction(pool, async (connection) => {
       if ('removedBy' in change) await recordUnpin(connection, change.removedBy);
       for (const schema of schemas) await storePin(connection, schema, pin);
