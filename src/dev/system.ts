@@ -1,6 +1,5 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bootstrap } from '../services/shared/bootstrap';
 import { loadConfig, type Config } from '../config/config';
 import { createApiKey, findKeyHolder, type ApiKeyOptions } from '../db/operators/api-keys';
 import type { ApiKeyScope } from '../domain/api-key-scopes';
@@ -8,7 +7,6 @@ import { createPool, type Pool, type PoolClient } from '../db/pool';
 import { inTransaction } from '../db/transaction';
 import { Lifecycle } from '../platform/lifecycle';
 import { silentLogger } from '../platform/logger';
-import { listPinSchemas, storePin, waivePin } from '../platform/stored-pin';
 import { ALPACA_QUOTES, enterPaperAccount, readPaperAccount, type PaperAccount } from './alpaca';
 import { claimDataDirectory } from './data-directory';
 import {
@@ -44,6 +42,7 @@ import {
 import { listSecondVenue, secondVenueEnvironment, twoVenueSettings } from './second-venue';
 import { startServers, type ServerAddresses, type Servers } from './servers';
 import { SupervisedService } from './supervised-service';
+import { bootstrapUnpinned } from './unpinned-bootstrap';
 import type { Terminal } from './waiting';
 
 export interface SystemOptions {
@@ -113,7 +112,7 @@ export class TekilSystem {
     const operatorKeyFile = join(dataDir, 'operator-api-key');
     const keyFiles = { apiKeyFile, operatorKeyFile, marginKeyFile: join(dataDir, 'demo-margin-api-key') };
     const keys = await awaitLateServers(async () => {
-      await bootstrapUnpinned(config, environment);
+      await bootstrapUnpinned(config, Object.keys(externalServersOf(environment)).length === 0);
       if (!environment['TEMPORAL_ADDRESS']) await ensureEndpoint(config);
       if (venue === 'two') await withPool(config, listSecondVenue);
       return withPool(config, (pool) =>
@@ -365,17 +364,6 @@ async function ensureKey(
   const { key } = await createApiKey(connection, accountId, scope, options);
   writeFileSync(file, `${key}\n`, { mode: 0o600 });
   return key;
-}
-
-/** The ports of its own servers can change, so it sets no pin. With a server of the user's, a pin that exists stays and counts. */
-async function bootstrapUnpinned(config: Config, environment: NodeJS.ProcessEnv): Promise<void> {
-  if (Object.keys(externalServersOf(environment)).length === 0) await withPool(config, removePin);
-  await bootstrap(config, silentLogger(), { skipsPin: true });
-  await withPool(config, waivePin);
-}
-
-async function removePin(pool: Pool): Promise<void> {
-  for (const schema of await listPinSchemas(pool, 'update')) await storePin(pool, schema, undefined);
 }
 
 async function withPool<T>(config: Config, work: (pool: Pool) => Promise<T>): Promise<T> {
