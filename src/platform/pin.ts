@@ -70,7 +70,7 @@ function explainOtherNames(pin: Pin, servers: Servers): string | undefined {
 export function explainPin({ addresses }: Pin, address: string, remedyForCopy: string): string {
   return (
     `the database is pinned to ${addresses.join(', ')}, but was reached at ${address}. ` +
-    `If it is a copy, ${remedyForCopy}: see docs/production.md#a-staging-copy. ` +
+    `If it is a copy, ${remedyForCopy}: see docs/staging.md#a-staging-copy. ` +
     `If it is the original or has replaced it, run "tekil installation pin --address ${address}"`
   );
 }

@@ -21,6 +21,7 @@ export const MENU: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   Operate: {
     'docs/operations.md': 'Runbook',
     'docs/production.md': 'Install and upgrade',
+    'docs/staging.md': 'Staging and copies',
     'docs/tracing.md': 'Tracing',
     'docs/security.md': 'Security',
     'docs/sign-on.md': 'Sign-on',

@@ -100,7 +100,7 @@ async function readGroups(admin: Admin, isWanted: (group: string) => boolean): P
 export function describeForeignClient({ kind, name, other }: ForeignClient): string {
   const [place, setting] =
     kind === 'task_queue' ? ['task queue', 'TEMPORAL_NAMESPACE'] : ['consumer group', 'group ids'];
-  return `another installation (${other}) uses the ${place} ${name}; each needs its own ${setting}: see docs/production.md#a-second-installation`;
+  return `another installation (${other}) uses the ${place} ${name}; each needs its own ${setting}: see docs/staging.md#a-second-installation`;
 }
 
 /** Returns the warnings of `tekil bootstrap`. A server that doesn't answer gives none. */
