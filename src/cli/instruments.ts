@@ -35,6 +35,8 @@ import {
 
 const MAX_SHOWN_FAULTS = 5;
 const MARGIN_COLUMNS = [...RATE_COLUMNS, 'minMargin'];
+const NO_STOP_ORDERS =
+  'these instruments refuse stop orders and stop losses, because the file has no column stopOrders. Write "stop" there if the venue takes them';
 
 interface Allowances {
   readonly restate?: boolean;
@@ -47,7 +49,10 @@ export function registerInstruments(program: Command): void {
   group
     .command('import')
     .description('add or replace instruments. As soon as there is one, orders for other symbols are refused')
-    .argument('<file>', `CSV or .xlsx with the columns ${INSTRUMENT_LIST.fields.join(', ')}`)
+    .argument(
+      '<file>',
+      `CSV or .xlsx, or - for standard input, with the columns ${INSTRUMENT_LIST.fields.join(', ')}`,
+    )
     .addOption(answerOption())
     .option(
       '--restate',
@@ -144,6 +149,7 @@ async function importFile(
         `warning: stop orders are now off for ${losing.join(', ')}, because the file has no column stopOrders. ` +
           'To turn them on, add the column and import the file again',
       );
+    else if (read.items.every((row) => !('stopOrders' in row))) printNotes([NO_STOP_ORDERS]);
     if (read.unusedColumns.some((name) => TERM_COLUMNS.includes(columnKey(name))))
       console.error(
         'warning: multiplier and settlement are only read with --restate, or beside a column moneyDecimals',

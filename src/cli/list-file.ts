@@ -1,4 +1,5 @@
 import { createReadStream } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
 import { stringify } from 'csv-stringify/sync';
 import { formatOfAnswers } from '../files/statements/statement-answers';
 import { readList, type ListKind, type ReadList } from '../files/tables/read-list';
@@ -7,18 +8,22 @@ import { printable, printNotes, type ActionOptions } from './shared';
 
 const MAX_SHOWN_ROWS = 10;
 
+/** A list is read several times, but standard input has its content only once. */
+let standardInput: Promise<Buffer> | undefined;
+
 export interface ListFileOptions extends ActionOptions {
   readonly answer?: readonly string[];
 }
 
-/** Reads a file of instruments, names or holidays. @throws with the line and column of each mistake */
+/** Reads a file of instruments, names or holidays; `-` is standard input. @throws with the line and column of each mistake */
 export async function readListFile<T>(
   path: string,
   kind: ListKind<T>,
   answers: readonly string[] = [],
 ): Promise<ReadList<T>> {
   try {
-    return await readList(() => createReadStream(path), kind, formatOfAnswers(answers));
+    const typed = path === '-' ? [await (standardInput ??= buffer(process.stdin))] : undefined;
+    return await readList(() => typed ?? createReadStream(path), kind, formatOfAnswers(answers));
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new Error(`nothing was imported from ${path}\n${reason}`, { cause });

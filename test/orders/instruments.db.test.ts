@@ -61,6 +61,11 @@ describe('instruments', () => {
       expect(await submit(change)).toMatchObject({ code: 'INVALID_FOR_SYMBOL', detail });
   });
 
+  test('say at their import that a file without the column stopOrders allows no stop loss', async () => {
+    const { err } = await run('import', join(folder, 'instruments.csv'));
+    expect(err).toContain('refuse stop orders and stop losses, because the file has no column stopOrders');
+  });
+
   test('explain an order without a quote if its symbol is misspelt', async () => {
     const submitUnquoted = async (symbol: string, accountId = 'acme'): Promise<unknown> => {
       const evidence = aVerdict(symbol, { verdict: 'closed', code: 'NO_QUOTE' });
@@ -192,7 +197,7 @@ describe('instruments', () => {
       writeFileSync(file, [head, ...lines].join('\n'));
       const { out, err, exitCode } = await run('import', file);
       expect([out, exitCode]).toEqual([`imported ${rows.length} instruments`, 0]);
-      return err.split('\n').filter((line) => line.includes('stop orders'));
+      return err.split('\n').filter((line) => /^warning: .*stop orders/.test(line));
     };
     const withColumn = `${HEAD},stopOrders`;
     await warningsOf(withColumn, ['LOST', 'stop'], ['KEPT', 'stop'], ['EMPTIED', 'stop']);

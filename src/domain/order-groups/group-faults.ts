@@ -115,7 +115,8 @@ function startOf({ side, entry }: GroupRequest, quote: Quote): { price: Decimal;
 function stopFaults({ stopLoss }: GroupRequest, { stopOrders }: Market): GroupFault[] {
   if (stopLoss === undefined) return [];
   const type = stopLoss.limitPrice === undefined ? 'stop' : 'stop_limit';
-  const allowed = stopOrders.length === 0 ? 'none' : stopOrders.join(', ');
+  const allowed =
+    stopOrders.length === 0 ? 'none, until an operator sets its stopOrders' : stopOrders.join(', ');
   const message = `needs an order of the type ${type}; the instrument allows these stop orders: ${allowed}`;
   return faultIf(!stopOrders.includes(type), 'stopLoss', message);
 }
