@@ -195,8 +195,8 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[]>> = 
       load: () => require('./installation').registerInstallation as typeof registerInstallation,
     },
     {
-      term: 'run <process>',
-      description: 'run one process in the foreground, configured by the environment; docs/production.md',
+      term: 'run <process...>',
+      description: 'run processes in the foreground, configured by the environment; docs/production.md',
       load: () => require('./run').registerRun as typeof registerRun,
     },
     {

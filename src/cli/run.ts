@@ -1,4 +1,5 @@
 import { Argument, type Command } from 'commander';
+import { runTogether } from './run-together';
 
 /** Each process is loaded on demand, so that other commands don't pay for it. */
 const PROCESSES = {
@@ -15,10 +16,19 @@ const PROCESSES = {
   'simulated-feed': async () => (await import('../services/simulated-feed.js')).runSimulatedFeed(),
 };
 
-/** `tekil run`. It starts no child, so a supervisor's signals reach the process itself, even SIGKILL. */
+type Name = keyof typeof PROCESSES;
+
+/** `tekil run`. For one process it starts no child, so a supervisor's signals reach the process itself, even SIGKILL. */
 export function registerRun(program: Command): void {
   program
     .command('run')
-    .addArgument(new Argument('<process>', 'the process').choices(Object.keys(PROCESSES)))
-    .action((name: keyof typeof PROCESSES) => PROCESSES[name]());
+    .addArgument(
+      new Argument('<process...>', 'one process, or several that start and end together').choices(
+        Object.keys(PROCESSES),
+      ),
+    )
+    .action((names: readonly [Name, ...Name[]]) => {
+      if (names.length > 1) return runTogether(names);
+      return PROCESSES[names[0]]();
+    });
 }

@@ -66,9 +66,9 @@ export const quoteHealthSettings = {
   QUOTE_REREQUEST_TIMEOUT_MS: positiveInt.default(250),
   /** Number of unsuccessful re-requests in a row after which the messages count as lost. */
   QUOTE_REREQUEST_ATTEMPTS: positiveInt.default(3),
-  /** `udp` uses the feed that the QUOTE_FEED variables describe, `binance` that of the BINANCE variables, `fix` a FIX session, `alpaca` Alpaca. */
-  QUOTE_SOURCE: z.enum(['udp', 'binance', 'fix', 'alpaca']).default('udp'),
-  /** The file with the address and the names of the FIX session for quotes, see docs/fix.md; its login is that of the FIX variables. */
+  /** `udp` uses the feed that the QUOTE_FEED variables describe, `binance` that of the BINANCE variables, `fix` a FIX session, `alpaca` Alpaca. Unset: `fix` if such a session is described, else `udp`. */
+  QUOTE_SOURCE: z.enum(['udp', 'binance', 'fix', 'alpaca']).optional(),
+  /** The file with the FIX session for quotes, in the place of `quotes` in FIX_SETTINGS_FILE, see docs/fix.md; its login is that of the FIX variables. */
   QUOTE_FIX_SETTINGS_FILE: textFile.optional(),
   /** The decoder for the messages of the UDP feed: `tekil` or the path of a module, see docs/quote-decoders.md. */
   QUOTE_DECODER: z.string().min(1).default('tekil'),

@@ -93,7 +93,7 @@ export const fixAdapterSettings = {
   FIX_SOURCE: z.string().min(1).default('FIX'),
   /** The consumer group in which fix-adapter reads venue commands; it also names the schema of its journal. */
   FIX_GROUP_ID: z.string().min(1).default('fix-adapter'),
-  /** The folder with the FIX engine, which `tekil fix install` prints. */
+  /** The folder with the FIX engine, which `tekil fix install` prints. Unset, a process finds that folder, or builds it at its start. */
   FIX_ENGINE_FOLDER: z.string().min(1).optional(),
   /** The Java that runs the FIX engine, version 17 or later. */
   FIX_JAVA: z.string().min(1).default('java'),

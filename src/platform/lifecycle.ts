@@ -88,6 +88,11 @@ export async function runProcess(
         resolve(0);
       });
     }
+    // A `tekil run` of several processes closes its channel to stop them. That also happens if it is killed.
+    process.once('disconnect', () => {
+      resolve(0);
+    });
+    if (process.send !== undefined && !process.connected) resolve(0);
   });
   // A signal doesn't wait for the start: that of a standby lasts until it takes over.
   start(lifecycle, fail).then(() => {

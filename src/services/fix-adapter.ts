@@ -1,11 +1,14 @@
 import { loadAdapterConfig } from '../config/config';
 import { openEngineDatabase } from '../fix/engine-database';
+import { topicNames } from '../kafka/topics';
 import { runProcess } from '../platform/lifecycle';
 import { createLogger } from '../platform/logger';
 import { createMetrics, type Metrics } from '../platform/metrics';
 import { showProbeIn } from '../platform/probe/show-result';
 import { startSampler, type Sample } from '../platform/sampler';
 import { readFixSettings, startFixAdapter, type FixAdapter } from '../venues/fix';
+import { schemaOf } from '../venues/kit/open-journal';
+import { keepReportingReadiness } from '../venues/kit/readiness';
 import { awaitJournal } from './shared/await-installation';
 import { awaitServers } from './shared/await-servers';
 import { fixEngineOf, fixLoginOf, openFixAddress, readFixFile } from './shared/fix-session';
@@ -54,7 +57,7 @@ export async function runFixAdapter(): Promise<void> {
     lifecycle.started('database tunnel', engineDatabase.close);
     const options = {
       settings,
-      engine: fixEngineOf(config),
+      engine: await fixEngineOf(config, logger),
       login: fixLoginOf(config),
       address: await openFixAddress(lifecycle, config, settings, logger),
       source,
@@ -80,6 +83,12 @@ export async function runFixAdapter(): Promise<void> {
     const samples = [sampleOfLine(adapter, source, metrics), sampleOfJournal(adapter, source, metrics)];
     startSampler({ lifecycle, metrics, logger }, samples, SAMPLE_INTERVAL_MS);
     const checks = { line: () => adapter.line.checkReady() };
+    const { venueCommands: commandTopic } = topicNames(config.KAFKA_TOPIC_PREFIX);
+    const place = { databaseUrl, schema: schemaOf(options.groupId), commandTopic };
+    lifecycle.started(
+      'readiness',
+      keepReportingReadiness(place, { ...checks, ...adapter.checks }, logger).stop,
+    );
     // Outside the session's hours the process is ready, but orders would expire.
     const tradingChecks = {
       schedule: () =>

@@ -14,6 +14,7 @@ import {
   binanceFeedOptions,
   fixFeedOptions,
   gateThresholds,
+  quoteSourceOf,
   udpFeedOptions,
 } from './shared/quote-feed-options';
 
@@ -35,7 +36,7 @@ export async function runQuoteHealth(): Promise<void> {
         return openAlpacaFeed(readAlpacaSettings(config), limits, metrics, logger);
       },
     };
-    const feed = await feeds[config.QUOTE_SOURCE]();
+    const feed = await feeds[quoteSourceOf(config)]();
     lifecycle.started('quote feed', () => feed.close());
     // A gate without quotes would refuse orders that it would accept a moment later. While its port is closed, orders
     // are retried instead.

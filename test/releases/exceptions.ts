@@ -41,6 +41,16 @@ export const EXCEPTIONS: readonly Exception[] = [
     reason: "A retry without a key could undo another operator's change.",
   })),
   {
+    place: 'commands tekil run argument 1',
+    what: 'it may no longer be of type string',
+    reason: 'It takes several processes. One name works as before.',
+  },
+  {
+    place: 'settings the environment QUOTE_SOURCE',
+    what: 'its default was "udp" and is now not set',
+    reason: 'A FIX session for quotes is used once it is described. Without one, the default is still udp.',
+  },
+  {
     place: 'settings the environment STRICT_CLOSE_OUT_GUARD',
     what: 'it is gone',
     reason: 'The guard is always strict, so a typo closes nobody out.',

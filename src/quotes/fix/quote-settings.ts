@@ -35,3 +35,16 @@ const PROFILES = {
 export function readQuoteSettings(content: unknown): QuoteSettings {
   return quoteSettings.parse(withProfile(PROFILES, content));
 }
+
+const besideOrders = z.looseObject({
+  quotes: z
+    .looseObject({ profile: z.enum(Object.keys(PROFILES)).optional() })
+    .transform((content) => withProfile(PROFILES, content))
+    .pipe(quoteSettings)
+    .optional(),
+});
+
+/** Reads the session for quotes from the settings file of the orders' session, if that has one. @throws {z.ZodError} */
+export function findQuoteSettings(content: unknown): QuoteSettings | undefined {
+  return besideOrders.parse(content).quotes;
+}

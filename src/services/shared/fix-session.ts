@@ -1,6 +1,7 @@
 import { ZodError } from 'zod';
 import { ConfigError, type StandaloneConfig } from '../../config/config';
 import { fieldFaults } from '../../contracts/fields';
+import { provideFixEngine, type FixEngineProgram } from '../../dev/programs/fix-engine';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Address, Login } from '../../fix/session-settings';
@@ -28,9 +29,18 @@ export function readFixFile<Settings>(
   }
 }
 
-/** @throws {ConfigError} if the engine isn't installed */
-export function fixEngineOf(config: StandaloneConfig): { readonly java: string; readonly folder: string } {
-  return { java: config.FIX_JAVA, folder: required(config, 'FIX_ENGINE_FOLDER') };
+/** Without FIX_ENGINE_FOLDER, it is the engine of `tekil fix install`, which is built first if it is missing. */
+export async function fixEngineOf(
+  { FIX_JAVA: java, FIX_ENGINE_FOLDER: folder }: StandaloneConfig,
+  logger: Logger,
+): Promise<FixEngineProgram> {
+  if (folder !== undefined) return { java, folder };
+  const built = await provideFixEngine({
+    say: (text) => {
+      logger.info(text);
+    },
+  });
+  return { java: java === 'java' ? built.java : java, folder: built.folder };
 }
 
 export function fixLoginOf({ FIX_USERNAME: username, FIX_PASSWORD: password }: StandaloneConfig): Login {
@@ -53,7 +63,7 @@ export async function openFixAddress(
 
 function required(
   config: StandaloneConfig,
-  variable: 'FIX_SETTINGS_FILE' | 'QUOTE_FIX_SETTINGS_FILE' | 'FIX_ENGINE_FOLDER',
+  variable: 'FIX_SETTINGS_FILE' | 'QUOTE_FIX_SETTINGS_FILE',
 ): string {
   const value = config[variable];
   if (value !== undefined) return value;

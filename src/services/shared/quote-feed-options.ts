@@ -6,11 +6,23 @@ import type { BinanceFeedOptions } from '../../quotes/binance/feed';
 import { loadDecoder } from '../../quotes/feed/quote-decoder';
 import type { UdpFeedOptions } from '../../quotes/feed/udp-feed';
 import type { FixFeedOptions } from '../../quotes/fix/feed';
-import { readQuoteSettings } from '../../quotes/fix/quote-settings';
+import { findQuoteSettings, readQuoteSettings, type QuoteSettings } from '../../quotes/fix/quote-settings';
 import { fixEngineOf, fixLoginOf, openFixAddress, readFixFile } from './fix-session';
 
 /** More than a forged or misdirected packet, and few enough for a feed that only sends heartbeats. */
 const CONFIRMING_PACKETS = 3;
+
+/** @throws {ConfigError} if a FIX settings file is wrong */
+export function quoteSourceOf(config: StandaloneConfig): NonNullable<StandaloneConfig['QUOTE_SOURCE']> {
+  return config.QUOTE_SOURCE ?? (quoteSessionOf(config) === undefined ? 'udp' : 'fix');
+}
+
+function quoteSessionOf(config: StandaloneConfig): QuoteSettings | undefined {
+  if (config.QUOTE_FIX_SETTINGS_FILE !== undefined)
+    return readFixFile(config, 'QUOTE_FIX_SETTINGS_FILE', readQuoteSettings);
+  if (config.FIX_SETTINGS_FILE === undefined) return undefined;
+  return readFixFile(config, 'FIX_SETTINGS_FILE', findQuoteSettings);
+}
 
 /** The feed for `QUOTE_SOURCE=udp`. */
 export function udpFeedOptions(config: StandaloneConfig): UdpFeedOptions {
@@ -90,11 +102,16 @@ export async function fixFeedOptions(
   config: StandaloneConfig,
   logger: Logger,
 ): Promise<FixFeedOptions> {
-  const settings = readFixFile(config, 'QUOTE_FIX_SETTINGS_FILE', readQuoteSettings);
+  const settings = quoteSessionOf(config);
+  if (settings === undefined) {
+    throw new ConfigError(
+      'Invalid configuration:\n  FIX_SETTINGS_FILE: must have "quotes" when QUOTE_SOURCE is fix and QUOTE_FIX_SETTINGS_FILE is not set',
+    );
+  }
   return {
     feed: 'fix',
     settings,
-    engine: fixEngineOf(config),
+    engine: await fixEngineOf(config, logger),
     login: fixLoginOf(config),
     address: await openFixAddress(lifecycle, config, settings, logger),
     thresholds: gateThresholds(config),

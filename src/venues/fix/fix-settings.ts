@@ -19,6 +19,8 @@ const fixSettings = z.strictObject({
   ...dialectSettings,
   /** The venue's names of the symbols that differ from Tekil's, and the quantities that it counts as 1. */
   instruments: z.record(z.string(), instrument).default({}),
+  /** The session for quotes, which quote-health reads. */
+  quotes: z.unknown().optional(),
 });
 
 export type FixSettings = Readonly<z.output<typeof fixSettings>>;
