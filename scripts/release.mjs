@@ -42,7 +42,7 @@ async function makeRelease(version) {
     say(step);
     await run('npm', ['run', '--silent', ...step.split(' ')], { timeoutMs: STEP_TIMEOUT_MS });
   }
-  deleteEarlierStatements(version);
+  deleteEarlierRecords(version);
   say('the journal of a venue adapter');
   const recorder = ['scripts/with-servers.mjs', 'tsx', 'test/releases/recorder/record-journal.ts', version];
   await run('node', recorder, { timeoutMs: STEP_TIMEOUT_MS });
@@ -60,10 +60,12 @@ async function makeRelease(version) {
 }
 
 /** Only the processes of the latest release run beside the next one. */
-function deleteEarlierStatements(version) {
+function deleteEarlierRecords(version) {
   const folder = join(ROOT, 'test', 'releases');
-  for (const file of readdirSync(folder, { recursive: true }))
-    if (file.endsWith('/statements.sql') && !file.startsWith(`${version}/`)) rmSync(join(folder, file));
+  for (const file of readdirSync(folder, { recursive: true })) {
+    const isOfProcesses = /\/(statements\.sql|histories\/orders)$/.test(file);
+    if (isOfProcesses && !file.startsWith(`${version}/`)) rmSync(join(folder, file), { recursive: true });
+  }
 }
 
 /** Shows the whole output, because its end doesn't say why a test has failed. */

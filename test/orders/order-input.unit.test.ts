@@ -1,9 +1,8 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { orderWorkflowId } from '../../src/domain/order';
 import { findInputFault } from '../../src/domain/order-input';
 import type { OrderWorkflowInput } from '../../workflows/messages';
-import { historiesOf, STORED_RECORDS } from '../releases/stored';
 import { anOrderCommand } from '../support/orders';
 
 const command = anOrderCommand();
@@ -32,33 +31,11 @@ test.each<[string, unknown]>([
   expect(findInputFault(input, orderWorkflowId(command.request))).toContain(fault);
 });
 
-interface History {
-  readonly events: {
-    readonly workflowExecutionStartedEventAttributes: {
-      readonly workflowType: { readonly name: string };
-      readonly input: { readonly payloads: { readonly data: string }[] };
-    };
-  }[];
-}
-
-// A replay can't tell, because it skips the check in a run of an earlier release.
+// The file has an input of each form that the releases up to 0.10.0 have written. Their open runs are still stored.
 test('every input that a release has written is valid', () => {
-  const folder = join(__dirname, '..', 'system', 'histories');
-  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) =>
-    file.endsWith('.json'),
-  );
-  const histories = [
-    ...files.map((file) => JSON.parse(readFileSync(join(folder, file), 'utf8')) as unknown),
-    ...STORED_RECORDS.flatMap(historiesOf).map(({ history }) => history),
-  ] as History[];
-  const inputs = histories
-    .map(({ events }) => events[0]!.workflowExecutionStartedEventAttributes)
-    .filter(({ workflowType }) => workflowType.name === 'orderWorkflow')
-    .map(
-      ({ input }) =>
-        JSON.parse(Buffer.from(input.payloads[0]!.data, 'base64').toString()) as OrderWorkflowInput,
-    );
-  expect(inputs.length).toBeGreaterThan(100);
+  const lines = readFileSync(join(__dirname, '..', 'releases', 'order-inputs.jsonl'), 'utf8').trim();
+  const inputs = lines.split('\n').map((line) => JSON.parse(line) as OrderWorkflowInput);
+  expect(inputs.length).toBeGreaterThan(20);
   expect(
     inputs.flatMap((input) => findInputFault(input, orderWorkflowId(input.command.request)) ?? []),
   ).toEqual([]);

@@ -12,7 +12,7 @@ import { forEachLimited } from '../../src/platform/limiter';
 import { repairOnRequest } from '../../src/recovery/repair-on-request';
 import { connectRepairs } from '../../src/services/shared/order-workflows';
 import { workflowBundlePath } from '../../src/temporal/worker';
-import { replayHistories } from '../../src/temporal/worker-failures';
+import { replayHistories } from '../temporal/replay';
 import { executionsSignal, orderRunQuery, replaceUpdate } from '../../workflows/messages';
 import { TESTER } from '../support/author';
 import { serverAddress } from '../support/environment';

@@ -1,6 +1,6 @@
 import { DefaultLogger, Runtime } from '@temporalio/worker';
 import { workflowBundlePath } from '../../src/temporal/worker';
-import { replayHistories } from '../../src/temporal/worker-failures';
+import { replayHistories } from '../temporal/replay';
 import { temporalClient } from '../support/temporal-client';
 import { waitFor } from '../support/wait-for';
 

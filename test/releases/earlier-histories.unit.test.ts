@@ -1,7 +1,6 @@
 // runs: system
 import { DefaultLogger, Runtime } from '@temporalio/worker';
-import { testHistories, VERSIONS } from '../system/replayed-versions';
-import { isOfNewestRelease, STORED_RECORDS, UNSENT_EXITS_RECORD } from './stored';
+import { isOfNewestRelease, STORED_RELEASES } from './stored';
 import { testStoredHistories } from './stored-histories';
 
 beforeAll(() => {
@@ -9,8 +8,4 @@ beforeAll(() => {
 });
 
 // This file grows with each release, so `test:system` runs it.
-testHistories(VERSIONS.slice(0, -1));
-testStoredHistories([
-  ...STORED_RECORDS.filter((release) => !isOfNewestRelease(release)),
-  UNSENT_EXITS_RECORD,
-]);
+testStoredHistories(STORED_RELEASES.filter((release) => !isOfNewestRelease(release)));

@@ -1,5 +1,5 @@
 import { DefaultLogger, Runtime } from '@temporalio/worker';
-import { isOfNewestRelease, STORED_RECORDS } from './stored';
+import { isOfNewestRelease, STORED_RELEASES } from './stored';
 import { testStoredHistories } from './stored-histories';
 
 beforeAll(() => {
@@ -7,4 +7,4 @@ beforeAll(() => {
 });
 
 // `earlier-histories.unit` has the releases before.
-testStoredHistories(STORED_RECORDS.filter(isOfNewestRelease));
+testStoredHistories(STORED_RELEASES.filter(isOfNewestRelease));

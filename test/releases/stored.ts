@@ -127,14 +127,6 @@ export function executionsOf(release: string): { readonly key: string; readonly 
   return linesOf(release, 'executions.jsonl').map((line) => JSON.parse(line) as never);
 }
 
-export function historiesOf(release: string): { readonly name: string; readonly history: object }[] {
-  const folder = join(folderOf(release), 'histories');
-  return readdirSync(folder).map((file) => ({
-    name: basename(file, '.json'),
-    history: JSON.parse(readFileSync(join(folder, file), 'utf8')) as object,
-  }));
-}
-
 /** The rows of the release, as SQL. */
 export function rowsOf(release: string): string {
   return read(release, 'rows.sql') + read(release, 'long-position.sql');

@@ -70,7 +70,7 @@ describe('the jobs of a suite', () => {
     ['orders/ids.unit', true],
     ['orders/accept-order.db', true],
     ['operators/operator-actions.db', false],
-    ['system/workflow-replay.unit', false],
+    ['temporal/workflow-replay.unit', false],
     ['temporal/summaries.workflow', true],
     ['temporal/lean-sandbox.workflow', false],
     ['temporal/worker-metrics.workflow', false],

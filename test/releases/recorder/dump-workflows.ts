@@ -1,9 +1,9 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Client } from '@temporalio/client';
 import { startTemporal } from '../../../src/dev/temporal';
-import { writeHistory } from '../../support/history-file';
+import { writeHistory } from './history-file';
 import { temporalClient } from '../../support/temporal-client';
 import { waitFor } from '../../support/wait-for';
 import { CLOSED_OUT, CLOSING, LEVERAGED } from '../installations';
@@ -16,19 +16,25 @@ const DELETE_TIMEOUT_MS = 300_000;
 /**
  * Writes the workflows of a data directory whose system has stopped: the history of each order and group, and the development
  * server's database with the open ones and the paused schedules.
+ * @param record begins the name of each history
  */
-export async function dumpWorkflows(dataDir: string, folder: string, machine: Machine): Promise<void> {
+export async function dumpWorkflows(
+  dataDir: string,
+  folder: string,
+  record: string,
+  machine: Machine,
+): Promise<void> {
   const server = await startTemporal({ dataDir, ui: false });
   const { client, close } = await temporalClient(server.address);
   const histories = join(folder, 'histories');
-  mkdirSync(histories);
+  const seen = new Set<string>();
   const accounts = `'${ACCOUNT}', '${LEVERAGED}', '${CLOSED_OUT}', '${CLOSING}'`;
   const query = `WorkflowType in ('orderWorkflow', 'orderGroupWorkflow') and TekilAccountId in (${accounts})`;
   for await (const { workflowId, runId } of client.workflow.list({ query })) {
     const name = workflowId.replace(`order:${ACCOUNT}:`, '').replace(`:${ACCOUNT}`, '').replaceAll(':', '-');
     // The latest run comes first.
-    const isEarlier = existsSync(join(histories, `${name}.json`));
-    const file = isEarlier ? `${name}-earlier-run` : name;
+    const file = `${record}-${name}${seen.has(name) ? '-earlier-run' : ''}`;
+    seen.add(name);
     await writeHistory(histories, file, client.workflow.getHandle(workflowId, runId));
   }
   for await (const { scheduleId } of client.schedule.list()) {

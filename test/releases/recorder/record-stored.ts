@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import {
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -74,11 +75,13 @@ async function recordInstallation(
   });
   const deadlineMs = Math.max(expireAt.getTime(), Date.now() + TWAP_LENGTH_MS);
   const machine = { host: hostname(), folders: [realpathSync(checkout), temporary] };
-  await dumpWorkflows(dataDir, unfinished, machine);
+  await dumpWorkflows(dataDir, unfinished, `stored${suffix}`, machine);
   for (const name of readdirSync(unfinished, { recursive: true, encoding: 'utf8' })) {
     if (/\.(jsonl?|sql)$/.test(name))
       requireHidden(name, readFileSync(join(unfinished, name), 'utf8'), machine);
   }
+  cpSync(join(unfinished, 'histories'), join(folder, 'histories'), { recursive: true });
+  rmSync(join(unfinished, 'histories'), { recursive: true });
   renameSync(unfinished, join(folder, `stored${suffix}`));
   rmSync(temporary, { recursive: true });
   return deadlineMs;
