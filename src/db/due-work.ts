@@ -22,6 +22,7 @@ export const WORK = {
   moneyEvents: 'exists (select from money_entries where number = 0)',
   actions:
     '(select actions_end is null from publication) or exists (select from audit_log where not is_published)',
+  repairs: `exists (select from order_repairs where state <> 'done')`,
   doubtfulBooks: `(select books from publication) <> 'complete'`,
 } as const;
 

@@ -78,6 +78,6 @@ function keepsAsking(
  */
 const DOUBTFUL: ReadonlySet<Execution['type']> = new Set(['BUST', 'CORRECT', 'CANCELLED', 'EXPIRED']);
 
-function withoutQuestion({ question, ...ledger }: CommandLedger): CommandLedger {
+export function withoutQuestion({ question, ...ledger }: CommandLedger): CommandLedger {
   return ledger;
 }

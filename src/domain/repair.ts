@@ -3,11 +3,31 @@
 /** A run has stopped after this many failures of one task. Temporal makes the third attempt after one task timeout. */
 export const FAILURES_OF_A_STOP = 3;
 
+/**
+ * The number of failures for which one with this cause counts. The SDK's TMPRL1100 says that the code can't replay the history. Every
+ * further attempt would end in the same way, and only delay the order's fills.
+ */
+export function weightOfFailure(cause: string): number {
+  return cause.includes('TMPRL1100') ? FAILURES_OF_A_STOP : 1;
+}
+
 /** Maximum number of repairs of one workflow. A cause that survives them would survive the next one, too. */
 export const REPAIRS_OF_A_WORKFLOW = { count: 3, periodMs: 24 * 3_600_000 } as const;
 
-/** Maximum number of repairs by all processes together. Each one starts a run, which sends a status request to the venue. */
+/** Maximum number of repairs that may send a status request, by all processes together. The repair of a settled order sends none. */
 export const REPAIR_RATE = { count: 25, periodMs: 5_000 } as const;
+
+/**
+ * The events after which an open order's workflow asks the venue until it has an answer. An acknowledged order without such a question
+ * is settled: a repair reads everything that the stopped run has received, so it has nothing to ask. A venue that is closed wouldn't
+ * answer, and the order would get attention.
+ */
+export const QUESTIONED_EVENTS = [
+  ...['BUST', 'CORRECT', 'CANCELLED', 'EXPIRED', 'REJECTED', 'UNACKNOWLEDGED'],
+  ...['CANCEL_REJECTED', 'CANCEL_UNANSWERED', 'CANCEL_UNSENT'],
+  ...['REPLACE_REJECTED', 'REPLACE_UNANSWERED', 'REPLACE_UNSENT'],
+  ...['STATUS_REQUEST_UNANSWERED', 'STATUS_REQUEST_UNSENT'],
+] as const;
 
 /**
  * - `failing`: a worker has failed at the run's task.

@@ -1,5 +1,6 @@
 import { recordFailures, type TaskFailures } from '../db/orders/failing-runs';
 import type { Pool } from '../db/pool';
+import { weightOfFailure } from '../domain/repair';
 import type { TaskFailure } from '../temporal/worker-failures';
 
 const MAX_WAITING_RUNS = 10_000;
@@ -21,7 +22,7 @@ export function createFailureLog(pool: Pool): FailureLog {
   };
   return {
     add: (failure) => {
-      keep({ ...failure, failures: 1 });
+      keep({ ...failure, failures: weightOfFailure(failure.cause) });
     },
     store: async () => {
       if (waiting.size === 0) return;

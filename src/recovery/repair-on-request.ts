@@ -3,6 +3,7 @@ import { recordAction, subjectOfOrder, type Author } from '../db/audit-log';
 import { forgetHandledExecutions } from '../db/executions/waiting-executions';
 import {
   countUnfinished,
+  findFailure,
   nameRuns,
   recordFailures,
   recordFinding,
@@ -13,7 +14,7 @@ import { listOpenOrders, type OpenOrder } from '../db/orders/open-orders';
 import { listStuckOrders, noteOverdueOrders, retryStuckOrders } from '../db/recovery/overdue-orders';
 import { beginRepair, takeOverRepairs, type Repair } from '../db/orders/repairs';
 import { orderWorkflowId, type OrderKey } from '../domain/order';
-import { FAILURES_OF_A_STOP, REPAIR_RATE } from '../domain/repair';
+import { FAILURES_OF_A_STOP, REPAIR_RATE, weightOfFailure } from '../domain/repair';
 import { forEachLimited } from '../platform/limiter';
 import { pollUntil } from '../platform/repeat';
 import { listRuns } from '../temporal/list-runs';
@@ -33,6 +34,8 @@ export interface RepairRequest {
 }
 
 const MAX_RUNS = 1_000_000;
+/** The tasks of real fills wait behind those of the woken runs. */
+const MAX_WOKEN_RUNS = 100;
 const PARALLEL_RUNS = 10;
 const POLL_INTERVAL_MS = 500;
 /** Longer than the rate's period, and than the time after which a crashed repair is taken over. */
@@ -47,21 +50,23 @@ export async function repairOnRequest(parts: RepairParts, request: RepairRequest
   const listed = withOrderKeys(
     await listRuns(parts.temporal, parts, `ExecutionStatus = 'Running'`, MAX_RUNS),
   );
-  let waiting = [...listed, ...(await findUnlistedRuns(parts, request, listed))];
-  await forEachLimited(waiting, PARALLEL_RUNS, (run) => wakeRun(parts, run));
+  const unwoken = [...listed, ...(await findUnlistedRuns(parts, request, listed))];
+  let waiting: OrderRunId[] = [];
   let progressMs = performance.now();
-  while (waiting.length > 0 && performance.now() - progressMs < request.patienceMs) {
+  while (waiting.length + unwoken.length > 0 && performance.now() - progressMs < request.patienceMs) {
+    const next = unwoken.splice(0, MAX_WOKEN_RUNS - waiting.length);
+    await forEachLimited(next, PARALLEL_RUNS, (run) => wakeRun(parts, run));
     await setTimeout(POLL_INTERVAL_MS);
-    const undecided = await decide(parts, request, waiting);
-    if (undecided.length < waiting.length) progressMs = performance.now();
-    waiting = undecided;
+    const woken = [...waiting, ...next];
+    waiting = await decide(parts, request, woken);
+    if (waiting.length < woken.length) progressMs = performance.now();
   }
-  for (const run of waiting) request.onOutcome(run, 'unanswered');
+  for (const run of [...waiting, ...unwoken]) request.onOutcome(run, 'unanswered');
   for (const key of await retryOverdue(parts, request.patienceMs))
     request.onOutcome({ workflowId: orderWorkflowId(key) }, 'overdue');
 }
 
-/** Lets order-worker try the stuck orders again, and returns those that stay stuck. That of an earlier release wouldn't update the list. */
+/** Lets order-worker try the stuck orders again, and returns those that stay stuck. */
 async function retryOverdue({ pool, limits }: RepairParts, patienceMs: number): Promise<OrderKey[]> {
   await retryStuckOrders(pool);
   const isFree = async (): Promise<true | undefined> => {
@@ -128,7 +133,7 @@ async function decide(
     const finding = await inspect(parts, run);
     if (finding === undefined) undecided.push(run);
     else if ('hasExecutions' in finding) (finding.hasExecutions ? urgent : others).push(run);
-    else request.onOutcome(run, finding.state);
+    else request.onOutcome(run, (await isRepaired(parts, run)) ? 'repaired' : finding.state);
   });
   await forEachLimited([...urgent, ...others], PARALLEL_RUNS, async (run) => {
     const repair = await pollUntil(async () => {
@@ -141,6 +146,12 @@ async function decide(
   return undecided;
 }
 
+/** order-worker repairs the woken runs, too, and may be faster. */
+async function isRepaired({ pool }: RepairParts, { runId }: OrderRunId): Promise<boolean> {
+  const state = (await findFailure(pool, runId))?.state;
+  return state === 'begun' || state === 'done';
+}
+
 /** Returns undefined while the run's task has neither succeeded nor failed often enough. */
 async function inspect(parts: RepairParts, run: OrderRunId): Promise<Finding | undefined> {
   const { pool } = parts;
@@ -149,8 +160,9 @@ async function inspect(parts: RepairParts, run: OrderRunId): Promise<Finding | u
   let finding: Finding = { state: 'working' };
   if (task !== undefined) {
     await revealFailures(parts, run, task);
-    const failures = task.failures.length + task.attempt - 1;
-    if (cause === undefined || failures < FAILURES_OF_A_STOP) return undefined;
+    if (cause === undefined) return undefined;
+    const failures = weightOfFailure(cause) + task.failures.length - 1 + task.attempt - 1;
+    if (failures < FAILURES_OF_A_STOP) return undefined;
     finding = await examineHistory(parts, task.events);
     await recordFailures(pool, [{ runId: run.runId, failures, cause }]);
     await nameRuns(pool, [run]);

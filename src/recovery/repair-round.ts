@@ -13,7 +13,13 @@ import {
 } from '../db/orders/failing-runs';
 import { beginRepair, listStoppedRuns, takeOverRepairs, type Repair } from '../db/orders/repairs';
 import { orderWorkflowId, type OrderKey } from '../domain/order';
-import { FAILURES_OF_A_STOP, HELD_REASONS, REPAIR_RATE, REPAIRS_OF_A_WORKFLOW } from '../domain/repair';
+import {
+  FAILURES_OF_A_STOP,
+  HELD_REASONS,
+  REPAIR_RATE,
+  REPAIRS_OF_A_WORKFLOW,
+  weightOfFailure,
+} from '../domain/repair';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import { TemporalUnavailableError } from '../temporal/interfaces';
@@ -31,13 +37,12 @@ export interface RoundParts extends RepairParts {
 const ROUND = { names: 100, inspections: 40, repairs: REPAIR_RATE.count };
 
 /**
- * Repairs runs at whose tasks the workers of this release keep failing. Only those workers record failures, so neither a timeout
- * nor the failure of an earlier release leads here. Several processes can do this at once.
- * @returns false if no run is failing
+ * Repairs runs at whose tasks the workers keep failing. They record their failures themselves, so a timeout doesn't lead here. Several
+ * processes can do this at once.
  */
-export async function repairStoppedRuns(parts: RoundParts): Promise<boolean> {
+export async function repairStoppedRuns(parts: RoundParts): Promise<void> {
   const { pool } = parts;
-  if ((await countUnfinished(pool)).size === 0) return false;
+  if ((await countUnfinished(pool)).size === 0) return;
   await forEachOrder(parts, 'repairs', await takeOverRepairs(pool, ROUND.repairs), (repair) =>
     finishAndReport(parts, repair),
   );
@@ -52,7 +57,6 @@ export async function repairStoppedRuns(parts: RoundParts): Promise<boolean> {
     const repair = await beginRepair(pool, run);
     if (typeof repair === 'object') await finishAndReport(parts, repair);
   });
-  return true;
 }
 
 /** Works on orders whose workflows are stuck. A call to one of those can time out while Temporal is well, so that fails no turn. */
@@ -95,7 +99,7 @@ async function inspect(parts: RoundParts, run: OrderRunId): Promise<Finding['sta
 }
 
 /**
- * Temporal or a replay has to confirm what the workers have recorded. One of them may have succeeded since, or only have lost its
+ * Temporal has to confirm what the workers have recorded. One of them may have succeeded since, or only have lost its
  * connection.
  */
 async function judge(parts: RoundParts, run: OrderRunId): Promise<Finding> {
@@ -116,8 +120,8 @@ async function judge(parts: RoundParts, run: OrderRunId): Promise<Finding> {
  */
 async function failsUnrecorded({ pool }: RoundParts, run: OrderRunId, task: PendingTask): Promise<boolean> {
   const failure = await findFailure(pool, run.runId);
-  if (failure === undefined) return false;
-  return failure.failsReplay || (task.attempt >= FAILURES_OF_A_STOP && isFailureOfCode(failure.cause));
+  if (failure === undefined || task.attempt === 1 || !isFailureOfCode(failure.cause)) return false;
+  return task.attempt - 1 + weightOfFailure(failure.cause) >= FAILURES_OF_A_STOP;
 }
 
 export async function finishAndReport(parts: RoundParts, repair: Repair): Promise<void> {

@@ -4,6 +4,7 @@ import { findUnhandledBatches } from '../db/executions/unhandled-batches';
 import type { Finding, OrderRunId } from '../db/orders/failing-runs';
 import { findOrder } from '../db/orders/orders';
 import { finishRepair, type Repair } from '../db/orders/repairs';
+import { isOrderSettled } from '../db/orders/settled-orders';
 import { recordCancelRequest } from '../db/orders/venue-commands';
 import type { Pool } from '../db/pool';
 import {
@@ -91,11 +92,10 @@ async function replaceOrderRun(parts: RepairParts, repair: Repair): Promise<void
     // This is what the next attempt of the failed task would have done. The key in the database prevents a second order.
     await workflows.start(command, true);
     await pollUntil(() => findOrder(pool, key), DECISION_WAIT);
-  } else if (
-    (await workflows.resume(key, [], 'repair')) === 'running' &&
-    isCancelPending &&
-    cancel !== undefined
-  ) {
+    return;
+  }
+  const cause = (await isOrderSettled(pool, key)) ? 'repair' : 'repair in doubt';
+  if ((await workflows.resume(key, [], cause)) === 'running' && isCancelPending && cancel !== undefined) {
     // The run may have gone on by itself and continued as new. Then its successor has not read the database.
     await workflows.requestCancel(key, cancel.attempt, cancel.sentBy);
   }

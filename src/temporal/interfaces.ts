@@ -29,7 +29,7 @@ export interface OrderWorkflows {
    * Starts the workflow of an order that has none, because it had ended, was terminated or got lost. It continues with the order as
    * it is in the database, applies the executions and, if the order is open, asks the venue about it. Without executions, nothing
    * is started for an order that has ended. The first workflow of a group's order doesn't ask. Safe to repeat.
-   * @param cause is only shown in the Temporal UI
+   * @param cause is shown in the Temporal UI. After a `repair` the venue isn't asked, because nothing was lost
    * @throws {TemporalUnavailableError}
    */
   resume(

@@ -22,6 +22,7 @@ import type { AcceptOrderCommand, OrderRunSettings } from '../contracts/order-me
 import { deadlinesOf, type DeadlineRules } from '../domain/deadlines';
 import type { Execution } from '../domain/execution';
 import { isTerminal, type OrderKey, orderWorkflowId } from '../domain/order';
+import { withoutQuestion } from '../domain/ledger-reports';
 import { INVALID_INPUT } from '../domain/order-input';
 import { storedDispatch } from '../domain/order-story/dispatch';
 import { resumeReason, START_REASONS, type ResumeCause } from '../domain/order-story/start';
@@ -124,7 +125,7 @@ async function startRun(
 ): Promise<boolean> {
   const input = {
     startReason: resumeReason(order, executions, cause),
-    ...resumedInput(order, executions, options, Date.now()),
+    ...resumedInput(order, executions, cause, options, Date.now()),
   };
   try {
     const target = { workflowId: orderWorkflowId(input.command.request), timeoutMs: options.rpcTimeoutMs };
@@ -151,6 +152,7 @@ async function startRun(
 function resumedInput(
   order: ResumableOrder,
   queue: readonly Execution[],
+  cause: ResumeCause,
   rules: OrderWorkflowsOptions,
   nowMs: number,
 ): ChangingInput {
@@ -168,12 +170,13 @@ function resumedInput(
   const request = requestOf(order);
   const deadlines = deadlinesOf(request, Date.parse(acceptedAt), rules);
   const { expiresAt } = deadlines;
-  const ledger = resumedLedger(
+  const asking = resumedLedger(
     order,
     rules,
     nowMs,
     expiresAt === undefined ? undefined : Date.parse(expiresAt),
   );
+  const ledger = cause === 'repair' ? withoutQuestion(asking) : asking;
   return {
     command: { request, requestHash, requestId: randomUUID(), receivedAt: acceptedAt, ...deadlines },
     carried: {

@@ -26,29 +26,21 @@ export function createWorker(options: WorkerOptions, sandbox?: WorkflowSandbox):
   return inSandbox(sandbox, () => Worker.create(options));
 }
 
-/**
- * Gives this sandbox to the workers that `create` makes. The SDK has no option for that.
- * @param create receives a list, to which their workflow threads are added
- */
-export function inSandbox<T>(
-  sandbox: WorkflowSandbox | undefined,
-  create: (started: readonly threads.Worker[]) => Promise<T>,
-): Promise<T> {
+/** Gives this sandbox to the workers that `create` makes. The SDK has no option for that. */
+export function inSandbox<T>(sandbox: WorkflowSandbox | undefined, create: () => Promise<T>): Promise<T> {
   return inTurn(async () => {
     const isLean = sandbox !== 'standard' && canBeLean();
     const leanFile = join(packageRoot(), 'dist', 'src', 'temporal', 'lean-sandbox-thread.js');
-    const started: threads.Worker[] = [];
     const { Worker: Thread } = threads;
     threads.Worker = class extends Thread {
       constructor(file: string | URL, options: threads.WorkerOptions = {}) {
-        const runsWorkflows = String(file).endsWith(SDK_THREAD);
-        if (runsWorkflows && isLean) super(leanFile, { ...options, resourceLimits: THREAD_LIMITS });
+        if (isLean && String(file).endsWith(SDK_THREAD))
+          super(leanFile, { ...options, resourceLimits: THREAD_LIMITS });
         else super(file, options);
-        if (runsWorkflows) started.push(this);
       }
     };
     try {
-      return await create(started);
+      return await create();
     } finally {
       threads.Worker = Thread;
     }

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { isolateAtOnce, isolateBatch } from '../../src/db/isolation';
 import { countLevels, judgeLevels } from '../../src/db/margin/levels';
 import { checkAftermath } from '../../src/db/margin/aftermath';
@@ -14,9 +13,6 @@ import { setPlan } from '../../src/db/plans/plans';
 import type { Pool, PoolClient } from '../../src/db/pool';
 import { verifyPositions } from '../../src/db/positions/verify-positions';
 import { checkTasks, countFailingAccounts, recordFailure } from '../../src/db/task-failures';
-import { orderWorkflowId } from '../../src/domain/order';
-import { watchLongStops } from '../../src/recovery/long-stops';
-import type { RepairParts } from '../../src/recovery/repair-run';
 import { TemporalNotReadyError, TemporalUnavailableError } from '../../src/temporal/interfaces';
 import { ClosingDesk, WHOLE } from '../margin/closing-desk';
 import { Market } from '../margin/market';
@@ -199,32 +195,6 @@ describe('the others go on if one account', () => {
       ['stop'],
       [expect.stringContaining(`mass_cancels ${bad.accountId} (request`)],
     ]);
-  });
-
-  test('has a stopped workflow whose history is too slow to read', async () => {
-    const [bad, good] = ['bad', 'good'].map((accountId) =>
-      orderWorkflowId({ accountId, clientOrderId: 'o' }),
-    );
-    const executions = [bad, good].map((workflowId) => ({ execution: { workflowId, runId: randomUUID() } }));
-    const getHandle = (id: string) => ({
-      describe: () => ({ status: { name: 'RUNNING' }, raw: { pendingWorkflowTask: {} } }),
-      fetchHistory: () => (id === bad ? Promise.reject(new TemporalUnavailableError('too slow')) : {}),
-    });
-    const temporal = {
-      options: {},
-      withDeadline: (_atMs: number, call: () => unknown) => call(),
-      workflow: { getHandle },
-      workflowService: {
-        listWorkflowExecutions: () => ({ executions, nextPageToken: [] }),
-        describeTaskQueue: () => ({ pollers: [] }),
-      },
-    };
-    const replay = jest.fn(() => Promise.resolve([]));
-    await watchLongStops({ pool, temporal } as unknown as RepairParts, replay, () =>
-      Promise.resolve(false),
-    )();
-    expect(replay.mock.calls).toMatchObject([[[{ workflowId: good }]]]);
-    expect(await recorded()).toEqual([`long_stops bad ${bad}`]);
   });
 
   test('keeps meeting a time limit: a turn waits for only one such account', async () => {

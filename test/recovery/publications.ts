@@ -20,6 +20,7 @@ function stepOf({ context: { info } }: Publication): string {
 /** Stands in for Kafka, and keeps the commands that activities publish, without status requests. */
 export function recordPublications(client: Client) {
   const published: Publication[] = [];
+  const asked = new Set<string>();
 
   const hasTimedOut = async (publication: Publication): Promise<boolean> => {
     const events = await readHistory(client, publication);
@@ -39,7 +40,8 @@ export function recordPublications(client: Client) {
   return {
     publishCommand: ({ accountId, command, attempt }: VenueCommand): Promise<void> => {
       const context = Context.current();
-      if (command !== 'STATUS_REQUEST')
+      if (command === 'STATUS_REQUEST') asked.add(accountId);
+      else
         published.push({
           ...context.info.workflowExecution!,
           context,
@@ -48,6 +50,7 @@ export function recordPublications(client: Client) {
         });
       return Promise.resolve();
     },
+    wasAsked: ({ request }: AcceptOrderCommand): boolean => asked.has(request.accountId),
     /**
      * The commands of an order. On a busy machine an activity or its task times out after it has published, and its run must then publish
      * again. Only such a repeat is left out.

@@ -1,10 +1,12 @@
 import { nameRuns, recordFailures, recordFinding, takeRunsToInspect } from '../../src/db/orders/failing-runs';
 import { beginRepair, listStoppedRuns, takeOverRepairs } from '../../src/db/orders/repairs';
-import { recordCancelRequest } from '../../src/db/orders/venue-commands';
+import { isOrderSettled } from '../../src/db/orders/settled-orders';
+import { recordCancelRequest, recordGivenUp } from '../../src/db/orders/venue-commands';
+import type { Execution } from '../../src/domain/execution';
 import { orderWorkflowId } from '../../src/domain/order';
 import { REPAIR_RATE } from '../../src/domain/repair';
 import { createFailureLog } from '../../src/recovery/failure-log';
-import { anAcceptedOrder } from '../support/orders';
+import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 let database: TestDatabase;
@@ -53,6 +55,40 @@ test('failures that could not be stored count when the database works again', as
   ]);
 });
 
+test('a failed replay counts as three failures, and any other as one', async () => {
+  const log = createFailureLog(database.pool);
+  log.add({ runId: 'a', cause: '[TMPRL1100] Nondeterminism error: Non-deprecated patch marker encountered' });
+  log.add({ runId: 'b', cause: 'the connection was lost' });
+  await log.store();
+  const { rows } = await database.pool.query('select failures from order_repairs order by run_id');
+  expect(rows).toEqual([{ failures: 3 }, { failures: 1 }]);
+});
+
+test('an order is settled unless its venue owes an acknowledgement, or the answer to a question', async () => {
+  const { pool } = database;
+  const order = await anAcceptedOrder(pool, { quantity: '10' });
+  const after = async (type: Execution['type'], more: Partial<Execution> = {}): Promise<boolean> => {
+    await applyTo(pool, order, anExecutionOf(order, type, more));
+    return isOrderSettled(pool, keyOf(order));
+  };
+  const answer = (attempt: number) => after('STATUS', { attempt, orderStatus: 'LIVE' });
+  expect(await isOrderSettled(pool, keyOf(order))).toBe(false);
+  expect([await after('NEW'), await after('FILL', { executionId: 'f', quantity: '1' })]).toEqual([
+    true,
+    true,
+  ]);
+  expect([await after('BUST', { refExecutionId: 'f' }), await after('FILL'), await answer(1)]).toEqual([
+    false,
+    false,
+    true,
+  ]);
+  expect([await after('CANCEL_REJECTED', { attempt: 1 }), await answer(2)]).toEqual([false, true]);
+  await recordGivenUp(pool, { ...keyOf(order), command: 'STATUS_REQUEST', attempt: 3, sent: true });
+  expect([await isOrderSettled(pool, keyOf(order)), await answer(4)]).toEqual([false, true]);
+  expect(await after('STATUS', { attempt: 5, orderStatus: 'FILLED' })).toBe(false);
+  expect(await after('FILL', { quantity: '9' })).toBe(true);
+});
+
 test('orders with a waiting cancel are repaired first, then those with waiting fills', async () => {
   await aStoppedRun('idle');
   await aStoppedRun('filled', true);
@@ -97,9 +133,12 @@ test('the pause before a repair is taken over doubles, unless an operator waits'
   ]).toEqual([1, 0, 1, 1]);
 });
 
-test('all processes together begin no more repairs than the rate allows, and each one once', async () => {
+test('all processes together begin no more repairs of unsettled orders than the rate allows, and each one once', async () => {
   const { pool } = database;
   const runs = await Promise.all(Array.from({ length: 40 }, (_, index) => aStoppedRun(`run-${index}`)));
+  const resting = await anAcceptedOrder(pool, { accountId: 'acme', clientOrderId: 'settled' });
+  await applyTo(pool, resting, anExecutionOf(resting, 'NEW'));
+  const settled = await aStoppedRun('settled');
   const begin = async () =>
     (await Promise.all([...runs, ...runs].map((run) => beginRepair(pool, run)))).filter(
       (each) => typeof each === 'object',
@@ -109,7 +148,8 @@ test('all processes together begin no more repairs than the rate allows, and eac
     create function later() returns trigger language plpgsql as $$ begin new.begun_at = now() + interval '8 minutes'; return new; end $$;
     create trigger later before update of state on order_repairs for each row execute function later()`);
   expect(await begin()).toHaveLength(REPAIR_RATE.count);
-  expect(await listStoppedRuns(pool, 10)).toEqual([]);
+  expect(await listStoppedRuns(pool, 10)).toEqual([settled]);
+  expect(await beginRepair(pool, settled)).toMatchObject(settled);
   await pool.query(`update order_repairs set begun_at = now() - interval '1 minute' where state = 'begun'`);
   expect(await begin()).toHaveLength(runs.length - REPAIR_RATE.count);
 });

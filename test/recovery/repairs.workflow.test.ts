@@ -9,8 +9,6 @@ import { lateExecutionsWorkflowId } from '../../src/domain/order';
 import { repairOnRequest } from '../../src/recovery/repair-on-request';
 import { repairStoppedRuns } from '../../src/recovery/repair-round';
 import { listRuns } from '../../src/temporal/list-runs';
-import { listPollers } from '../../src/temporal/pollers';
-import { findPendingTask, revealFailures } from '../../src/temporal/run-tasks';
 import { anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { runTekil } from '../support/run-tekil';
 import { waitFor } from '../support/wait-for';
@@ -20,7 +18,7 @@ const SENDER = { keyId: '0123456789abcdef', requestId: 'a-request' };
 
 /** A resting order whose history the present worker can't replay. */
 async function aDamagedOrder({ deploy, aRestingOrder }: StoppedOrders) {
-  await deploy('other', { isEarlier: true });
+  await deploy('other');
   const order = await aRestingOrder();
   await deploy('own');
   return order;
@@ -37,12 +35,20 @@ scenario('an order whose history does not replay gets its waiting fills once', a
   await orders.repairUntil('the fills', async () => (await orders.filledOf(order)) === '7');
   expect(await orders.timelineOf(order)).toEqual(['ACCEPTED', 'NEW', 'REPAIRED', 'FILL', 'FILL']);
   expect(await orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
-  expect(await orders.attentionOf(order)).toEqual([]);
+  expect([await orders.attentionOf(order), orders.wasAsked(order)]).toEqual([[], false]);
   const { rows } = await orders.pool.query('select run_id, state, cause from order_repairs');
   expect(rows).toEqual([
     { run_id: runId, state: 'done', cause: expect.stringMatching(/nondeterminis/i) as string },
   ]);
   expect((await orders.parts.metrics.workflowRepairs.get()).values).toMatchObject([{ value: 1 }]);
+});
+
+scenario('a repair asks about an order whose stopped run has booked a doubtful report', async (orders) => {
+  const order = await aDamagedOrder(orders);
+  await applyTo(orders.pool, order, anExecutionOf(order, 'CANCEL_REJECTED', { attempt: 1 }));
+  await orders.handleOf(order).signal('executions', []);
+  await orders.repairUntil('the question', () => orders.wasAsked(order));
+  expect(await orders.commandsOf(order)).toEqual(['NEW_ORDER 1']);
 });
 
 scenario('a cancel that a stopped workflow cannot take is pursued by its next run', async (orders) => {
@@ -184,104 +190,24 @@ scenario('a run whose history cannot be decoded is not terminated, and gets atte
   expect(await orders.handleOf(order).describe()).toMatchObject({ runId, status: { name: 'RUNNING' } });
 });
 
-scenario('neither the failures of an earlier release nor an absent worker cause a repair', async (orders) => {
-  await orders.deploy('other');
-  const order = await orders.aRestingOrder();
-  const { runId } = await orders.runOf(order);
-  await orders.deploy('own', { isEarlier: true });
-  await orders.fill(order);
-  // On a busy machine the first attempt can time out, and Temporal would record no failure.
-  await waitFor('a failure in the history', async () => {
-    const run = await orders.runOf(order);
-    const task = await findPendingTask(orders.parts, run);
-    if (task !== undefined) await revealFailures(orders.parts, run, task);
-    return task !== undefined && task.failures.length > 0 && task.attempt >= 3;
-  });
-  await orders.repairUntil(
-    'Temporal to report the problem',
-    async () => (await listProblems(orders)).length > 0,
-  );
-  await orders.stopWorkers();
-  expect(await orders.findLongStops('other')).toEqual([runId]);
-  // Temporal pauses for minutes by now, unless it begins to count again.
-  await waitFor(
-    'the run to be woken',
-    async () => (await findPendingTask(orders.parts, await orders.runOf(order)))?.attempt === 1,
-  );
-  await repairStoppedRuns(orders.parts);
-  expect(await orders.states()).toEqual([]);
-  await orders.deploy('other');
-  await orders.repairUntil('the fill', async () => (await orders.filledOf(order)) === '1');
-  expect([(await orders.runOf(order)).runId, await orders.states()]).toEqual([runId, []]);
-});
-
 /** Acts as a worker that takes a task and then hangs. */
-const takeTask = ({ parts: { temporal, taskQueue } }: StoppedOrders, worker = {}) =>
+const takeTask = ({ parts: { temporal, taskQueue } }: StoppedOrders) =>
   temporal.workflowService.pollWorkflowTaskQueue({
     namespace: 'default',
     taskQueue: { name: taskQueue },
-    ...worker,
   });
 
-const aWorker = (identity: string, buildId: string) => ({ identity, workerVersionCapabilities: { buildId } });
-
-const listProblems = ({ parts }: StoppedOrders) =>
-  listRuns(parts.temporal, parts, 'TemporalReportedProblems IS NOT NULL', 1);
-
-for (const first of ['failed', 'timed out'])
-  scenario(
-    `a run whose first attempt ${first} before the upgrade is repaired without a further one`,
-    async (orders) => {
-      await orders.deploy('other', { isEarlier: true });
-      const order = await orders.aRestingOrder();
-      await orders.stopWorkers();
-      await orders.fill(order);
-      if (first === 'timed out') await takeTask(orders);
-      await orders.deploy('own', { isEarlier: true });
-      await waitFor('Temporal to report the problem', async () => (await listProblems(orders)).length > 0);
-      await orders.stopWorkers();
-      expect(await orders.findLongStops('own')).toHaveLength(1);
-      expect(await orders.findLongStops('own')).toEqual([]);
-      await orders.repairUntil('the repair', () => isDone(orders));
-      await orders.deploy('own');
-      await waitFor('the fill', async () => (await orders.filledOf(order)) === '1');
-    },
-  );
-
-scenario(
-  'a task that has only timed out keeps its longer limit, and is not replayed while Tekil is behind',
-  async (orders) => {
-    await orders.deploy('own');
-    const order = await orders.aRestingOrder();
-    await orders.stopWorkers();
-    await orders.fill(order);
-    const [poller] = await listPollers(orders.parts.temporal, orders.parts.taskQueue);
-    const others = [aWorker('alike', poller!.workerVersionCapabilities!.buildId!), aWorker('unnamed', '')];
-    for (let taken = 0; taken < 5; taken += 1) await takeTask(orders, others[taken % 2]);
-    await waitFor('Temporal to report the problem', async () => (await listProblems(orders)).length > 0);
-    expect(await orders.findLongStops('own', true)).toEqual([]);
-    expect(await orders.findLongStops('own')).toHaveLength(1);
-    expect([await orders.signalsOf(order), await orders.states()]).toEqual([1, []]);
-  },
-);
-
-scenario(
-  'a task that has only timed out is woken while an earlier release runs, unless Tekil is behind',
-  async (orders) => {
-    await orders.deploy('own');
-    const order = await orders.aRestingOrder();
-    await orders.stopWorkers();
-    await orders.fill(order);
-    const workers = [aWorker('old', 'earlier'), aWorker('new', 'later')];
-    for (let taken = 0; taken < 5; taken += 1) await takeTask(orders, workers[taken % 2]);
-    await waitFor('Temporal to report the problem', async () => (await listProblems(orders)).length > 0);
-    await orders.findLongStops('own', true);
-    expect(await orders.signalsOf(order)).toBe(1);
-    await orders.findLongStops('own');
-    expect([await orders.signalsOf(order), await orders.states()]).toEqual([2, []]);
-    expect((await takeTask(orders)).attempt).toBe(1);
-  },
-);
+scenario('a run with the marker of a patch is repaired after one failure', async (orders) => {
+  await orders.deploy('patched');
+  const order = await orders.aRestingOrder();
+  await orders.deploy('own');
+  await orders.fill(order);
+  await waitFor('a failure', async () => (await orders.states()).length > 0);
+  await orders.stopWorkers();
+  await orders.repairUntil('the repair', () => isDone(orders));
+  await orders.deploy('own');
+  await waitFor('the fill', async () => (await orders.filledOf(order)) === '1');
+});
 
 scenario("tekil order repair finds an open order's run that Temporal's list lacks", async (orders) => {
   const order = await aDamagedOrder(orders);
@@ -313,7 +239,7 @@ scenario('tasks that time out cause no repair, whatever a worker has recorded', 
 scenario(
   'failures after a first attempt that has timed out are repaired, although Temporal records none',
   async (orders) => {
-    await orders.deploy('other', { isEarlier: true });
+    await orders.deploy('other');
     const order = await orders.aRestingOrder();
     await orders.stopWorkers();
     await orders.fill(order);
@@ -328,7 +254,7 @@ for (const cause of ['history', 'signal'])
   scenario(
     `three failures at a ${cause} after a timeout are repaired without a further attempt`,
     async (orders) => {
-      await orders.deploy(cause === 'history' ? 'other' : 'own', { isEarlier: true });
+      await orders.deploy(cause === 'history' ? 'other' : 'own');
       const order = await orders.aRestingOrder();
       await orders.stopWorkers();
       if (cause === 'signal') await orders.handleOf(order).signal('executions', 42);
@@ -345,7 +271,7 @@ for (const cause of ['history', 'signal'])
     },
   );
 
-test('tekil order repair finds the resting orders that an earlier release cannot continue', async () => {
+test('tekil order repair finds the resting orders that the code cannot continue', async () => {
   const orders = await startStoppedOrders();
   const tekil = async (...words: string[]) => {
     const restore = jest.replaceProperty(process, 'env', { ...process.env, ...orders.env });
@@ -356,7 +282,7 @@ test('tekil order repair finds the resting orders that an earlier release cannot
   try {
     await orders.deploy('other');
     const [resting, filled] = [await orders.aRestingOrder(), await orders.aRestingOrder()];
-    await orders.deploy('own', { isEarlier: true });
+    await orders.deploy('own');
     const healthy = await orders.aRestingOrder();
     await orders.fill(filled);
     const isListed = async () =>

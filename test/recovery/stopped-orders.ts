@@ -15,13 +15,12 @@ import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { createFailureLog } from '../../src/recovery/failure-log';
 import { startTask } from '../../src/services/tasks/start-task';
-import { watchLongStops } from '../../src/recovery/long-stops';
 import { lookAfterOverdueOrders } from '../../src/recovery/overdue-orders';
 import { repairStoppedRuns, type RoundParts } from '../../src/recovery/repair-round';
 import { connectRepairs } from '../../src/services/shared/order-workflows';
 import { findPendingTask, findRunState } from '../../src/temporal/run-tasks';
 import { createOrderWorker, createTaskSlots, workflowBundlePath } from '../../src/temporal/worker';
-import { replayRuns, watchTaskFailures } from '../../src/temporal/worker-failures';
+import { watchTaskFailures } from '../../src/temporal/worker-failures';
 import { serverAddress } from '../support/environment';
 import { anExecutionOf, anOrderCommand, applyTo, keyOf } from '../support/orders';
 import { aVerdict } from '../support/quote-source';
@@ -40,6 +39,8 @@ const START = 'function orderWorkflow(input) {';
 const CODES = {
   own: '',
   other: 'setTimeout(() => {}, 86400000);',
+  /** Leaves the marker of a patch, as the releases up to 0.10.0 did. */
+  patched: 'globalThis.__TEMPORAL_ACTIVATOR__.patchInternal("ask-numbers", false);',
   broken: 'throw new TypeError("a bad deployment");',
   /** A run that was started again for an unacknowledged order never takes a step. */
   idle: 'if (input.carried?.status === "PENDING_NEW") return new Promise(() => {});',
@@ -57,8 +58,8 @@ function writeBundle(folder: string, code: keyof typeof CODES): string {
 }
 
 interface Deployment {
-  /** An earlier release doesn't record its failures. */
-  readonly isEarlier?: boolean;
+  /** The worker's failures don't reach the database. */
+  readonly isUnrecorded?: boolean;
   readonly override?: Partial<ActivityDependencies>;
 }
 
@@ -83,7 +84,7 @@ export async function startStoppedOrders() {
   const lifecycle = new Lifecycle(logger);
   const { add: recordFailure, store } = createFailureLog(pool);
   startTask(lifecycle, parts, 'workflow_failures', store);
-  const { publishCommand, commandsOf } = recordPublications(harness.client);
+  const { publishCommand, commandsOf, wasAsked } = recordPublications(harness.client);
   const dependencies: ActivityDependencies = {
     pool,
     metrics,
@@ -115,20 +116,8 @@ export async function startStoppedOrders() {
     runOf,
     awaitRest,
     commandsOf,
+    wasAsked,
     stopWorkers: workers.stopAll,
-    /** Looks once for runs that have stopped long ago, as an order-worker with this code does. Returns those that it has replayed. */
-    findLongStops: async (code: keyof typeof CODES, isBehind = false) => {
-      const replayed: string[] = [];
-      await watchLongStops(
-        parts,
-        (runs) => {
-          replayed.push(...runs.map(({ runId }) => runId));
-          return replayRuns({ workflowBundle: { codePath: writeBundle(folder, code) } }, runs);
-        },
-        () => Promise.resolve(isBehind),
-      )();
-      return replayed;
-    },
     /** Takes one look at each order that waits, however short that has been. */
     lookAtOverdue: async (isBehind = () => Promise.resolve(false)) => {
       const overdue = { ...parts, limits: AT_ONCE, isBehind };
@@ -141,7 +130,7 @@ export async function startStoppedOrders() {
         (event) => event.workflowExecutionSignaledEventAttributes,
       ).length,
     /** Replaces the worker. */
-    deploy: async (code: keyof typeof CODES, { isEarlier = false, override }: Deployment = {}) => {
+    deploy: async (code: keyof typeof CODES, { isUnrecorded = false, override }: Deployment = {}) => {
       await workers.stopAll();
       const worker = await createOrderWorker({
         ...{ connection, namespace: 'default', taskQueue: harness.taskQueue, metrics, poolSize: 8 },
@@ -151,7 +140,7 @@ export async function startStoppedOrders() {
         workflowBundlePath: writeBundle(folder, code),
         activities: createActivities({ ...dependencies, ...override }),
       });
-      if (!isEarlier) watchTaskFailures(worker, recordFailure);
+      if (!isUnrecorded) watchTaskFailures(worker, recordFailure);
       workers.run(worker);
     },
     /** Starts a limit order, and waits until it is sent and acknowledged. */

@@ -7,4 +7,5 @@ export const DROPPED_COLUMNS: Readonly<Record<string, string>> = {
   'close_out_guard.is_strict': 'It was a copy of a setting. The guard is always strict.',
   'order_checks.is_urgent':
     'It followed from the role of the order. order-worker derives `rank` from that instead.',
+  'order_repairs.fails_replay': 'A failed replay also counted as three failures, which `failures` has.',
 };

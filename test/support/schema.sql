@@ -1061,7 +1061,6 @@ create table order_repairs (
   state text not null default 'failing'::text,
   failures integer not null,
   cause text not null,
-  fails_replay boolean not null default false,
   failed_at timestamp with time zone not null default clock_timestamp(),
   workflow_id text,
   account_id text,
@@ -1071,6 +1070,7 @@ create table order_repairs (
   begun_at timestamp with time zone,
   is_in_timeline boolean not null default false,
   takeovers integer not null default 0,
+  is_settled boolean not null default false,
   constraint order_repairs_pkey PRIMARY KEY (run_id),
   constraint order_repairs_begun_check CHECK (((state = ANY (ARRAY['begun'::text, 'done'::text])) = (begun_at IS NOT NULL))),
   constraint order_repairs_state_check CHECK ((state = ANY (ARRAY['failing'::text, 'stopped'::text, 'exhausted'::text, 'unreadable'::text, 'begun'::text, 'done'::text]))),
@@ -1080,11 +1080,11 @@ CREATE INDEX order_repairs_begun_idx ON public.order_repairs USING btree (begun_
 CREATE INDEX order_repairs_unfinished_idx ON public.order_repairs USING btree (state) WHERE (state <> 'done'::text);
 CREATE INDEX order_repairs_workflow_idx ON public.order_repairs USING btree (workflow_id);
 comment on table order_repairs is 'One row for each run whose task has failed. It is deleted if the run goes on by itself';
-comment on column order_repairs.fails_replay is 'True if a replay outside of any task has failed. No server can have caused that';
 comment on column order_repairs.workflow_id is 'Null at first: a worker knows only the id of the run';
 comment on column order_repairs.has_executions is 'True if the run has received executions that are not booked';
 comment on column order_repairs.begun_at is 'When a process last began the repair. Another one takes it over after some time';
 comment on column order_repairs.takeovers is 'How often a process has taken the repair over. The pause before the next time doubles';
+comment on column order_repairs.is_settled is 'True if the order had no open question to its venue at the last inspection';
 
 create table order_replacements (
   account_id text not null,

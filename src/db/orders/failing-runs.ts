@@ -13,6 +13,7 @@ import { defineQueue } from '../queue';
 import { inTransaction } from '../transaction';
 import { storeAttention } from './attention';
 import { lockOrder } from './order-updates';
+import { isSettled } from './settled-orders';
 
 /** The rows of `order_repairs` before a repair begins. */
 
@@ -54,38 +55,28 @@ export const INSPECTIONS = defineQueue({
   duringRecovery: 'goes on',
 });
 
-/**
- * Adds failures of workflow tasks. Each run may occur once.
- * @param isReplay true if they come from a replay outside of any task
- */
-export async function recordFailures(
-  queryable: Queryable,
-  runs: readonly TaskFailures[],
-  isReplay = false,
-): Promise<void> {
+/** Adds failures of workflow tasks. Each run may occur once. */
+export async function recordFailures(queryable: Queryable, runs: readonly TaskFailures[]): Promise<void> {
   await queryable.query({
     text: `
-      insert into order_repairs (run_id, failures, cause, fails_replay)
-      select *, $4::boolean from unnest($1::text[], $2::integer[], $3::text[]) order by 1
+      insert into order_repairs (run_id, failures, cause)
+      select * from unnest($1::text[], $2::integer[], $3::text[]) order by 1
       on conflict (run_id) do update
-      set failures = order_repairs.failures + excluded.failures, cause = excluded.cause, failed_at = excluded.failed_at,
-          fails_replay = order_repairs.fails_replay or excluded.fails_replay`,
+      set failures = order_repairs.failures + excluded.failures, cause = excluded.cause, failed_at = excluded.failed_at`,
     values: [
       runs.map(({ runId }) => runId),
       runs.map(({ failures }) => failures),
       runs.map(({ cause }) => cause.replaceAll('\0', '').slice(0, MAX_CAUSE_LENGTH)),
-      isReplay,
     ],
   });
 }
 
-/** Returns the cause of a run's latest failure, and whether a replay has failed. */
+/** Returns the cause of a run's latest failure, and how far its repair is. */
 export function findFailure(
   queryable: Queryable,
   runId: string,
-): Promise<{ cause: string; failsReplay: boolean } | undefined> {
-  const text =
-    'select cause as "cause", fails_replay as "failsReplay" from order_repairs where run_id = $1::text';
+): Promise<{ cause: string; state: RepairState } | undefined> {
+  const text = 'select cause as "cause", state as "state" from order_repairs where run_id = $1::text';
   return firstRow(queryable, { text, values: [runId] });
 }
 
@@ -107,15 +98,6 @@ export async function listUnnamedRuns(queryable: Queryable, limit: number): Prom
     values: [limit],
   });
   return rows.map(({ runId }) => runId);
-}
-
-/** Returns those of the runs that have failed often enough to be inspected. */
-export async function findKnownStops(queryable: Queryable, runIds: readonly string[]): Promise<Set<string>> {
-  const rows = await allRows<{ runId: string }>(queryable, {
-    text: 'select run_id as "runId" from order_repairs where run_id = any ($1::text[]) and failures >= $2::integer',
-    values: [runIds, FAILURES_OF_A_STOP],
-  });
-  return new Set(rows.map(({ runId }) => runId));
 }
 
 export async function nameRuns(queryable: Queryable, runs: readonly OrderRunId[]): Promise<void> {
@@ -202,7 +184,10 @@ async function deleteRun(queryable: Queryable, runId: string): Promise<void> {
 
 async function storeFinding(queryable: Queryable, runId: string, finding: Finding): Promise<void> {
   await queryable.query({
-    text: 'update order_repairs set state = $2::text, has_executions = $3::boolean where run_id = $1::text',
+    text: `
+      update order_repairs r
+      set state = $2::text, has_executions = $3::boolean, is_settled = ${isSettled('r.account_id', 'r.client_order_id')}
+      where run_id = $1::text`,
     values: [runId, finding.state, 'hasExecutions' in finding && finding.hasExecutions],
   });
 }

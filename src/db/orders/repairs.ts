@@ -31,18 +31,22 @@ export const REPAIRS = defineQueue({
 });
 
 const REQUESTED_REPAIRS = defineQueue({ ...REPAIRS, lease: { firstMs: TAKE_OVER_AFTER_MS } });
-/** The number of repairs that the rate allows now, as SQL. One far ahead is from before the clock was put back. */
+/** The number of repairs of unsettled orders that the rate allows now, as SQL. One far ahead is from before the clock was put back. */
 const FREE_REPAIRS = `(
   select greatest(${REPAIR_RATE.count} - count(*), 0) from order_repairs
-  where begun_at > now() - interval '${REPAIR_RATE.periodMs} ms'
+  where not is_settled and begun_at > now() - interval '${REPAIR_RATE.periodMs} ms'
     and begun_at <= clock_timestamp() + interval '${MAX_LEASE_MS} ms')`;
 
 /** Lists the runs that wait for their repair. Those with a cancel go first, then those with executions. */
 export function listStoppedRuns(queryable: Queryable, limit: number): Promise<OrderRunId[]> {
+  const byUrgency = `order by not ${hasCancel('r')}, not has_executions, inspected_at`;
   return allRows<OrderRunId>(queryable, {
     text: `
-      select ${RUN_COLUMNS} from order_repairs where state = 'stopped'
-      order by not ${hasCancel('order_repairs')}, not has_executions, inspected_at limit least($1::integer, ${FREE_REPAIRS})`,
+      select ${RUN_COLUMNS} from (
+        (select * from order_repairs r where state = 'stopped' and not is_settled ${byUrgency} limit ${FREE_REPAIRS})
+        union all
+        select * from order_repairs where state = 'stopped' and is_settled
+      ) r ${byUrgency} limit $1::integer`,
     values: [limit],
   });
 }
@@ -64,7 +68,7 @@ export function beginRepair(
     const repair = await firstRow<Repair>(connection, {
       text: `
         update order_repairs set state = 'begun', begun_at = clock_timestamp()
-        where run_id = $1::text and ${FREE_REPAIRS} > 0 returning ${REPAIR_COLUMNS}`,
+        where run_id = $1::text and (is_settled or ${FREE_REPAIRS} > 0) returning ${REPAIR_COLUMNS}`,
       values: [run.runId],
     });
     if (repair === undefined) return 'limited';

@@ -10,13 +10,15 @@ import { reportNames } from './steps';
 export const START_REASONS = {
   missing: 'The order is open, but had no running workflow.',
   repair: 'A repair has replaced the previous run, which had stopped.',
+  'repair in doubt':
+    'A repair has replaced the previous run, which had stopped before the venue had answered.',
   recovery: 'A recovery has found the open order without a running workflow.',
   undecided: 'The previous run ended before it had accepted or refused the order.',
   long: "The previous run's history was long, or the order changed as that run ended.",
 } as const;
 
 /** Why an open order gets another run. */
-export type ResumeCause = 'missing' | 'repair' | 'recovery';
+export type ResumeCause = 'missing' | 'repair' | 'repair in doubt' | 'recovery';
 
 const ROLE_NAMES: Readonly<Record<Role, string>> = {
   entry: 'bracket entry',

@@ -1,12 +1,10 @@
+import { WORK } from '../../db/due-work';
 import { areWorkersBusy } from '../../db/executions/booking-heartbeats';
 import { perLifecycle } from '../../platform/lifecycle';
 import { createFailureLog } from '../../recovery/failure-log';
-import { watchLongStops } from '../../recovery/long-stops';
 import { lookAfterOverdueOrders } from '../../recovery/overdue-orders';
 import { repairStoppedRuns, type RoundParts } from '../../recovery/repair-round';
 import { isQueueLong } from '../../temporal/run-tasks';
-import { workflowBundlePath } from '../../temporal/worker';
-import { replayRuns } from '../../temporal/worker-failures';
 import { connectRepairs } from '../shared/order-workflows';
 import { poolOf } from '../shared/process-resources';
 import { defineTask, type PartsOf, type ProcessParts } from './task';
@@ -50,28 +48,12 @@ const REPAIRING = { process: 'order-worker', pool: 'repairs' } as const;
 export const repairs = defineTask({
   ...REPAIRING,
   work: 'repair stopped workflows',
-  pauseMs: 1_000,
+  // A fill may wait for the repair.
+  pauseMs: 250,
   maxPauseMs: 2_000,
-  isShared: true,
+  awaits: [WORK.repairs],
   alert: 'page',
   create: (parts) => () => repairStoppedRuns(repairsOf(parts)),
-});
-
-export const longStops = defineTask({
-  ...REPAIRING,
-  work: 'examine workflows that keep failing',
-  pauseMs: 5_000,
-  maxPauseMs: 30_000,
-  alert: 'ticket',
-  create: (parts) => {
-    const { config, temporal } = parts;
-    const code = {
-      workflowBundle: { codePath: config.WORKFLOW_BUNDLE_PATH ?? workflowBundlePath() },
-      dataConverter: temporal.dataConverter,
-    };
-    const own = repairsOf(parts);
-    return watchLongStops(own, (runs) => replayRuns(code, runs, config.WORKFLOW_SANDBOX), own.isBehind);
-  },
 });
 
 export const overdueOrders = defineTask({

@@ -12,7 +12,7 @@ import { orderChecks } from './order-checks';
 import { closeOuts, closes, groupMarkets, groupWakes } from './order-groups';
 import { protection } from './protection';
 import { quoteMinutes } from './quote-recorder';
-import { longStops, overdueOrders, repairs, workflowFailures } from './repairs';
+import { overdueOrders, repairs, workflowFailures } from './repairs';
 import { submissionWakes } from './submission-wakes';
 import { venueBacklogs } from './venue-backlogs';
 import { venueHealth } from './venue-health';
@@ -41,7 +41,6 @@ export const TASKS = {
   money_events: moneyEvents,
   workflow_failures: workflowFailures,
   repairs,
-  long_stops: longStops,
   overdue_replacements: overdueOrders,
   waiting_executions: waitingExecutions,
   answer_times: answerTimes,
