@@ -1,9 +1,13 @@
 #!/usr/bin/env node
-import { resolveDatabaseUrls } from '../config/secrets';
+import { preferPasswordInUrl, resolveDatabaseUrls } from '../config/secrets';
 import { findRunningSystem, useLocalSystem } from '../dev/running-system';
 import { programFor } from './program';
 
+/** The commands that may be run as the database's owner. */
+const OWNER_COMMANDS = ['bootstrap', 'migrate', 'recover', 'installation', 'dedup'];
+
 async function main(): Promise<void> {
+  if (OWNER_COMMANDS.includes(process.argv[2] ?? '')) preferPasswordInUrl(process.env);
   // Options such as --database-url read the variables themselves. A process doesn't, and its children shouldn't inherit a secret.
   if (process.argv[2] !== 'run') resolveDatabaseUrls(process.env);
   // A start has servers of its own, and a production process must never join a local system by accident.

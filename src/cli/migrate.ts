@@ -1,11 +1,13 @@
 import { Option, type Command } from 'commander';
-import { migrate } from '../db/migrations';
+import { loadSettings } from '../config/config';
 import { DEDUP_LAYOUTS, type DedupLayout } from '../db/retention/dedup-layout';
+import { prepareDatabase } from '../db/roles/prepare-database';
 import { createLogger } from '../platform/logger';
-import { jsonOption, printOne, type ReadOptions } from './output';
-import { databaseUrlOption } from './shared';
+import { jsonOption, printOne, type OutputOptions } from './output';
+import { databaseUrlOption, printNotes } from './shared';
 
-interface MigrateCommandOptions extends ReadOptions {
+interface MigrateCommandOptions extends OutputOptions {
+  readonly databaseUrl?: string;
   readonly dedupLayout?: DedupLayout;
 }
 
@@ -14,11 +16,17 @@ export function registerMigrate(program: Command): void {
   program
     .command('migrate')
     .addOption(dedupLayoutOption())
-    .addOption(databaseUrlOption())
+    .addOption(databaseUrlOption().makeOptionMandatory(false))
     .addOption(jsonOption())
-    .action(async ({ databaseUrl, dedupLayout, json }: MigrateCommandOptions) => {
+    .action(async ({ databaseUrl, dedupLayout, json }: MigrateCommandOptions, command: Command) => {
       const logger = createLogger('migrate', 'info');
-      const applied = await migrate({ connectionString: databaseUrl, dedupLayout }, logger);
+      const isNamed = command.getOptionValueSource('databaseUrl') === 'cli';
+      const ownerUrl = isNamed ? undefined : loadSettings('DATABASE_OWNER_URL').DATABASE_OWNER_URL;
+      const url = databaseUrl ?? ownerUrl;
+      if (url === undefined)
+        throw new Error('set DATABASE_OWNER_URL or DATABASE_URL, or give --database-url');
+      const urls = { DATABASE_URL: url, DATABASE_OWNER_URL: ownerUrl };
+      const applied = await prepareDatabase(urls, { dedupLayout, onNotes: printNotes }, logger);
       printOne({ json }, { migrated: applied }, () =>
         applied.length === 0 ? 'nothing to migrate' : `migrated: ${applied.join(', ')}`,
       );

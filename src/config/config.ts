@@ -10,7 +10,7 @@ import { orderSettings } from './orders';
 import { healthSettings, logSettings } from './processes';
 import { gateClientSettings, quoteHealthSettings } from './quotes';
 import { retentionSettings } from './retention';
-import { readSecrets, resolveDatabaseUrls, SECRETS } from './secrets';
+import { OWNER_URL, readSecrets, resolveDatabaseUrls, SECRETS } from './secrets';
 import { codecSettings, temporalSettings } from './temporal';
 import { tracingSettings } from './tracing';
 import {
@@ -139,15 +139,16 @@ function parseEnvironment<T>(schema: z.ZodType<T>, given: NodeJS.ProcessEnv, sec
   throw new ConfigError(`Invalid configuration:\n${problems.join('\n')}`);
 }
 
-/** Reads and checks the environment. @throws {ConfigError} */
+/** Reads and checks the environment, except for the owner's URL. @throws {ConfigError} */
 export function loadConfig(source: NodeJS.ProcessEnv = process.env): Config {
-  return parseEnvironment(checkedEnvironment, source);
+  const settings = Object.entries(source).filter(([name]) => !name.startsWith(OWNER_URL));
+  return parseEnvironment(checkedEnvironment, Object.fromEntries(settings));
 }
 
 /** Reads and checks only these settings. @throws {ConfigError} */
 export function loadSettings<Name extends keyof Config>(...names: readonly Name[]): Pick<Config, Name> {
   const schema = z.object(Object.fromEntries(names.map((name) => [name, environment.shape[name]])));
-  const secrets = names.filter((name) => SECRETS.includes(name));
+  const secrets = names.filter((name) => name === OWNER_URL || SECRETS.includes(name));
   return parseEnvironment<unknown>(schema, process.env, secrets) as Pick<Config, Name>;
 }
 

@@ -8,6 +8,10 @@ export const databaseSettings = {
   DATABASE_URL_FILE: secretFile,
   /** The file with the password for DATABASE_URL, which then has none; it is read for each new connection, see docs/security.md. */
   DATABASE_PASSWORD_FILE: secretFile,
+  /** The owner of that database, for `tekil bootstrap` and `tekil migrate` alone; the default is DATABASE_URL. */
+  DATABASE_OWNER_URL: postgresUrl.optional(),
+  /** The file with DATABASE_OWNER_URL, in its place. */
+  DATABASE_OWNER_URL_FILE: secretFile,
   /** Size of a process's main pool, beside which it has small ones; fills are booked on at most half of it. */
   DATABASE_POOL_SIZE: positiveInt.default(16),
   /** Time limit for one SQL statement. */

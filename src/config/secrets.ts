@@ -13,6 +13,9 @@ const PASSWORD_FILES: Readonly<Record<string, string>> = {
 
 export const DATABASE_URLS: readonly string[] = Object.keys(PASSWORD_FILES);
 
+/** A secret that is read only where it is asked for by name, so the processes need no access to its file. */
+export const OWNER_URL = 'DATABASE_OWNER_URL';
+
 /** Each of these settings may be given as NAME_FILE instead. */
 export const SECRETS: readonly string[] = [
   ...DATABASE_URLS,
@@ -55,6 +58,12 @@ export function resolveDatabaseUrls(environment: NodeJS.ProcessEnv): NodeJS.Proc
   return Object.assign(environment, urls);
 }
 
+/** Lets DATABASE_URL name the owner with its password for one command, while DATABASE_PASSWORD_FILE has that of the processes. */
+export function preferPasswordInUrl(environment: NodeJS.ProcessEnv): void {
+  if (hasPassword(environment['DATABASE_URL'] ?? ''))
+    Reflect.deleteProperty(environment, 'DATABASE_PASSWORD_FILE');
+}
+
 function readSecret(source: NodeJS.ProcessEnv, name: string): string | undefined {
   const setting = `${name}_FILE`;
   const path = valueOf(source, setting);
@@ -63,7 +72,7 @@ function readSecret(source: NodeJS.ProcessEnv, name: string): string | undefined
     throw new Error(`${setting}: ${name} is set as well; give only one of them`);
   const secret = readFileOf(setting, path);
   // A command would print a wrong URL, which may be the password itself.
-  if (DATABASE_URLS.includes(name) && !POSTGRES_URL.test(secret))
+  if ([...DATABASE_URLS, OWNER_URL].includes(name) && !POSTGRES_URL.test(secret))
     throw new Error(`${setting}: the file ${path} must contain a URL that starts with postgres://`);
   return secret;
 }

@@ -20,6 +20,9 @@ interface MigrateOptions {
   readonly connectionString: string;
   /** Layout of a new database, `plain` by default. An existing database has to have this layout already. */
   readonly dedupLayout?: DedupLayout | undefined;
+  /** These run before and after the migrations, on their connection and under their lock. */
+  readonly before?: (client: Client) => Promise<unknown>;
+  readonly after?: (client: Client) => Promise<unknown>;
 }
 
 /** Thrown if this version can't work with the database, because a newer one has migrated it. */
@@ -46,7 +49,7 @@ export class DedupLayoutMismatchError extends Error {
  * @throws {NewerDatabaseError | DedupLayoutMismatchError}
  */
 export async function migrate(
-  { connectionString, dedupLayout }: MigrateOptions,
+  { connectionString, dedupLayout, before, after }: MigrateOptions,
   logger: Logger,
 ): Promise<readonly string[]> {
   return applyMigrations(
@@ -60,7 +63,9 @@ export async function migrate(
       prepare: async (client) => {
         if (await hasMigrationsTable(client)) await checkMigrations(client);
         await selectDedupLayout(client, dedupLayout);
+        await before?.(client);
       },
+      finish: after,
     },
     logger,
   );

@@ -19,7 +19,9 @@ export interface MigrationPlan {
   readonly lock: bigint;
   /** Runs first, under that lock and on the connection of the migrations. */
   readonly prepare: (client: Client) => Promise<void>;
-  /** Built after the migrations have committed, without blocking their tables. */
+  /** Runs once the migrations have committed, still under that lock. */
+  readonly finish?: ((client: Client) => Promise<unknown>) | undefined;
+  /** Built last, without blocking their tables. */
   readonly indexes?: Indexes;
   /** Time limit for all attempts together. Default: ten minutes. */
   readonly giveUpAfterMs?: number;
@@ -69,6 +71,7 @@ export async function applyMigrations(plan: MigrationPlan, logger: Logger): Prom
     await client.query(SERVER_LIMITS);
     await watcher.connect();
     const applied = await keepTrying({ client, watcher, pid }, plan, logger);
+    await plan.finish?.(client);
     if (plan.indexes !== undefined) await buildIndexes(client, plan.indexes, GIVE_UP_AFTER_MS, logger);
     return applied;
   } finally {

@@ -1,6 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { Client } from 'pg';
+import { prepareDatabase } from '../../src/db/roles/prepare-database';
+import { rolesOf } from '../../src/db/roles/server';
+import { silentLogger } from '../../src/platform/logger';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
@@ -10,11 +13,13 @@ let database: TestDatabase;
 let analyst: Client;
 beforeAll(async () => {
   database = await createTestDatabase();
-  const script = readFileSync('deploy/postgres/analyst-role.sql', 'utf8');
+  const bootstrap = () => prepareDatabase({ DATABASE_URL: database.url }, {}, silentLogger());
   const url = Object.assign(new URL(database.url), { username: USER, password: randomUUID() });
-  await database.pool.query(script);
-  await database.pool.query(`create role ${USER} login password '${url.password}' in role tekil_analyst`);
-  await database.pool.query(script);
+  await bootstrap();
+  await database.pool.query(
+    `create role ${USER} login password '${url.password}' in role ${rolesOf(url.pathname.slice(1)).analyst}`,
+  );
+  await bootstrap();
   analyst = new Client({ connectionString: url.href });
   await analyst.connect();
 });

@@ -8,7 +8,7 @@ import { checkPostgres } from '../../src/services/shared/status';
 import { openJournal } from '../../src/venues/kit/open-journal';
 import { dayAt } from '../retention/dedup-layouts';
 import { anAcceptedOrder, anExecutionOf, applyTo, verdictsOf } from '../support/orders';
-import { connectAsService } from './service-role';
+import { connectAsService, serviceRoleOf } from './service-role';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 let database: TestDatabase;
@@ -93,8 +93,13 @@ describe('sequences that have started again', () => {
   });
 
   test("count as unchecked without a grant, but the adapter's user sees those of its journal", async () => {
-    await database.pool.query('revoke all on all sequences in schema public, venue from tekil_service');
-    const unchecked = { state: 'pending', detail: expect.stringContaining('run service-role.sql') as string };
+    await database.pool.query(
+      `revoke all on all sequences in schema public, venue from ${serviceRoleOf(database.url)}`,
+    );
+    const unchecked = {
+      state: 'pending',
+      detail: expect.stringContaining('run "tekil bootstrap"') as string,
+    };
     expect(await checkPostgres(service, database.pool)).toMatchObject([OK, unchecked, ...failures.slice(1)]);
   });
 });

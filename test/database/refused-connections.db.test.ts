@@ -13,6 +13,7 @@ let database: TestDatabase;
 const pools: Pool[] = [];
 beforeAll(async () => {
   database = await createTestDatabase();
+  await database.pool.query(`grant connect on database ${new URL(database.url).pathname.slice(1)} to public`);
 });
 afterAll(async () => {
   await Promise.all(pools.map((pool) => pool.end()));
@@ -76,7 +77,7 @@ test('a recovery does not begin with the rights of the processes', async () => {
   const config = loadConfig({ ...process.env, DATABASE_URL: service.options.connectionString });
   const work = jest.fn();
   await expect(connectRecovery(config, silentLogger(), jest.fn(), true, work)).rejects.toThrow(
-    /must name the owner of the tables, .* and not tekil_service; nothing was changed/,
+    /must name the owner of the tables, .* and not tekil_service_of_\w+; nothing was changed/,
   );
   expect(work).not.toHaveBeenCalled();
 });

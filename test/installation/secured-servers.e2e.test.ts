@@ -26,6 +26,7 @@ import { aTrade } from '../executions/firm-trades';
 import { balancesOf } from '../money/movements';
 import { isMovementMissing } from '../../src/recovery/lost-movements';
 import { createKafkaClient, executionFeeds } from '../../src/services/shared/kafka-settings';
+import { grantServiceRole, serviceRoleOf } from '../database/service-role';
 import { TESTER } from '../support/author';
 import { createCertificates, type Certificates } from '../support/certificates';
 import { freeTestPort } from '../support/ports';
@@ -66,8 +67,8 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
     system = await startSystem({ services: [], env: { VENUES: 'b' } });
     await bootstrapVenues(system);
     const { pool, url } = system.database;
-    await pool.query(readFileSync(join(packageRoot(), 'deploy', 'postgres', 'service-role.sql'), 'utf8'));
-    await pool.query(`create role tekil login password '${PASSWORD}' in role tekil_service`);
+    await grantServiceRole(pool);
+    await pool.query(`create role tekil login password '${PASSWORD}' in role ${serviceRoleOf(url)}`);
     const database = new URL(url);
     [database.username, database.password, database.host] = ['tekil', PASSWORD, `${HOST}:${postgres.port}`];
     database.search = `?sslmode=verify-full&sslrootcert=${certificates.ca}`;

@@ -26,6 +26,7 @@ beforeAll(async () => {
   api = await startHttpApi({}, database);
   url = new URL(database.url);
   Object.assign(url, { username: url.pathname.slice(1), password: 'first' });
+  await database.pool.query(`grant connect on database ${url.username} to public`);
 });
 beforeEach(() => database.pool.query(`create role ${url.username} login password 'first'`));
 afterEach(async () => {

@@ -15,7 +15,7 @@ import { openJournal, refuseCopiedJournal } from '../../src/venues/kit/open-jour
 import { registerAll } from '../operators/desk';
 import { freeTestPort } from '../support/ports';
 import { runTekil } from '../support/run-tekil';
-import { grantServiceRole } from '../database/service-role';
+import { grantServiceRole, serviceRoleOf } from '../database/service-role';
 import { startTcpRelay, type TcpRelay } from '../support/tcp-relay';
 import { createEmptyDatabase, createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
@@ -40,12 +40,13 @@ beforeAll(async () => {
 beforeEach(async () => {
   lifecycle = new Lifecycle(logger);
   await tekil('installation unpin');
-  await tekil('installation pin', { DATABASE_URL: asRole('tekil_service', database.url) });
+  await tekil('installation pin', { DATABASE_URL: asService(database.url) });
 });
 afterEach(() => lifecycle.stop());
 afterAll(() => Promise.all([relay.stop(), servers.stop(), database.drop()]));
 
 const copyOf = (url: string) => Object.assign(new URL(url), { port: relay.port }).href;
+const asService = (url: string) => asRole(serviceRoleOf(url), url);
 const asRole = (role: string, url: string) =>
   Object.assign(new URL(url), { search: `options=-c role=${role}` }).href;
 const onCopy = () => ({ DATABASE_URL: copyOf(database.url) });
@@ -264,7 +265,7 @@ describe('an adapter', () => {
     await tekil('installation pin');
     const moved = copyOf(database.url);
     await tekil(`installation pin --address ${addressOf(moved)}`, {
-      DATABASE_URL: asRole('tekil_service', moved),
+      DATABASE_URL: asService(moved),
     });
     await expect(refuseCopiedJournal(moved, 'acme', kafka())).resolves.toBeUndefined();
   });

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { Client } from 'pg';
 import { codeBlocks } from '../support/documentation';
-import { grantServiceRole } from '../database/service-role';
+import { grantServiceRole, serviceRoleOf } from '../database/service-role';
 import { createTestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 
@@ -12,7 +12,9 @@ test("the runbook's rotation of the password refuses no process", async () => {
   const user = `tekil_${randomBytes(6).toString('hex')}`;
   const [create = '', listSessions = '', remove = ''] = codeBlocks()
     .filter(({ info }) => info === 'sql rotation')
-    .map(({ text }) => text.replaceAll(/\btekil(?=\b|_2)/g, user));
+    .map(({ text }) =>
+      text.replace(/tekil_service\w*/, serviceRoleOf(database.url)).replaceAll(/\btekil(?=\b|_2)/g, user),
+    );
   const writeAs = async (username: string, password: string, meanwhile?: () => Promise<void>) => {
     const client = new Client(Object.assign(new URL(database.url), { username, password }).href);
     await client.connect();
@@ -25,7 +27,7 @@ test("the runbook's rotation of the password refuses no process", async () => {
   };
   try {
     await grantServiceRole(pool);
-    await pool.query(`create role ${user} login password 'password2' in role tekil_service`);
+    await pool.query(`create role ${user} login password 'password2' in role ${serviceRoleOf(database.url)}`);
 
     await pool.query(create);
     await writeAs(user, 'password2', async () => {

@@ -1,5 +1,5 @@
 import { allRows } from '../../src/db/pool';
-import { grantServiceRole } from '../database/service-role';
+import { grantServiceRole, serviceRoleOf } from '../database/service-role';
 import { createTestDatabase } from '../support/test-database';
 
 test('the role of the processes may delete what triggers delete', async () => {
@@ -14,7 +14,7 @@ test('the role of the processes may delete what triggers delete', async () => {
           select p.oid, p.prosrc from called c join pg_proc p on c.prosrc ~ ('\m' || p.proname || '\(')
           where p.pronamespace = current_schema()::regnamespace
         )
-        select distinct found[1] as "name", has_table_privilege('tekil_service', found[1], 'delete') as "isGranted"
+        select distinct found[1] as "name", has_table_privilege('${serviceRoleOf(database.url)}', found[1], 'delete') as "isGranted"
         from called, regexp_matches(prosrc, 'delete\s+from\s+(\w+)', 'gi') as found`,
     });
     expect(deleted.map(({ name }) => name)).toContain('fill_blocks');

@@ -58,7 +58,10 @@ export async function withUncheckedAccounts(database: TestDatabase): Promise<Tes
 export async function createBootstrappedDatabase(layout: DedupLayout = 'plain'): Promise<TestDatabase> {
   const template = await withServer((client) => ensureTemplate(client, layout));
   // Copying the files takes half the time of the default, which writes all pages to the log.
-  return openTestDatabase(`template ${template} strategy file_copy`);
+  const database = await openTestDatabase(`template ${template} strategy file_copy`);
+  const name = new URL(database.url).pathname.slice(1);
+  await withServer((client) => client.query(`revoke connect on database ${name} from public`));
+  return database;
 }
 
 /** Creates a database without any tables, for tests of the migrations. */

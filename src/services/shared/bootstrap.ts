@@ -1,8 +1,7 @@
 import type { Config, TemporalConfig } from '../../config/config';
 import { alignHeartbeats } from '../../db/executions/booking-heartbeats';
-import { migrate } from '../../db/migrations';
 import { createPool } from '../../db/pool';
-import type { DedupLayout } from '../../db/retention/dedup-layout';
+import { prepareDatabase, type DatabaseOptions } from '../../db/roles/prepare-database';
 import { registerVenues } from '../../db/venues/register-venues';
 import { ensureTopics } from '../../kafka/topics';
 import type { Logger } from '../../platform/logger';
@@ -15,9 +14,7 @@ import { topicOptions } from './kafka-settings';
 import { temporalServer } from './temporal-server';
 import { withTemporal } from './temporal-client';
 
-export interface BootstrapOptions {
-  /** See `migrate`. */
-  readonly dedupLayout?: DedupLayout | undefined;
+export interface BootstrapOptions extends DatabaseOptions {
   /** Leaves the pin to the caller. */
   readonly skipsPin?: boolean;
 }
@@ -28,20 +25,21 @@ export async function bootstrap(
   logger: Logger,
   options: BootstrapOptions = {},
 ): Promise<void> {
-  const { dedupLayout, skipsPin = false } = options;
+  const { skipsPin = false } = options;
+  const ownerUrl = config.DATABASE_OWNER_URL ?? config.DATABASE_URL;
   // These read files that the settings name, so a wrong path changes nothing.
   const temporal = temporalServer(config);
   const topics = topicOptions(config);
-  await guardCommand(config, config.DATABASE_URL);
-  await migrate({ connectionString: config.DATABASE_URL, dedupLayout }, logger);
+  await guardCommand(config, ownerUrl);
+  await prepareDatabase(config, options, logger);
   await ensureSearchAttributes(temporal);
   await ensureTopics(topics, logger);
-  await ensureVenues(config, logger);
-  await withDatabase(config.DATABASE_URL, alignHeartbeats);
+  await ensureVenues({ ...config, DATABASE_URL: ownerUrl }, logger);
+  await withDatabase(ownerUrl, alignHeartbeats);
   // Late, because a scheduled cleanup can start at once and needs the tables and topics.
   await ensureSchedules(config, logger);
   // Last, so that settings which don't work are not pinned, and no process starts on half an installation.
-  if (!skipsPin) await pinInstallation(config, config.DATABASE_URL);
+  if (!skipsPin) await pinInstallation(config, ownerUrl);
 }
 
 /** Adding the second venue reads the acknowledgements of all open orders. */

@@ -1,13 +1,13 @@
 import { Client, Connection } from '@temporalio/client';
 import type { Config } from '../../config/config';
 import { noteOfMassCancel } from '../../contracts/mass-cancels';
-import { findMissingGrants } from '../../db/grants';
 import { checkMigrations, findPendingMigrations } from '../../db/migrations';
 import { checkVenues } from '../../db/operators/overview';
 import { checkProcesses } from '../../db/operators/processes';
 import { listMassCancels } from '../../db/orders/mass-cancels';
 import { checkRecovery } from '../../db/recovery/recovery-runs';
 import { requireWritable, type Pool } from '../../db/pool';
+import { findRoleFaults, GRANT_REMEDY } from '../../db/roles/faults';
 import { requireAllVenues } from '../../db/venues/register-venues';
 import { durationText } from '../../domain/dedup-window';
 import { nounFor } from '../../domain/noun-for';
@@ -47,7 +47,6 @@ export type StatusLine = NamedResult | Finding;
 
 const CONNECTIONS = 4;
 const CLOSE_TIMEOUT_MS = 200;
-const GRANT_REMEDY = 'run service-role.sql as the owner of the tables';
 
 /**
  * Checks the three servers with their settings, everything that the console's System page shows, and then the safeguards. Each
@@ -169,19 +168,12 @@ function openTemporal(lifecycle: Lifecycle, config: Config): Client {
 }
 
 async function inspectPostgres(pool: Pool): Promise<CheckResult[]> {
-  const missing = await findMissingGrants(pool);
-  if (missing.some(({ tables }) => tables.includes('pgmigrations'))) {
-    throw new Error(`the user can't read the tables; ${GRANT_REMEDY}, and grant tekil_service to the user`);
-  }
+  const risks = await findRoleFaults(pool);
   const { length: pending } = await findPendingMigrations(pool);
   if (pending > 0)
     throw new Error(`the schema lacks ${pending} ${nounFor(pending, 'migration')}; run "tekil bootstrap"`);
   await checkMigrations(pool);
   await requireWritable(pool);
-  const risks = missing.map(
-    ({ role, privilege, tables }) =>
-      `${role} lacks the grant of ${privilege} on ${tables.join(', ')}; ${GRANT_REMEDY}`,
-  );
   return working('writable, with all migrations', risks);
 }
 
