@@ -55,7 +55,7 @@ export async function startWatch(rig: Rig): Promise<Watch> {
   const trouble: Watch['trouble'] = async () => ({
     [TROUBLE.unprotected]: await countUnprotected(),
     [TROUBLE.rejected]: await orders(`status in ('REJECTED', 'REFUSED')`),
-    [TROUBLE.attention]: await orders('attention is not null'),
+    [TROUBLE.attention]: await orders(`reasons <> '{}'`),
     [TROUBLE.asked]: await commands(`command = 'STATUS_REQUEST'`),
   });
   return {

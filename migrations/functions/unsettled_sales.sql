@@ -13,7 +13,7 @@ begin
   where c.account_id = account and c.side = closing_side and (c.status = 'OPEN' or c.is_overdue and not c.is_settled)
     and o.status in ('CANCELLED', 'EXPIRED') and o.quantity > o.cumulative_quantity and not o.venue_reports ? 'filledQuantity'
     and coalesce(o.venue_reports -> 'answers', '{}') - 'LIVE' = '{}'
-    and o.venue_reports #>> '{ends,CANCELLED,reason}' is distinct from 'ended by an operator without a confirmation of the venue'
+    and o.venue_reports #> '{ends,CANCELLED,isByOperator}' is null
     -- Tekil gives this time to the end of an order that it never sent.
     and (o.venue_reports ? 'isKnown' or o.venue_reports @? '$.ends.*.at ? (@ != "1970-01-01T00:00:00Z")')
     and counted_symbol(account, o.client_order_id, o.symbol) = traded;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { sentenceOf, type Reason } from '../domain/attention';
 import { ORDER_TYPES, SIDES, TIMES_IN_FORCE } from '../domain/order';
 import { GROUP_STATUSES, ROLES, type GroupProgress, type GroupRequest } from '../domain/order-groups/group';
 import { HEADER_FIELDS, type HeaderField } from '../domain/request-fields';
@@ -201,7 +202,7 @@ export interface StoredGroup {
   readonly request: GroupRequest;
   readonly progress: GroupProgress;
   /** The oldest reason for attention among its orders. */
-  readonly attentionOfOrders: string | null;
+  readonly attentionOfOrders: Reason | null;
   readonly unprotectedQuantity?: string | null;
   /** Absent unless the group was read to be shown. */
   readonly currentPrices?: GroupOutline['currentPrices'] | null;
@@ -214,11 +215,12 @@ export interface StoredGroup {
 export function groupOutline(group: StoredGroup): GroupOutline {
   const { accountId, groupId, symbol, side, quantity, ...parts } = group.request;
   const { status, filledQuantity, openQuantity, protectedQuantity, attention } = group.progress;
+  const reason = attention[0] ?? group.attentionOfOrders;
   return {
     ...{ accountId, groupId, symbol, side, quantity, ...parts },
     ...{ status, filledQuantity, openQuantity, protectedQuantity },
     unprotectedQuantity: group.unprotectedQuantity ?? undefined,
-    attention: attention[0] ?? group.attentionOfOrders,
+    attention: reason && sentenceOf(reason),
     currentPrices: group.currentPrices ?? undefined,
     nextStep: group.nextStep ?? undefined,
     cancelRequestedAt: group.cancelRequestedAt ?? undefined,
@@ -234,8 +236,8 @@ export function groupResource(group: StoredGroup, orders: readonly OrderBody[]):
 /** The type of the event on the timeline of a group's first order. */
 export const GROUP_CHANGED = 'GROUP_CHANGED';
 
-/** The detail of that event. */
-export type GroupChange = GroupProgress & {
+/** The detail of that event. It has sentences as its reasons. */
+export type GroupChange = GroupProgress<string> & {
   readonly groupId: string;
   readonly revision: number;
   readonly cancelRequestedAt?: string;

@@ -12,6 +12,7 @@ export const LARGE_INDEXES: Indexes = {
   position_closes_not_done: `position_closes (account_id, symbol, accepted_at) where status in ('OPEN', 'INCOMPLETE')`,
   orders_ended: `orders (account_id, updated_at, accepted_at) where status in ('FILLED', 'REJECTED', 'CANCELLED', 'EXPIRED')`,
   orders_accepted_at: 'orders (accepted_at) include (id)',
+  orders_with_reasons: `orders (id desc) where reasons <> '{}'`,
   orders_refusal_code: 'orders (refusal_code, id) where refusal_code is not null',
   orders_rare_status: `orders (status, id) where status in ('REJECTED', 'EXPIRED', 'REFUSED')`,
   order_groups_rare_status: `order_groups (status, id) where status in ('CANCELLED', 'REJECTED', 'EXPIRED', 'REFUSED')`,

@@ -1,16 +1,10 @@
 import { ZERO } from './decimal';
-import { isCancelRefusal, OPERATOR_END, type Execution } from './execution';
+import { isCancelRefusal, type Execution } from './execution';
 import { lacksFills, missingQuantity } from './missing-fills';
 import { isTerminal, type OrderStatus } from './order';
-import { isAfterEnd, type OrderFacts, type OrderState } from './order-state';
+import { isAfterEnd, isEndedByOperator, type OrderFacts, type OrderState } from './order-state';
 
-/**
- * Why an operator should look at an order, oldest reason first, but `may_be_live` before all. Each lasts until its cause
- * ends or an operator has seen it.
- */
-export type Attention = readonly string[];
-
-/** The reasons with a fixed text. The texts are stored and the names are metric labels, so neither may change. */
+/** The sentences of the fixed reasons. Their keys are stored, and most are metric labels, so no key may change. */
 export const REASONS = {
   unacknowledged: 'the venue has not acknowledged the order',
   silent: 'the venue does not answer questions about the order',
@@ -40,24 +34,59 @@ export const REASONS = {
   total_unknown: 'the venue does not say how much it has filled of an order of the group',
   group_outdated: 'the order group was cancelled because of a split or a symbol change',
   group_incomplete: 'the order group was cancelled because a recovery may have missed some of its orders',
+  stop_cancelled: 'a close-out has cancelled the stop loss, and the position is still open',
+  close_out_overclosed: 'after a bust or correction, the close-out has closed more than the position',
+  close_unfinished:
+    'the venue has not finished the order that closes the position, which has no stop meanwhile',
+  check_differs: 'the venue states a fill or an end of the order that is not booked',
+  check_surplus: 'more is booked than the venue states as filled',
+  check_unknown: 'the venue does not know the open order',
+  check_replaced: 'the venue calls the replaced order cancelled, but may mean its predecessor',
 } as const;
 
-/** The reasons of close-outs and closes. Metrics count each under the name of the same trouble in a group, for which alerts page. */
-export const CLOSE_OUT_REASONS = {
-  stop_missing: 'a close-out has cancelled the stop loss, and the position is still open',
-  overclosed: 'after a bust or correction, the close-out has closed more than the position',
-  unprotected: 'the venue has not finished the order that closes the position, which has no stop meanwhile',
-} as const;
+export type FixedReason = keyof typeof REASONS;
 
-/** The reasons that the checks of open orders give and clear. Metrics count them as `fills_missing`. */
-export const CHECK_REASONS = {
-  differs: 'the venue states a fill or an end of the order that is not booked',
-  surplus: 'more is booked than the venue states as filled',
-  unknown: 'the venue does not know the open order',
-  replaced: 'the venue calls the replaced order cancelled, but may mean its predecessor',
-} as const;
+/**
+ * The stored code of a reason. `surprise:STATUS:TYPE:ID` is an execution that arrived after its order's end. `text:` has a sentence of its
+ * own, such as the detail of a quarantined execution.
+ */
+export type Reason = FixedReason | `surprise:${string}` | `text:${string}`;
 
-const SURPRISE = 'arrived when the order was';
+/**
+ * Why an operator should look at an order, oldest reason first, but `may_be_live` before all. Each lasts until its cause
+ * ends or an operator has seen it.
+ */
+export type Attention = readonly Reason[];
+
+/** The reasons that the checks of open orders give and clear. */
+export const CHECK_REASONS: Attention = ['check_differs', 'check_surplus', 'check_unknown', 'check_replaced'];
+
+/** Metrics count these reasons under the label of a like trouble, for which an alert exists. */
+const COUNTED_AS: Partial<Record<string, FixedReason>> = {
+  stop_cancelled: 'stop_missing',
+  close_out_overclosed: 'overclosed',
+  close_unfinished: 'unprotected',
+  ...Object.fromEntries(CHECK_REASONS.map((reason) => [reason, 'fills_missing'])),
+};
+
+/** The metric label of each fixed reason, in the sequence of `REASONS`. */
+export const REASON_LABELS = Object.keys(REASONS).map((reason) => COUNTED_AS[reason] ?? reason);
+
+/** The sentence with which the API, the events and the audit log show a reason. */
+export function sentenceOf(reason: Reason): string {
+  const [kind, ...parts] = reason.split(':');
+  if (kind === 'text') return parts.join(':');
+  if (kind !== 'surprise') return REASONS[reason as FixedReason];
+  const [status, type, ...executionId] = parts;
+  return `${type} ${executionId.join(':')} arrived when the order was ${status}`;
+}
+
+/** The inverse of `sentenceOf` for a fixed reason. A recovery reads those of a group from its events. */
+export function reasonOf(sentence: string): Reason {
+  const reasons = Object.keys(REASONS) as FixedReason[];
+  return reasons.find((reason) => REASONS[reason] === sentence) ?? `text:${sentence}`;
+}
+
 /** No further quarantined execution is listed beyond this many reasons. A decision about a listed one brings up the next. */
 const MAX_REASONS = 20;
 
@@ -70,11 +99,11 @@ export interface WatchedOrder extends OrderFacts, OrderState {
   readonly cancelRejections: number;
 }
 
-export function withReasons(attention: Attention, ...reasons: readonly string[]): Attention {
+export function withReasons(attention: Attention, ...reasons: Attention): Attention {
   return [...new Set([...attention, ...reasons])];
 }
 
-export function withoutReason(attention: Attention, reason: string): Attention {
+export function withoutReason(attention: Attention, reason: Reason): Attention {
   return attention.filter((each) => each !== reason);
 }
 
@@ -84,8 +113,8 @@ interface Quarantined {
 }
 
 /** The reason for attention that a quarantined message gives. Clients read it, so it never quotes an unreadable message. */
-export function reasonOfQuarantined({ reason, detail }: Quarantined): string {
-  return reason === 'malformed' ? REASONS.set_aside : detail;
+export function reasonOfQuarantined({ reason, detail }: Quarantined): Reason {
+  return reason === 'malformed' ? 'set_aside' : `text:${detail}`;
 }
 
 export function withQuarantined(attention: Attention, messages: readonly Quarantined[]): Attention {
@@ -109,8 +138,8 @@ export function attentionAfter(before: WatchedOrder, after: WatchedOrder, execut
 
 /** The reasons of an order whose stored state was wrong. A surprise was one because of that state. */
 export function attentionAfterMending(stored: WatchedOrder, right: WatchedOrder): Attention {
-  const kept = stored.attention.filter((reason) => !reason.includes(SURPRISE) && !isSettled(reason, right));
-  return withReasons(kept, ...overfill(right), ...(isReopened(stored, right) ? [REASONS.reopened] : []));
+  const kept = stored.attention.filter((reason) => !isSurprise(reason) && !isSettled(reason, right));
+  return withReasons(kept, ...overfill(right), ...(isReopened(stored, right) ? ['reopened' as const] : []));
 }
 
 /**
@@ -118,18 +147,24 @@ export function attentionAfterMending(stored: WatchedOrder, right: WatchedOrder)
  * order had ended by the venue's time as well. The surprises of an order that was refused, rejected or ended by an operator stay.
  */
 export function attentionInSequence(order: WatchedOrder, executions: readonly Execution[]): Attention {
-  const { status, endReason } = order;
+  const { status, reports } = order;
   const kept = order.attention.filter((reason) => !isSettled(reason, order));
-  const listed = kept.find((reason) => executions.some((each) => reason.startsWith(surpriseOf(each, ''))));
-  const staysSurprising = status === 'REFUSED' || status === 'REJECTED' || endReason === OPERATOR_END.reason;
+  const listed = kept.find((reason) =>
+    executions.some((each) => reason === surpriseOf(each, reason.split(':')[1])),
+  );
+  const staysSurprising = status === 'REFUSED' || status === 'REJECTED' || isEndedByOperator(reports);
   if (listed === undefined || staysSurprising) return kept;
   const fills = executions.filter(({ type }) => type === 'FILL');
   const real = executions.find((each) => isSurprising(status, each) && isAfterEnd(each, order, fills));
   return withReasons(withoutReason(kept, listed), ...(real === undefined ? [] : [surpriseOf(real, status)]));
 }
 
-function surpriseOf({ type, executionId }: Execution, status: string): string {
-  return `${type} ${executionId} ${SURPRISE} ${status}`;
+function surpriseOf({ type, executionId }: Execution, status: string | undefined): Reason {
+  return `surprise:${status}:${type}:${executionId}`;
+}
+
+function isSurprise(reason: Reason): boolean {
+  return reason.startsWith('surprise:');
 }
 
 export function isReopened(before: OrderState, after: OrderState): boolean {
@@ -140,45 +175,44 @@ export function isReopened(before: OrderState, after: OrderState): boolean {
 function surprises(before: WatchedOrder, execution: Execution): Attention {
   const isUnexpected =
     (isSurprising(before.status, execution) && !lacksFills(before)) ||
-    (execution.type === 'NEW' && before.endReason === OPERATOR_END.reason);
-  const isListed = before.attention.some((reason) => reason.includes(SURPRISE));
+    (execution.type === 'NEW' && isEndedByOperator(before.reports));
+  const isListed = before.attention.some(isSurprise);
   return isUnexpected && !isListed ? [surpriseOf(execution, before.status)] : [];
 }
 
 function overfill({ overfilled }: OrderState): Attention {
-  return overfilled ? [REASONS.overfilled] : [];
+  return overfilled ? ['overfilled'] : [];
 }
 
 function missingFills(order: OrderFacts, { type, cumulativeQuantity, orderStatus }: Execution): Attention {
   // One from before the total may arrive after it, and only then show that a fill is missing.
-  if (type === 'BUST' || type === 'CORRECT')
-    return missingQuantity(order).gt(ZERO) ? [REASONS.fills_missing] : [];
+  if (type === 'BUST' || type === 'CORRECT') return missingQuantity(order).gt(ZERO) ? ['fills_missing'] : [];
   const statesTotal = cumulativeQuantity !== undefined || orderStatus === 'FILLED';
-  return statesTotal && lacksFills(order) ? [REASONS.fills_missing] : [];
+  return statesTotal && lacksFills(order) ? ['fills_missing'] : [];
 }
 
 function questions(before: WatchedOrder, after: WatchedOrder, execution: Execution): Attention {
-  if (execution.orderStatus === 'FILLED') return [REASONS.fills_missing];
-  if (execution.type === 'REJECTED' || before.status === 'REJECTED') return [REASONS.contradictory];
-  if (isReopened(before, after)) return [REASONS.reopened];
-  return isCancelRefusal(execution) && after.cancelRejections > 1 ? [REASONS.uncancellable] : [];
+  if (execution.orderStatus === 'FILLED') return ['fills_missing'];
+  if (execution.type === 'REJECTED' || before.status === 'REJECTED') return ['contradictory'];
+  if (isReopened(before, after)) return ['reopened'];
+  return isCancelRefusal(execution) && after.cancelRejections > 1 ? ['uncancellable'] : [];
 }
 
 const NO_ANSWER = { status: false, cancel: false };
 
 /** True if the cause of a reason has ended. */
-function isSettled(reason: string, order: WatchedOrder, answered = NO_ANSWER): boolean {
+function isSettled(reason: Reason, order: WatchedOrder, answered = NO_ANSWER): boolean {
   const hasEnded = isTerminal(order.status);
   const isClarified = answered.status || hasEnded;
-  const settled: Readonly<Record<string, boolean>> = {
-    [REASONS.unacknowledged]: order.status !== 'UNACKNOWLEDGED',
-    [REASONS.silent]: isClarified,
-    [REASONS.contradictory]: isClarified,
-    [REASONS.reopened]: isClarified,
-    [REASONS.uncancellable]: hasEnded,
-    [REASONS.cancel_unanswered]: answered.cancel || hasEnded,
-    [REASONS.fills_missing]: hasEnded && !lacksFills(order),
-    [REASONS.overfilled]: !order.overfilled,
+  const settled: Partial<Record<Reason, boolean>> = {
+    unacknowledged: order.status !== 'UNACKNOWLEDGED',
+    silent: isClarified,
+    contradictory: isClarified,
+    reopened: isClarified,
+    uncancellable: hasEnded,
+    cancel_unanswered: answered.cancel || hasEnded,
+    fills_missing: hasEnded && !lacksFills(order),
+    overfilled: !order.overfilled,
   };
   return settled[reason] === true;
 }
@@ -195,12 +229,12 @@ export function isSurprising(
   return status === 'REFUSED' ? type !== 'NEW' : status === 'REJECTED' && type === 'NEW';
 }
 
-const UNRESOLVED: ReadonlySet<string> = new Set([
-  REASONS.silent,
-  REASONS.uncancellable,
-  REASONS.cancel_unanswered,
-  REASONS.fills_missing,
-  ...Object.values(CHECK_REASONS),
+const UNRESOLVED: ReadonlySet<Reason> = new Set([
+  'silent',
+  'uncancellable',
+  'cancel_unanswered',
+  'fills_missing',
+  ...CHECK_REASONS,
 ]);
 
 /** True if an order is open and the venue has failed to resolve it. Only then may an operator end it. */

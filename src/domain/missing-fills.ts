@@ -1,7 +1,13 @@
 import { effectiveTrade } from './amendment';
 import { decimal, largest, smallest, ZERO, type Decimal } from './decimal';
-import { OPERATOR_END } from './execution';
-import { isLater, reportedEnd, type FillHistory, type OrderFacts, type VenueReports } from './order-state';
+import {
+  isEndedByOperator,
+  isLater,
+  reportedEnd,
+  type FillHistory,
+  type OrderFacts,
+  type VenueReports,
+} from './order-state';
 
 /**
  * The quantity that the venue has stated as traded, and whose fills haven't arrived. It reduces what may still be placed, and never
@@ -49,8 +55,7 @@ function isCalledFilled(reports: VenueReports): boolean {
   const { FILLED, LIVE, REJECTED } = reports.answers ?? {};
   if (FILLED === undefined) return false;
   const end = reportedEnd(reports);
-  if (end !== undefined && (reports.filledQuantity !== undefined || end.reason === OPERATOR_END.reason))
-    return false;
+  if (end !== undefined && (reports.filledQuantity !== undefined || isEndedByOperator(reports))) return false;
   return ![LIVE, REJECTED, end].some((report) => isLater(report, FILLED));
 }
 

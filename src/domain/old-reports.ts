@@ -1,4 +1,11 @@
-import { REASONS, withoutReason, withReasons, type Attention, type WatchedOrder } from './attention';
+import {
+  REASONS,
+  withoutReason,
+  withReasons,
+  type Attention,
+  type Reason,
+  type WatchedOrder,
+} from './attention';
 import type { Execution } from './execution';
 import { isTerminal, type OrderStatus } from './order';
 import { isFarAhead } from './trading-day';
@@ -27,11 +34,11 @@ export function attentionWithOldReports(order: DatedOrder, report: Execution | u
   if (order.status === 'REFUSED') return order.attention;
   const hasOldReport =
     report !== undefined && report.fromStatement !== true && isOld(report.executedAt, order);
-  const attention = hasOldReport ? withReasons(order.attention, REASONS.old_report) : order.attention;
+  const attention = hasOldReport ? withReasons(order.attention, 'old_report') : order.attention;
   if (!attention.some(isDoubt)) return attention;
   return isTerminal(order.status) && !isEndConfirmed(order)
-    ? withReasons([REASONS.may_be_live], ...attention)
-    : withoutReason(attention, REASONS.may_be_live);
+    ? withReasons(['may_be_live'], ...attention)
+    : withoutReason(attention, 'may_be_live');
 }
 
 /** True if the venue must be asked. Only a new reason counts, so an answer with a wrong date causes no further request. */
@@ -39,13 +46,13 @@ export function raisesDoubt(before: Attention, after: Attention): boolean {
   return after.some((reason) => isDoubt(reason) && !before.includes(reason));
 }
 
-/** True if the venue may work the order, so that its cancel is sent. `attention` is its first reason. */
+/** True if the venue may work the order, so that its cancel is sent. `attention` is its first reason, as the API shows it. */
 export function isCancellable(order: { readonly status: OrderStatus; readonly attention: unknown }): boolean {
   return !isTerminal(order.status) || order.attention === REASONS.may_be_live;
 }
 
-function isDoubt(reason: string): boolean {
-  return reason === REASONS.old_report || reason === REASONS.may_be_live;
+function isDoubt(reason: Reason): boolean {
+  return reason === 'old_report' || reason === 'may_be_live';
 }
 
 export function isOld(timestamp: string, { acceptedAtMs }: Pick<DatedOrder, 'acceptedAtMs'>): boolean {

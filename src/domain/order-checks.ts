@@ -1,4 +1,4 @@
-import { CHECK_REASONS } from './attention';
+import type { Reason } from './attention';
 import { decimal } from './decimal';
 import type { ReportedStatus } from './execution';
 
@@ -30,7 +30,7 @@ export interface Difference {
   /** True once nothing further follows from it. */
   readonly isConcluded?: boolean;
   /** The reason for attention that the order has got. */
-  readonly reason?: string | undefined;
+  readonly reason?: Reason | undefined;
 }
 
 export interface CheckedOrder {
@@ -213,15 +213,15 @@ function pursueSurplus(difference: Difference, order: CheckedOrder, turn: CheckT
 }
 
 /** An ended order isn't checked again, so its last answer may just be older than a bust or correction. */
-function reasonOf(difference: Difference, { isOpen, everFilled }: CheckedOrder): string | undefined {
-  if (isSurplus(difference)) return CHECK_REASONS.surplus;
-  return isOpen || decimal(difference.stated.total).gt(everFilled) ? CHECK_REASONS.differs : undefined;
+function reasonOf(difference: Difference, { isOpen, everFilled }: CheckedOrder): Reason | undefined {
+  if (isSurplus(difference)) return 'check_surplus';
+  return isOpen || decimal(difference.stated.total).gt(everFilled) ? 'check_differs' : undefined;
 }
 
 /** A status request would only get the same answer, and an adapter may end the order for it. */
 function pursueUnknown(difference: Difference, order: CheckedOrder): Verdict {
   if (reliablePart(order).status !== 'UNKNOWN') return { difference };
-  const reason = mayMeanPredecessor(order) ? CHECK_REASONS.replaced : CHECK_REASONS.unknown;
+  const reason = mayMeanPredecessor(order) ? 'check_replaced' : 'check_unknown';
   return { difference: { ...difference, isConcluded: true, reason } };
 }
 

@@ -2,7 +2,6 @@ import {
   attentionAfter,
   attentionAfterMending,
   isReopened,
-  REASONS,
   withReasons,
   type WatchedOrder,
 } from './attention';
@@ -42,15 +41,15 @@ export function giveUpCommand(
     case 'NEW_ORDER': {
       const after = withReport(order, { isOverdue: true });
       if (after.status === order.status) return undefined;
-      return { ...after, attention: withReasons(after.attention, REASONS.unacknowledged) };
+      return { ...after, attention: withReasons(after.attention, 'unacknowledged') };
     }
     case 'CANCEL':
       return order.isCancelPending && attempt === order.cancelAttempt ? pursueCancel(order) : undefined;
     case 'STATUS_REQUEST':
       // A missing acknowledgement already says that the venue is silent.
-      return order.attention.includes(REASONS.silent) || order.attention.includes(REASONS.unacknowledged)
+      return order.attention.includes('silent') || order.attention.includes('unacknowledged')
         ? undefined
-        : { ...order, attention: withReasons(order.attention, REASONS.silent) };
+        : { ...order, attention: withReasons(order.attention, 'silent') };
   }
 }
 
@@ -86,7 +85,7 @@ function pursueCancel(before: OrderProgress): OrderProgress {
   return {
     ...order,
     isCancelPending: false,
-    attention: withReasons(order.attention, REASONS.cancel_unanswered),
+    attention: withReasons(order.attention, 'cancel_unanswered'),
   };
 }
 
@@ -111,7 +110,7 @@ export function advanceOrder(
   };
   const after = withReport(counted, reportOf(execution, terms));
   // The cancels of an order that had really ended were answered or are pointless. If it is open again, the next one is new.
-  const isCancelOver = isReopened(before, after) && !before.attention.includes(REASONS.may_be_live);
+  const isCancelOver = isReopened(before, after) && !before.attention.includes('may_be_live');
   return {
     ...after,
     isCancelPending: after.isCancelPending && !isCancelOver,

@@ -1,6 +1,6 @@
 import type { Amendment, ReportedFill } from './amendment';
 import { decimal, ZERO, type Decimal } from './decimal';
-import type { Execution, ReportedStatus } from './execution';
+import { OPERATOR_END, type Execution, type ReportedStatus } from './execution';
 import { isTerminal, type OrderStatus } from './order';
 
 /**
@@ -32,6 +32,8 @@ interface Report {
   /** The venue's time, canonical RFC 3339. */
   readonly at: string;
   readonly reason?: string;
+  /** True for the cancel with which an operator has ended the order. */
+  readonly isByOperator?: true;
 }
 
 /** The terms of a replacement that the venue has confirmed. Decimals are text. */
@@ -53,7 +55,11 @@ interface VenueOrderId {
 /** Summarises one execution. `terms` belong to a REPLACED; they are absent if Tekil never asked for the replacement. */
 export function reportOf(execution: Execution, terms?: ConfirmedTerms): VenueReports {
   const { type, executedAt: at, reason, orderStatus, cumulativeQuantity: filledQuantity } = execution;
-  const report: Report = { at, ...(reason === undefined ? {} : { reason }) };
+  const report: Report = {
+    at,
+    ...(reason === undefined ? {} : { reason }),
+    ...(execution.source === OPERATOR_END.source ? { isByOperator: true } : {}),
+  };
   return {
     ...(isProofOfLife(execution) ? { isKnown: true } : {}),
     ...(isEnd(type) ? { ends: { [type]: report } } : {}),
@@ -135,7 +141,11 @@ function mergeLatest<K extends string>(
   if (a === undefined || b === undefined) return a ?? b;
   const merged = { ...a };
   for (const kind of Object.keys(b) as K[]) {
-    const latest = greater<Report>(a[kind], b[kind], ({ at, reason = '' }) => [sortable(at), reason]);
+    const latest = greater<Report>(a[kind], b[kind], ({ at, reason = '', isByOperator = false }) => [
+      sortable(at),
+      reason,
+      Number(isByOperator),
+    ]);
     if (latest !== undefined) merged[kind] = latest;
   }
   return merged;
@@ -262,6 +272,11 @@ export function reportedEnd(reports: VenueReports): (Decision & Report) | undefi
   const expired = ended('EXPIRED', reports);
   const end = isLater(expired, cancelled) ? expired : cancelled;
   return isLater(reports.answers?.LIVE, end) ? undefined : end;
+}
+
+/** True if the order's end is that of an operator. */
+export function isEndedByOperator(reports: VenueReports): boolean {
+  return reports.ends?.CANCELLED?.isByOperator === true && reportedEnd(reports)?.status === 'CANCELLED';
 }
 
 /** The venue was asked, and doesn't work the order. */

@@ -140,7 +140,7 @@ describe('the others go on if one account', () => {
 
   test('cannot be told that it has lost its stop', async () => {
     const { market, bad, good } = await withStops();
-    const flagged = 'select client_order_id from orders where account_id = $1 and attention is not null';
+    const flagged = `select client_order_id from orders where account_id = $1 and reasons <> '{}'`;
     await market.hold({ EURUSD: '1.04' });
     await market.closeOut();
     for (const each of [bad, good]) await each.report('stop', 'CANCELLED', { cumulativeQuantity: '0' });

@@ -16,6 +16,9 @@ const LARGE = `
   orders order_events order_groups order_replacements position_closes idempotency_keys processed_events duplicates fills position_changes
   money_entries movements transfers charges audit_log day_reports statement_trades content_trades quote_minutes commands reports`;
 
+/** The exceptions run while the processes are stopped, and rewrite few rows. The changelog says how long they take. */
+const SCANS: Readonly<Record<string, string[]>> = { 'reason_codes.sql': ['order_groups', 'orders'] };
+
 let database: TestDatabase;
 let client: Client;
 
@@ -70,7 +73,7 @@ test.each([
   await apply(folder, '0000', first);
   // Put an index into LARGE_INDEXES, add a constraint as "not valid", and find the rows of an update by an index.
   for (const [file, text] of migrationsIn(folder, first))
-    expect([file, await scannedBy(text)]).toEqual([file, []]);
+    expect([file, (await scannedBy(text)).toSorted()]).toEqual([file, SCANS[file.slice(5)] ?? []]);
   for (const forbidden of [
     'create index on orders (side)',
     `alter table orders add check (side <> '')`,
@@ -98,7 +101,7 @@ test('orders are written while an index is built, and the next run replaces an i
   await setup(() => createTestDatabase());
   const { pool, url } = database;
   const upgrade = () => migrate({ connectionString: url }, silentLogger());
-  const write = 'update orders set attention = null where id = 0';
+  const write = 'update orders set end_reason = null where id = 0';
   await pool.query('drop index orders_ended');
   await client.query(`begin; ${write}`);
   const interrupted = upgrade().catch(String);

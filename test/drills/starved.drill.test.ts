@@ -69,8 +69,8 @@ function starveMachine(): void {
 /** Lists what is still in progress, what calls for a person, and where the venue's ledger differs from the books. */
 async function findUnrest(): Promise<string[]> {
   const { rows } = await system.database.pool.query<{ what: string }>(`
-    select concat_ws(' ', client_order_id, status, attention) as what from orders
-    where status in ('PENDING_NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED', 'REJECTED') or attention is not null
+    select concat_ws(' ', client_order_id, status, reasons[1]) as what from orders
+    where status in ('PENDING_NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED', 'REJECTED') or reasons <> '{}'
     union all
     select group_id || ' has not ended' from order_groups where request ? 'twap' and status = 'OPEN'
     union all

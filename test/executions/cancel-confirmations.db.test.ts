@@ -151,7 +151,7 @@ describe('a confirmation is left to the workflow', () => {
     ],
     [
       'of an order that needs attention',
-      change(`update orders set attention = 'look' where account_id = $1`),
+      change(`update orders set reasons = '{text:look}' where account_id = $1`),
     ],
     [
       'behind a fill that waits there',

@@ -1,4 +1,3 @@
-import { REASONS } from '../../src/domain/attention';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { permutations } from '../support/permutations';
@@ -55,9 +54,9 @@ test.each<[string, number, Report[]]>([
     }
     const { rows } = await pool.query(
       `select coalesce(missing_quantity, 0)::float8 as "missing",
-              missing_quantity is not null and ($3 = any (attention || further_attention)) is not true as "isSilent"
+              missing_quantity is not null and ($3 = any (reasons)) is not true as "isSilent"
        from orders where account_id = $1 and client_order_id = $2`,
-      [accountId, clientOrderId, REASONS.fills_missing],
+      [accountId, clientOrderId, 'fills_missing'],
     );
     expect([arrival, rows]).toEqual([arrival, [{ missing, isSilent: false }]]);
   }

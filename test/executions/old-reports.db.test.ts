@@ -5,7 +5,7 @@ import { listKnownOrdersWithParked } from '../../src/db/executions/parked-execut
 import { listSetAside } from '../../src/db/executions/set-aside-events';
 import { claimCommands } from '../../src/db/orders/planned-commands';
 import { storeOrder } from '../../src/db/orders/accept-order';
-import { findAttention, markOrderSeen } from '../../src/db/orders/attention';
+import { markOrderSeen } from '../../src/db/orders/attention';
 import {
   forgetSettledCancels,
   markCancelsPublished,
@@ -23,6 +23,7 @@ import { hashExecution } from '../../src/domain/content-hash';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
 import type { OrderStatus } from '../../src/domain/order';
 import { api, BRACKET, setup as setupGroup } from '../order-groups/played-venues';
+import { findAttention } from '../support/find-attention';
 import { TESTER } from '../support/author';
 import { anExecutionOf, anOrderCommand, applyTo, keyOf, verdictsOf } from '../support/orders';
 import { permutations } from '../support/permutations';

@@ -2,9 +2,9 @@ import { findDueWork, WORK } from '../../src/db/due-work';
 import { checkAftermath } from '../../src/db/margin/aftermath';
 import { countAttention } from '../../src/db/operators/backlog';
 import { markOrderSeen } from '../../src/db/orders/attention';
-import { allReasons, lockAcceptedOrder } from '../../src/db/orders/order-updates';
+import { lockAcceptedOrder } from '../../src/db/orders/order-updates';
 import { inTransaction } from '../../src/db/transaction';
-import { CLOSE_OUT_REASONS } from '../../src/domain/attention';
+import { REASONS } from '../../src/domain/attention';
 import { TESTER } from '../support/author';
 import { countLockWaits, createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
@@ -17,22 +17,21 @@ beforeAll(async () => {
   database = await createTestDatabase();
 });
 beforeEach(async () => {
-  await database.pool.query(
-    `delete from close_out_watches; update orders set attention = null, further_attention = '{}'`,
-  );
+  await database.pool.query(`delete from close_out_watches; update orders set reasons = '{}'`);
   market = await openTwinMarket(database.pool);
 });
 afterAll(() => database.drop());
 
-async function setup(reason: keyof typeof CLOSE_OUT_REASONS) {
+async function setup(label: 'stop_missing' | 'overclosed') {
+  const reason = label === 'overclosed' ? 'close_out_overclosed' : 'stop_cancelled';
   const account = await market.account('10000');
   /** Runs the check, and lists the orders that have the reason. */
   const flagged = async (graceMs = 0): Promise<string[]> => {
     await checkAftermath(market.pool, graceMs);
     const ids = await account.list(
-      `select client_order_id from orders where account_id = $1 and '${CLOSE_OUT_REASONS[reason]}' = any (${allReasons('orders')})`,
+      `select client_order_id from orders where account_id = $1 and '${reason}' = any (reasons)`,
     );
-    expect((await countAttention(market.pool)).get(reason) ?? 0).toBe(ids.length);
+    expect((await countAttention(market.pool)).get(label) ?? 0).toBe(ids.length);
     return ids;
   };
   return { account, desk: new ClosingDesk(market, account), flagged };
@@ -172,7 +171,7 @@ describe.each([
     await desk.rename('EURUSD', 'GBPUSD');
     expect(await flagged()).toEqual([stop]);
     const key = { accountId: account.accountId, clientOrderId: stop };
-    await markOrderSeen(market.pool, key, CLOSE_OUT_REASONS.stop_missing, TESTER);
+    await markOrderSeen(market.pool, key, REASONS.stop_cancelled, TESTER);
     expect(await flagged()).toEqual([]);
   });
 });

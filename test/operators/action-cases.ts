@@ -9,7 +9,6 @@ import { decideDifference, listDifferences } from '../../src/db/reconciliation/d
 import { importStatementFile } from '../../src/db/reconciliation/import-statement-file';
 import { changeInstrumentNames } from '../../src/db/trading/instrument-names';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
-import { REASONS } from '../../src/domain/attention';
 import { executionContentHash } from '../../src/domain/content-hash';
 import { TESTER } from '../support/author';
 import { anOrder } from '../support/http-api';
@@ -293,14 +292,14 @@ export const ACTION_CASES: readonly ActionCase[] = [
   {
     action: 'end order',
     ways: ['endOrder'],
-    given: theOrderWith(`attention = '${REASONS.fills_missing}'`),
+    given: theOrderWith(`reasons = '{fills_missing}'`),
     refused: NO_ORDER,
     values: ['PARTIALLY_FILLED', 'CANCELLED'],
   },
   {
     action: 'mark order as seen',
     ways: ['markOrderSeen'],
-    given: theOrderWith(`attention = 'odd'`),
+    given: theOrderWith(`reasons = '{text:odd}'`),
     refused: NO_ORDER,
     values: ['[odd]', '[]'],
     countsAgain: true,

@@ -253,7 +253,7 @@ describe('the command line', () => {
   });
 
   test('names what is unresolved when it closes a day, beside the report', async () => {
-    await desk.api.pool.query(`update orders set attention = 'overfilled' where account_id = 'other'`);
+    await desk.api.pool.query(`update orders set reasons = '{text:overfilled}' where account_id = 'other'`);
     const close = (accounts: string) => tekil(`statement close-day ${accounts} --day 2020-01-03 --reason x`);
     const printed = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
     expect((await close('--account acme')).err).not.toContain('unresolved');

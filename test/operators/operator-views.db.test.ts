@@ -159,7 +159,9 @@ describe('operators', () => {
     expect(await get(`${path}/events?after=1&limit=1`)).toMatchObject({
       events: [{ sequence: 2, type: 'FILL' }],
     });
-    await api.pool.query(`update orders set attention = 'look' where client_order_id = $1`, [clientOrderId]);
+    await api.pool.query(`update orders set reasons = '{text:look}' where client_order_id = $1`, [
+      clientOrderId,
+    ]);
     expect((await post(`${path}/seen`, { reason: 'known' })).json).toMatchObject({ attention: null });
     expect(await get(path)).toMatchObject({
       order: { attention: null },

@@ -5,7 +5,6 @@ import { recordAction } from '../../src/db/audit-log';
 import { createApiKey, revokeApiKey } from '../../src/db/operators/api-keys';
 import { storeAttention } from '../../src/db/orders/attention';
 import { inTransaction } from '../../src/db/transaction';
-import { REASONS } from '../../src/domain/attention';
 import { MarginAccount, Market } from '../margin/market';
 import { TESTER } from '../support/author';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
@@ -47,7 +46,7 @@ test('each risk is counted and named, the worst first, until it is over', async 
   expect(await risks()).toEqual({});
   const unchecked = new MarginAccount(market);
   const { accountId, clientOrderId } = await unchecked.trade('EURUSD', '1000', '1.1');
-  await storeAttention(api.pool, { accountId, clientOrderId }, [REASONS.silent, REASONS.unprotected]);
+  await storeAttention(api.pool, { accountId, clientOrderId }, ['silent', 'unprotected']);
   await market.hold({ EURUSD: '1.05' });
   const lasting = { UNCOVERED: [1, '3000'], MARGIN_CALL: [4, '5000', '6000', '7000'] };
   expect(await risks()).toEqual({
@@ -63,7 +62,7 @@ test('each risk is counted and named, the worst first, until it is over', async 
   await market.closeOut();
   await closed.report('close-out:EURUSD:1', 'FILL', { quantity: '200000', price: '1.05' });
   await unchecked.trade('EURUSD', '-1000', '1.05');
-  await storeAttention(api.pool, { accountId, clientOrderId }, [REASONS.silent]);
+  await storeAttention(api.pool, { accountId, clientOrderId }, ['silent']);
   await market.hold();
   expect(await risks()).toEqual({ ...lasting, DEBT: [2, '-1000', '-50'], CLOSED_OUT: [1, '-1000'] });
   await api.pool.query(

@@ -3,10 +3,10 @@ import { takeDueCloses } from '../../src/db/closes/closes';
 import { recordHeartbeat } from '../../src/db/executions/booking-heartbeats';
 import { endOrder } from '../../src/db/executions/end-order';
 import { bookMovements } from '../../src/db/executions/movements';
-import { findAttention } from '../../src/db/orders/attention';
 import { recordBacklogs } from '../../src/db/orders/backlogs';
 import { inTransaction } from '../../src/db/transaction';
-import { CLOSE_OUT_REASONS } from '../../src/domain/attention';
+import { REASONS } from '../../src/domain/attention';
+import { findAttention } from '../support/find-attention';
 import { TESTER } from '../support/author';
 import { Closing, setBooking } from './closing';
 import { Desk } from './desk';
@@ -246,7 +246,7 @@ describe('a closing order that ends without a total', () => {
     expect((await api.pool.query('select command from group_commands')).rows).toEqual([
       { command: 'STATUS_REQUEST' },
     ]);
-    expect(await findAttention(api.pool, keyOf(CLOSING_ORDER))).toEqual([CLOSE_OUT_REASONS.unprotected]);
+    expect(await findAttention(api.pool, keyOf(CLOSING_ORDER))).toEqual([REASONS.close_unfinished]);
     await settle();
     await closing.step();
     expect([await findAttention(api.pool, keyOf(CLOSING_ORDER)), await isDue(), desk.resting()]).toEqual([

@@ -1,12 +1,12 @@
 import { orderOrigin } from '../../src/contracts/order-groups';
 import { addClosingOrder } from '../../src/db/closes/closes';
 import { checkAftermath } from '../../src/db/margin/aftermath';
-import { findAttention } from '../../src/db/orders/attention';
 import { storeReplacement } from '../../src/db/orders/replacements';
 import { findResumableOrder } from '../../src/db/orders/resumable-orders';
 import { importInstruments } from '../../src/db/trading/instruments';
-import { CLOSE_OUT_REASONS, REASONS } from '../../src/domain/attention';
+import { REASONS } from '../../src/domain/attention';
 import { anInstrument, FULL } from '../money/funded-account';
+import { findAttention } from '../support/find-attention';
 import { TESTER } from '../support/author';
 import { Closing } from './closing';
 import { Desk } from './desk';
@@ -203,7 +203,7 @@ describe('a position with a bracket', () => {
     await desk.tekil.report(CLOSING_ORDER, 'CANCELLED');
     await closing.step();
     expect([(await closing.send()).status, desk.resting()]).toEqual(['OPEN', {}]);
-    expect(await attentionOf(CLOSING_ORDER)).toEqual([CLOSE_OUT_REASONS.unprotected]);
+    expect(await attentionOf(CLOSING_ORDER)).toEqual([REASONS.close_unfinished]);
     await desk.tekil.report(CLOSING_ORDER, 'STATUS', { orderStatus: 'CANCELLED', cumulativeQuantity: '0' });
     await closing.step();
     expect([(await closing.send()).status, desk.resting()]).toEqual(['INCOMPLETE', { 'g:sl:2': 100 }]);
@@ -262,7 +262,7 @@ test('cancelOrders cancels a plain stop and a TWAP but no buy, and a person is c
   expect(close).toMatchObject({ status: 'DONE', cancelled: ['stop'] });
   expect([desk.resting(null), (await desk.tekil.read('t')).status]).toEqual([{ bid: 10 }, 'CANCELLED']);
   await checkAftermath(api.pool, 0);
-  expect(await attentionOf('stop')).toEqual([CLOSE_OUT_REASONS.stop_missing]);
+  expect(await attentionOf('stop')).toEqual([REASONS.stop_cancelled]);
 });
 
 test('a position above maxQuantity takes several closing orders, which skip the ids of the client', async () => {

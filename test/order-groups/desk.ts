@@ -11,7 +11,7 @@ import {
 import { markOrderSeen } from '../../src/db/orders/attention';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { inTransaction } from '../../src/db/transaction';
-import { REASONS } from '../../src/domain/attention';
+import { sentenceOf, type Reason } from '../../src/domain/attention';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
 import { anInstrument, FULL } from '../money/funded-account';
 import { TESTER } from '../support/author';
@@ -340,16 +340,14 @@ export class Desk {
   /** The names of the groups' reasons for attention that operators are shown, once a gap has lasted long enough. */
   async attention(): Promise<string[]> {
     await checkProtection(api.deps.pool, 0);
-    const texts = new Set((await this.#reasons()).map(({ reason }) => reason));
-    return Object.entries(REASONS).flatMap(([name, text]) =>
-      texts.has(text) && /exit_|stop_|unprotected/.test(name) ? name : [],
-    );
+    const reasons = new Set((await this.#reasons()).map(({ reason }) => reason));
+    return [...reasons].filter((reason) => /^(exit_|stop_(?!cancelled)|unprotected)/.test(reason));
   }
 
   async markAllSeen(): Promise<void> {
     const { pool, accountId } = this.tekil;
     for (const { id, reason } of await this.#reasons())
-      await markOrderSeen(pool, { accountId, clientOrderId: id }, reason, TESTER);
+      await markOrderSeen(pool, { accountId, clientOrderId: id }, sentenceOf(reason), TESTER);
   }
 
   /** Takes the groups out of the queries that look at all accounts. */
@@ -360,10 +358,10 @@ export class Desk {
     await pool.query('delete from open_brackets where account_id = $1', [accountId]);
   }
 
-  async #reasons(): Promise<{ id: string; reason: string }[]> {
-    const { rows } = await this.tekil.pool.query<{ id: string; reason: string }>(
-      `select client_order_id as "id", unnest(attention || further_attention) as "reason" from orders
-       where account_id = $1 and attention is not null`,
+  async #reasons(): Promise<{ id: string; reason: Reason }[]> {
+    const { rows } = await this.tekil.pool.query<{ id: string; reason: Reason }>(
+      `select client_order_id as "id", unnest(reasons) as "reason" from orders
+       where account_id = $1 and reasons <> '{}'`,
       [this.tekil.accountId],
     );
     return rows;

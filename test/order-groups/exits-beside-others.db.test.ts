@@ -1,6 +1,5 @@
 import { checkProtection } from '../../src/db/order-groups/protection';
 import { wakeByCorrections } from '../../src/db/order-groups/wakes';
-import { REASONS } from '../../src/domain/attention';
 import { Closing } from './closing';
 import { Desk } from './desk';
 import { BRACKET, OCO } from './played-venues';
@@ -151,8 +150,8 @@ describe('the check of stops', () => {
     await desk.fill('g:entry:1', 50, true);
     await desk.end('g:entry:1');
     await desk.tekil.pool.query(
-      `update orders set attention = $2 where account_id = $1 and client_order_id = 'g:entry:1'`,
-      [desk.tekil.accountId, REASONS.fills_missing],
+      `update orders set reasons = $2 where account_id = $1 and client_order_id = 'g:entry:1'`,
+      [desk.tekil.accountId, ['fills_missing']],
     );
     await desk.end('g:sl:1');
     expect(await gapOf('g')).toBe('40');

@@ -1,8 +1,7 @@
-import { REASONS } from '../../src/domain/attention';
 import type { GroupRequest } from '../../src/domain/order-groups/group';
 import { BRACKET, GroupModel, INCREMENTS, TWAP } from './model';
 
-const STOP_MISSING = [REASONS.exit_missing, REASONS.stop_missing];
+const STOP_MISSING = ['exit_missing', 'stop_missing'];
 
 /** A bracket whose entry is at the venue. `news` returns the steps since it was last called. */
 function setup(request = BRACKET) {
@@ -75,7 +74,7 @@ describe('a bracket', () => {
     const { model, fill } = setupFilled();
     expect(fill('tp:1', 100, 'sl:1')).toEqual(['cancel g:sl:1']);
     expect(fill('sl:1')).toEqual([]);
-    expect(model.plan).toMatchObject({ openQuantity: '-100', attention: [REASONS.overclosed] });
+    expect(model.plan).toMatchObject({ openQuantity: '-100', attention: ['overclosed'] });
   });
 
   test('follows fills and busts during a halt', () => {
@@ -112,7 +111,7 @@ describe('a bracket', () => {
     model.habits.rejectsNew = true;
     model.settle();
     expect(news()).toEqual(['place g:tp:1 100']);
-    expect(model.plan).toMatchObject({ protectedQuantity: '100', attention: [REASONS.exit_missing] });
+    expect(model.plan).toMatchObject({ protectedQuantity: '100', attention: ['exit_missing'] });
   });
 
   test.each([
@@ -187,7 +186,7 @@ describe('a bracket', () => {
     [{ stopLoss: { stopPrice: '0' } }, true],
   ])('with %j has a stop that cannot work: %s', (change, isUnworkable) => {
     const { model } = setup({ ...BRACKET, ...change });
-    expect(model.plan.attention).toEqual(isUnworkable ? [REASONS.stop_unworkable] : []);
+    expect(model.plan.attention).toEqual(isUnworkable ? ['stop_unworkable'] : []);
   });
 
   test('places an exit again that did not reach the venue, with growing pauses', () => {
@@ -229,7 +228,7 @@ describe('a bracket', () => {
     model.isOutdated = true;
     model.settle();
     expect(news()).toEqual(['cancel g:sl:1', 'cancel g:tp:1']);
-    expect(model.plan).toMatchObject({ status: 'CANCELLED', attention: [REASONS.group_outdated] });
+    expect(model.plan).toMatchObject({ status: 'CANCELLED', attention: ['group_outdated'] });
   });
 });
 
@@ -326,7 +325,7 @@ describe('a TWAP', () => {
 
   test.each([
     [true, '16', []],
-    [false, '10', [REASONS.total_unknown]],
+    [false, '10', ['total_unknown']],
   ])(
     'counts a slice in full until its total is known (answered: %s)',
     (answersQuestions, second, attention) => {

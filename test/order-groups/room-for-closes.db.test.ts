@@ -68,7 +68,10 @@ describe('a bracket that has given up its stop for a close', () => {
     ['it has released nothing', [ofGroup(`progress = jsonb_set(progress, '{state,released}', '"0"')`)]],
     ['it has ended in another way', [ofGroup(`status = 'CANCELLED'`)]],
     ['its cancel was requested', [ofGroup('cancel_requested_at = now()')]],
-    ['Tekil has ended it', [ofGroup(`progress = jsonb_set(progress, '{state,interruption}', '"a split"')`)]],
+    [
+      'Tekil has ended it',
+      [ofGroup(`progress = jsonb_set(progress, '{state,interruption}', '"group_outdated"')`)],
+    ],
     ['the close is of another account', [ofClose(`account_id = 'other'`), WAKE]],
     ['the close is of another symbol', [ofClose(`symbol = 'LOTS'`), WAKE]],
     ['the close is of a short position', [ofClose(`side = 'buy'`), WAKE]],

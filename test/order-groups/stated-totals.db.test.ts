@@ -1,6 +1,7 @@
-import { findAttention, markOrderSeen } from '../../src/db/orders/attention';
+import { markOrderSeen } from '../../src/db/orders/attention';
 import { endOrder } from '../../src/db/executions/end-order';
 import { REASONS } from '../../src/domain/attention';
+import { findAttention } from '../support/find-attention';
 import { TESTER } from '../support/author';
 import { Closing } from './closing';
 import { Desk } from './desk';

@@ -4,7 +4,6 @@ import { beginRecovery } from '../../src/db/books';
 import { quarantineMalformed } from '../../src/db/executions/malformed-messages';
 import { countAttention } from '../../src/db/operators/backlog';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
-import { findAttention } from '../../src/db/orders/attention';
 import { findOrder, listOrderEvents } from '../../src/db/orders/orders';
 import { recordCancelRequest, recordGivenUp } from '../../src/db/orders/venue-commands';
 import { verifyOrders } from '../../src/db/orders/verify-orders';
@@ -14,6 +13,7 @@ import type { OrderKey } from '../../src/domain/order';
 import type { CommandName } from '../../src/domain/venue-command';
 import { quarantineRowOf } from '../../src/kafka/consumed-executions';
 import { parseExecution, type MalformedExecution } from '../../src/kafka/parse-execution';
+import { findAttention } from '../support/find-attention';
 import { TESTER } from '../support/author';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
@@ -160,9 +160,9 @@ describe('an order that the venue calls filled', () => {
       key: { accountId },
     } = await setup();
     await report(fill('10'), bust(1), filled(2));
-    await api.pool.query(`update orders set status = 'NEW', attention = $2 where account_id = $1`, [
+    await api.pool.query(`update orders set status = 'NEW', reasons = $2 where account_id = $1`, [
       accountId,
-      REASONS.fills_missing,
+      ['fills_missing'],
     ]);
     await verifyOrders(api.pool, { accountId, mend: TESTER }, () => Promise.resolve());
     expect(await read()).toMatchObject({ status: 'CANCELLED', attention: null });

@@ -1,4 +1,4 @@
-import { CHECK_REASONS, isSurprising, isUnresolved, REASONS } from '../../src/domain/attention';
+import { isSurprising, isUnresolved } from '../../src/domain/attention';
 import { hasFailedCancels, MAX_CANCEL_ATTEMPTS } from '../../src/domain/order-progress';
 
 test.each([
@@ -15,12 +15,12 @@ test.each([
 });
 
 test.each([
-  REASONS.silent,
-  REASONS.uncancellable,
-  REASONS.cancel_unanswered,
-  REASONS.fills_missing,
-  CHECK_REASONS.differs,
-  CHECK_REASONS.unknown,
+  'silent',
+  'uncancellable',
+  'cancel_unanswered',
+  'fills_missing',
+  'check_differs',
+  'check_unknown',
 ])('an operator may end an open order if %s', (reason) => {
   expect(isUnresolved({ status: 'NEW', attention: [reason] })).toBe(true);
 });

@@ -74,7 +74,7 @@ describe('an order that version 0.1.0 has stored', () => {
     const fill = anExecutionOf(filled, 'FILL', { quantity: '10' });
     await applyTo(pool, filled, fill);
     await applyTo(pool, filled, anExecutionOf(filled, 'BUST', { refExecutionId: fill.executionId }));
-    await storeAsBefore(filled, `status = 'FILLED', attention = 'BUST 1 arrived when the order was FILLED'`);
+    await storeAsBefore(filled, `status = 'FILLED', reasons = '{surprise:FILLED:BUST:1}'`);
     // A bust of the second fill, which has the id of a correction of the first one.
     const amended = await anAcceptedOrder(pool, { accountId });
     const [x, y] = [`${accountId}-x`, `${accountId}-y`];

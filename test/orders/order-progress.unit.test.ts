@@ -1,4 +1,4 @@
-import { attentionInSequence, REASONS } from '../../src/domain/attention';
+import { attentionInSequence } from '../../src/domain/attention';
 import { decimal, decimalText } from '../../src/domain/decimal';
 import { OPERATOR_END, type Execution, type ExecutionType } from '../../src/domain/execution';
 import { lacksFills, missingQuantity } from '../../src/domain/missing-fills';
@@ -72,7 +72,7 @@ describe('an order after an execution', () => {
     expect(order).toMatchObject({
       status: 'FILLED',
       overfilled: true,
-      attention: ['more was filled than ordered'],
+      attention: ['overfilled'],
     });
     expect(decimalText(order.cumulativeQuantity)).toBe('11');
   });
@@ -83,7 +83,7 @@ describe('an order after an execution', () => {
       const order = advanceOrder(end(status), anExecution('FILL'), fillOf('4'));
       expect(order.status).toBe(status);
       expect(decimalText(order.cumulativeQuantity)).toBe('4');
-      expect(order.attention).toEqual([`FILL E1 arrived when the order was ${status}`]);
+      expect(order.attention).toEqual([`surprise:${status}:FILL:E1`]);
     },
   );
 
@@ -92,7 +92,7 @@ describe('an order after an execution', () => {
     const order = advanceOrder(refused, anExecution('FILL'), fillOf('4'));
     expect(order).toMatchObject({
       status: 'REFUSED',
-      attention: ['FILL E1 arrived when the order was REFUSED'],
+      attention: ['surprise:REFUSED:FILL:E1'],
     });
     expect(decimalText(order.cumulativeQuantity)).toBe('4');
   });
@@ -108,8 +108,8 @@ describe('an order after an execution', () => {
   });
 
   test('keeps every reason for attention, the oldest first', () => {
-    const order = advanceOrder(anOrder({ attention: ['first'] }), anExecution('FILL'), fillOf('11'));
-    expect(order.attention).toEqual(['first', 'more was filled than ordered']);
+    const order = advanceOrder(anOrder({ attention: ['text:first'] }), anExecution('FILL'), fillOf('11'));
+    expect(order.attention).toEqual(['text:first', 'overfilled']);
   });
 
   test('keeps its status and counts the rejection if the venue rejects a cancel', () => {
@@ -117,7 +117,7 @@ describe('an order after an execution', () => {
     const order = advanceOrder(partly, anExecution('CANCEL_REJECTED'));
     expect(order).toEqual({ ...partly, cancelRejections: 1 });
     const again = advanceOrder(order, anExecution('CANCEL_REJECTED', { attempt: 2 }));
-    expect(again.attention).toEqual(['the venue has rejected more than one cancel']);
+    expect(again.attention).toEqual(['uncancellable']);
   });
 
   test('needs no attention if a cancel is rejected after it was filled', () => {
@@ -128,9 +128,7 @@ describe('an order after an execution', () => {
 
   test('needs attention if it is acknowledged after an operator has ended it', () => {
     const ended = cancelled(OPERATOR_END);
-    expect(advanceOrder(ended, anExecution('NEW')).attention).toEqual([
-      'NEW E1 arrived when the order was CANCELLED',
-    ]);
+    expect(advanceOrder(ended, anExecution('NEW')).attention).toEqual(['surprise:CANCELLED:NEW:E1']);
     expect(advanceOrder(ended, anExecution('CANCEL_REJECTED')).attention).toEqual([]);
   });
 
@@ -139,14 +137,14 @@ describe('an order after an execution', () => {
   });
 
   test('no longer needs attention for unanswered cancels if the venue answers a new one', () => {
-    const order = beginCancel(anOrder({ attention: [REASONS.cancel_unanswered] }), 6);
+    const order = beginCancel(anOrder({ attention: ['cancel_unanswered'] }), 6);
     expect(advanceOrder(order, anExecution('CANCEL_REJECTED', { attempt: 6 })).attention).toEqual([]);
   });
 });
 
 describe('a question to the venue', () => {
-  const contradiction = 'the venue rejected the order after it had acknowledged it';
-  const reopened = 'the order had ended, but the venue may still work it';
+  const contradiction = 'contradictory';
+  const reopened = 'reopened';
 
   test('is open if the order is rejected and acknowledged, until the venue answers', () => {
     const doubtful = advanceOrder(anOrder(), anExecution('REJECTED', { reason: 'duplicate id' }));
@@ -184,7 +182,7 @@ describe('a question to the venue', () => {
   });
 
   test('stays open if the venue says that it has filled the order, but fills are missing', () => {
-    const attention = 'the venue has filled the order, but fills are missing';
+    const attention = 'fills_missing';
     const order = advanceOrder(anOrder(), anExecution('STATUS', { orderStatus: 'FILLED' }));
     expect(order).toMatchObject({ status: 'NEW', attention: [attention] });
     expect(decimalText(order.cumulativeQuantity)).toBe('0');
@@ -203,8 +201,8 @@ describe('a question to the venue', () => {
   });
 
   test('changes the order only the first time that it gets no answer', () => {
-    expect(giveUpCommand(anOrder(), 'STATUS_REQUEST', 1)?.attention).toEqual([REASONS.silent]);
-    expect(giveUpCommand(anOrder({ attention: [REASONS.silent] }), 'STATUS_REQUEST', 2)).toBeUndefined();
+    expect(giveUpCommand(anOrder(), 'STATUS_REQUEST', 1)?.attention).toEqual(['silent']);
+    expect(giveUpCommand(anOrder({ attention: ['silent'] }), 'STATUS_REQUEST', 2)).toBeUndefined();
   });
 });
 
@@ -229,7 +227,7 @@ describe('the missing fills of an ended order', () => {
   ] as const)('show when a %s from before the total arrives', (type, left, missing) => {
     const order = amendedAfter('5', type, left);
     expect(decimalText(missingQuantity(order))).toBe(missing);
-    expect(order.attention).toContain(REASONS.fills_missing);
+    expect(order.attention).toContain('fills_missing');
   });
 
   test('are possible, but have no quantity, if the total still contains a busted fill', () => {
@@ -241,7 +239,7 @@ describe('the missing fills of an ended order', () => {
   test('are its whole quantity if the venue calls it filled after a cancel without a total', () => {
     const order = advanceOrder(cancelled(), calledFilled);
     expect(decimalText(missingQuantity(order))).toBe('10');
-    expect(order.attention).toEqual([REASONS.fills_missing]);
+    expect(order.attention).toEqual(['fills_missing']);
   });
 
   test.each<[string, Partial<Execution>]>([
@@ -269,9 +267,7 @@ describe('a fill that was applied after the end of its order, as after a restore
     ['was ended by an operator', cancelled(OPERATOR_END)],
   ])('stays a surprise if the order %s', (_, ended) => {
     const order = advanceOrder(ended, fill, fillOf('4'));
-    expect(attentionInSequence(order, [fill])).toEqual([
-      `FILL E1 arrived when the order was ${ended.status}`,
-    ]);
+    expect(attentionInSequence(order, [fill])).toEqual([`surprise:${ended.status}:FILL:E1`]);
   });
 
   test('is not listed again after an operator has seen it', () => {
@@ -282,11 +278,7 @@ describe('a fill that was applied after the end of its order, as after a restore
 });
 
 describe('an order that old fills have filled', () => {
-  const doubtful = advanceOrder(
-    anOrder({ attention: [REASONS.may_be_live] }),
-    anExecution('FILL'),
-    fillOf('10'),
-  );
+  const doubtful = advanceOrder(anOrder({ attention: ['may_be_live'] }), anExecution('FILL'), fillOf('10'));
 
   const attentionAfter = (...executions: Execution[]) => {
     const order = executions.reduce((before, each) => advanceOrder(before, each), doubtful);
@@ -299,6 +291,6 @@ describe('an order that old fills have filled', () => {
 
   test('may still be live if the venue says so after that end', () => {
     const live = anExecution('STATUS', { orderStatus: 'LIVE', executedAt: LATER });
-    expect(attentionAfter(live, anExecution('CANCELLED'))).toContain(REASONS.may_be_live);
+    expect(attentionAfter(live, anExecution('CANCELLED'))).toContain('may_be_live');
   });
 });

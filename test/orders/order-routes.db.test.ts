@@ -46,7 +46,7 @@ describe('reading and cancelling orders over HTTP', () => {
       });
       await api.pool.query(
         `update orders set cumulative_quantity = 3, cumulative_cost = 10, cancel_requested_at = '2026-03-14T09:26:53.5Z',
-                           venue_order_id = 'V-1', attention = 'look' where client_order_id = $1`,
+                           venue_order_id = 'V-1', reasons = '{text:look}' where client_order_id = $1`,
         [clientOrderId],
       );
       const { json } = await client.get(`/v1/orders/${clientOrderId}`);

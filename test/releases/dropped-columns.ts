@@ -8,4 +8,6 @@ export const DROPPED_COLUMNS: Readonly<Record<string, string>> = {
   'order_checks.is_urgent':
     'It followed from the role of the order. order-worker derives `rank` from that instead.',
   'order_repairs.fails_replay': 'A failed replay also counted as three failures, which `failures` has.',
+  'orders.attention': 'Its sentence is the first code in `reasons`.',
+  'orders.further_attention': 'Its sentences are the other codes in `reasons`.',
 };

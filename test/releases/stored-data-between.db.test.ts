@@ -2,28 +2,51 @@
 import { randomBytes } from 'node:crypto';
 import { migrate } from '../../src/db/migrations';
 import { allRows } from '../../src/db/pool';
-import { REASONS } from '../../src/domain/attention';
+import { REASONS, sentenceOf, type FixedReason, type Reason } from '../../src/domain/attention';
+import { OPERATOR_END } from '../../src/domain/execution';
 import { silentLogger } from '../../src/platform/logger';
 import { createReleasedDatabase, isOfOuterRelease, STORED_RECORDS } from './stored';
 import { testStoredData } from './stored-data';
 
 testStoredData(STORED_RECORDS.filter((release) => !isOfOuterRelease(release)));
 
-test('an order keeps its reason of a misdated fill, whose sentence has changed', async () => {
+test('orders, groups and checks keep every reason as a code, and an end by an operator is marked', async () => {
   const database = await createReleasedDatabase('0.9.0', 'plain');
-  const stored = 'a fill is dated far in the future, so no report has it yet';
+  const { pool } = database;
+  const codes = Object.keys(REASONS).filter((code) => code !== 'impossible_price') as FixedReason[];
+  const misdated = 'a fill is dated far in the future, so no report has it yet';
+  const stored = codes.map((code) => (code === 'misdated' ? misdated : REASONS[code]));
+  const [surprise, other] = ['FILL a:b c arrived when the order was EXPIRED', 'a "sentence": {unknown}'];
+  const end = { at: '2026-01-02T03:04:05Z', reason: OPERATOR_END.reason };
+  const resting = `account_id = 'acme' and client_order_id = 'resting'`;
   try {
-    const text = 'update orders set attention = $2, further_attention = $3 where client_order_id = $1';
-    await database.pool.query(text, ['partly-filled', stored, []]);
-    await database.pool.query(text, ['resting', REASONS.overfilled, [stored]]);
+    await pool.query(
+      `update orders set attention = $1, further_attention = $2, venue_reports = $3 where ${resting}`,
+      [other, [...stored, surprise], { ends: { CANCELLED: end } }],
+    );
+    await pool.query(
+      `update order_groups set progress = jsonb_set(progress, '{state,interruption}', $1) || jsonb_build_object('attention', $2::jsonb)`,
+      [JSON.stringify(REASONS.group_outdated), JSON.stringify([REASONS.group_outdated, REASONS.overclosed])],
+    );
+    await pool.query(
+      `insert into order_checks (order_id, venue, sent_at, is_urgent, difference) select id, 'main', now(), false, $1 from orders where ${resting}
+       on conflict (order_id) do update set difference = $1`,
+      [{ reason: REASONS.check_unknown }],
+    );
     await migrate({ connectionString: database.url }, silentLogger());
-    const { rows } = await database.pool.query(`
-      select attention || further_attention as reasons from orders
-      where client_order_id in ('partly-filled', 'resting') and account_id = 'acme' order by client_order_id`);
-    expect(rows).toEqual([
-      { reasons: [REASONS.misdated] },
-      { reasons: [REASONS.overfilled, REASONS.misdated] },
-    ]);
+    const [order] = await allRows<{ reasons: Reason[] }>(pool, {
+      text: `select reasons, venue_reports, difference from orders join order_checks on order_id = id where ${resting}`,
+    });
+    expect(order).toEqual({
+      reasons: [`text:${other}`, ...codes, 'surprise:EXPIRED:FILL:a:b c'],
+      venue_reports: { ends: { CANCELLED: { ...end, isByOperator: true } } },
+      difference: { reason: 'check_unknown' },
+    });
+    expect(order!.reasons.map(sentenceOf)).toEqual([other, ...codes.map(sentenceOf), surprise]);
+    const groups = await allRows(pool, {
+      text: `select distinct progress -> 'attention' as reasons, progress #>> '{state,interruption}' as interruption from order_groups`,
+    });
+    expect(groups).toEqual([{ reasons: ['group_outdated', 'overclosed'], interruption: 'group_outdated' }]);
   } finally {
     await database.drop();
   }

@@ -1150,7 +1150,6 @@ create table orders (
   cumulative_quantity numeric not null default 0,
   cumulative_cost numeric not null default 0,
   overfilled boolean not null default false,
-  attention text,
   cancel_requested_at timestamp with time zone,
   cancel_rejections integer not null default 0,
   venue_order_id text,
@@ -1165,7 +1164,7 @@ create table orders (
   requested_quantity numeric,
   missing_quantity numeric,
   stop_price numeric,
-  further_attention text[] not null default '{}'::text[],
+  reasons text[] not null default '{}'::text[],
   unanswered_cancels integer not null default 0,
   venue text,
   routed_by text,
@@ -1203,7 +1202,6 @@ create table orders (
 CREATE INDEX orders_accepted_at ON public.orders USING btree (accepted_at) INCLUDE (id);
 CREATE INDEX orders_account_id_id ON public.orders USING btree (account_id, id DESC);
 CREATE INDEX orders_account_status ON public.orders USING btree (account_id, status, id DESC);
-CREATE INDEX orders_attention ON public.orders USING btree (id DESC) WHERE (attention IS NOT NULL);
 CREATE INDEX orders_close_outs ON public.orders USING btree (account_id, id DESC) WHERE closes_out;
 CREATE INDEX orders_ended ON public.orders USING btree (account_id, updated_at, accepted_at) WHERE (status = ANY (ARRAY['FILLED'::text, 'REJECTED'::text, 'CANCELLED'::text, 'EXPIRED'::text]));
 CREATE INDEX orders_expiry ON public.orders USING btree (expire_at) WHERE ((expire_at IS NOT NULL) AND (cancel_requested_at IS NULL) AND (status = ANY (ARRAY['PENDING_NEW'::text, 'NEW'::text, 'UNACKNOWLEDGED'::text, 'PARTIALLY_FILLED'::text])));
@@ -1216,6 +1214,7 @@ CREATE INDEX orders_spelling ON public.orders USING btree (translate(lower((acco
 CREATE INDEX orders_symbol ON public.orders USING btree (symbol COLLATE "C", id);
 CREATE INDEX orders_unacknowledged ON public.orders USING btree (updated_at) WHERE (status = 'UNACKNOWLEDGED'::text);
 CREATE INDEX orders_waiting ON public.orders USING btree (updated_at) WHERE ((status = ANY (ARRAY['PENDING_NEW'::text, 'UNACKNOWLEDGED'::text])) OR ((status = ANY (ARRAY['NEW'::text, 'PARTIALLY_FILLED'::text])) AND ((cancel_requested_at IS NOT NULL) OR ((stop_price IS NULL) AND ((order_type = 'market'::text) OR (time_in_force = ANY (ARRAY['ioc'::text, 'fok'::text])))))));
+CREATE INDEX orders_with_reasons ON public.orders USING btree (id DESC) WHERE (reasons <> '{}'::text[]);
 CREATE INDEX orders_without_total ON public.orders USING btree (account_id, updated_at) WHERE ((status = ANY (ARRAY['CANCELLED'::text, 'EXPIRED'::text])) AND (NOT (venue_reports ? 'filledQuantity'::text)));
 CREATE TRIGGER orders_list_open_bracket AFTER UPDATE OF cumulative_quantity ON public.orders FOR EACH ROW WHEN ((((new.group_role = 'entry'::text) AND (new.cumulative_quantity > old.cumulative_quantity)) OR ((new.group_role = ANY (ARRAY['stopLoss'::text, 'takeProfit'::text])) AND (new.cumulative_quantity < old.cumulative_quantity)))) EXECUTE FUNCTION list_open_bracket();
 CREATE TRIGGER orders_mark_margin AFTER INSERT OR UPDATE OF status, quantity, cumulative_quantity, requested_quantity, missing_quantity, limit_price, stop_price ON public.orders FOR EACH ROW WHEN ((new.status <> 'REFUSED'::text)) EXECUTE FUNCTION mark_margin_account();
@@ -1229,7 +1228,6 @@ comment on column orders.refusal_code is 'Why the order was refused. Set if and 
 comment on column orders.cumulative_quantity is 'Sum of the effective quantities of the fills';
 comment on column orders.cumulative_cost is 'Exact sum of quantity times price over the fills. The average price is calculated from it when the order is read';
 comment on column orders.overfilled is 'More was filled than ordered. The fills are booked anyway';
-comment on column orders.attention is 'Why an operator should look at the order, or null';
 comment on column orders.cancel_rejections is 'Number of cancels the venue has rejected';
 comment on column orders.quote_evidence is 'The quote gate''s verdict when the order was accepted or refused, with the data behind it';
 comment on column orders.accepted_at is 'When the order was accepted or refused, by the database clock';
@@ -1240,7 +1238,7 @@ comment on column orders.reported_through is 'The event up to which venue_report
 comment on column orders.requested_quantity is 'The largest quantity among the replacements that the venue may still carry out, or null';
 comment on column orders.missing_quantity is 'What the venue has filled according to its last report, and hasn''t reported as fills yet. Null if nothing is missing';
 comment on column orders.stop_price is 'The order waits until the market reaches this price. Null if it doesn''t wait';
-comment on column orders.further_attention is 'The reasons for attention besides the oldest one, which is in attention';
+comment on column orders.reasons is 'Why an operator should look at the order, as codes: see src/domain/attention.ts';
 comment on column orders.unanswered_cancels is 'How many attempts of the latest cancel request got no answer';
 comment on column orders.venue is 'Set at acceptance and never changed. Null if the order was refused, or main was the only venue';
 comment on column orders.routed_by is 'Why this venue was chosen: request, position, rule or failover';

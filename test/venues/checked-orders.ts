@@ -4,7 +4,6 @@ import { setAsideKey, setAsideReportOf } from '../../src/contracts/set-aside-rep
 import { quarantineMalformed } from '../../src/db/executions/malformed-messages';
 import { storeCheckAnswers } from '../../src/db/order-checks/answers';
 import { findOrderCheck } from '../../src/db/order-checks/views';
-import { findAttention } from '../../src/db/orders/attention';
 import { findOrder } from '../../src/db/orders/orders';
 import type { Pool } from '../../src/db/pool';
 import { importInstruments } from '../../src/db/trading/instruments';
@@ -17,6 +16,7 @@ import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { createCheckTurn } from '../../src/services/tasks/order-checks';
 import { anInstrument } from '../money/funded-account';
+import { findAttention } from '../support/find-attention';
 import { TESTER } from '../support/author';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { connectAsService } from '../database/service-role';
@@ -43,7 +43,7 @@ beforeAll(async () => {
 });
 beforeEach(async () => {
   await query(`
-    update orders set status = 'CANCELLED', attention = null; delete from order_checks; delete from quarantined_events; delete from venue_backlogs;
+    update orders set status = 'CANCELLED', reasons = '{}'; delete from order_checks; delete from quarantined_events; delete from venue_backlogs;
     update event_publication set recovery_from = null; update instruments set trading_hours = null, open_minutes = null, time_zone = null`);
   load.hasTimedOut.mockReset().mockReturnValue(false);
   load.isBehind.mockReset().mockResolvedValue(false);

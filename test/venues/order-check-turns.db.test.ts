@@ -3,7 +3,7 @@ import { discardNoticesOfLateFills } from '../../src/db/executions/late-fills';
 import { storeCheckAnswers } from '../../src/db/order-checks/answers';
 import { countUnanswered, findVenueChecks } from '../../src/db/order-checks/views';
 import { recordBacklogs } from '../../src/db/orders/backlogs';
-import { CHECK_REASONS, REASONS } from '../../src/domain/attention';
+import { REASONS } from '../../src/domain/attention';
 import { SHARE_OF_ACCOUNT, TURNS_PER_CYCLE } from '../../src/domain/order-checks';
 import { orderChecks } from '../../src/services/tasks/order-checks';
 import { CHECKED, load, open, pass, query, sent, service, turn } from './checked-orders';
@@ -227,7 +227,7 @@ describe('after answers that have lagged', () => {
     await book('CANCELLED', { cumulativeQuantity: '40' });
     await pass(1.1);
     await answer('CANCELLED', '40', { fromRecords: true });
-    expect(await outcome()).toEqual([1, CHECK_REASONS.surplus]);
+    expect(await outcome()).toEqual([1, REASONS.check_surplus]);
     await pass(1.1);
     await answer('CANCELLED', '40');
     await pass(2);

@@ -4,7 +4,7 @@ import { markOrderSeen } from '../../src/db/orders/attention';
 import { recordBacklogs } from '../../src/db/orders/backlogs';
 import { findOrder } from '../../src/db/orders/orders';
 import { listVenues } from '../../src/db/venues/venues';
-import { CHECK_REASONS, isUnresolved } from '../../src/domain/attention';
+import { isUnresolved, REASONS } from '../../src/domain/attention';
 import { TESTER } from '../support/author';
 import { anAcceptedOrder } from '../support/orders';
 import {
@@ -104,10 +104,10 @@ test.each([
     await pass(2);
     expect(await outcome()).toEqual([1]);
     await pass(0.5);
-    expect(await outcome()).toEqual([1, CHECK_REASONS.differs]);
+    expect(await outcome()).toEqual([1, REASONS.check_differs]);
     await answer(status, total);
     await pass(10);
-    expect(await outcome()).toEqual([1, CHECK_REASONS.differs]);
+    expect(await outcome()).toEqual([1, REASONS.check_differs]);
     expect(await countAttention(service)).toEqual(new Map([['fills_missing', 1]]));
     expect(await findOrder(service, key)).toMatchObject({ status: 'NEW', cumulativeQuantity: '0' });
     await book(type, change);
@@ -133,8 +133,8 @@ test('a further loss gives attention again after an operator has seen the first'
     await answer('LIVE', String(total));
     await pass(1);
     await pass(3);
-    expect(await outcome()).toEqual([total, CHECK_REASONS.differs]);
-    await markOrderSeen(database.pool, key, CHECK_REASONS.differs, TESTER);
+    expect(await outcome()).toEqual([total, REASONS.check_differs]);
+    await markOrderSeen(database.pool, key, REASONS.check_differs, TESTER);
   }
 });
 
@@ -144,7 +144,7 @@ test('an answer without a total does not take back a lost fill', async () => {
   await pass(1);
   await answer('LIVE', '0', { cumulativeQuantity: undefined });
   await pass(3);
-  expect([await confirmedAt(), ...(await outcome())]).toEqual([null, 1, CHECK_REASONS.differs]);
+  expect([await confirmedAt(), ...(await outcome())]).toEqual([null, 1, REASONS.check_differs]);
 });
 
 test('a lost fill outlasts the end of its order, until an operator has seen it', async () => {
@@ -153,8 +153,8 @@ test('a lost fill outlasts the end of its order, until an operator has seen it',
   await book('CANCELLED');
   await pass(2);
   await pass(3);
-  expect(await outcome()).toEqual([1, CHECK_REASONS.differs]);
-  await markOrderSeen(database.pool, key, CHECK_REASONS.differs, TESTER);
+  expect(await outcome()).toEqual([1, REASONS.check_differs]);
+  await markOrderSeen(database.pool, key, REASONS.check_differs, TESTER);
   await pass(1);
   await pass(1);
   expect(await outcome()).toEqual([1]);
@@ -167,7 +167,7 @@ test('the late fill of an ended order clears the attention from its check', asyn
   await book('CANCELLED');
   await pass(2);
   await pass(3);
-  expect(await outcome()).toEqual([1, CHECK_REASONS.differs]);
+  expect(await outcome()).toEqual([1, REASONS.check_differs]);
   await book('FILL', { quantity: '40' });
   await pass(1);
   expect(await outcome()).toEqual([1, expect.stringContaining('arrived when the order was CANCELLED')]);
@@ -193,7 +193,7 @@ test.each<[string, object]>([
   await answer('LIVE', '60');
   await pass(1);
   await pass(3);
-  expect(await outcome()).toEqual([1, CHECK_REASONS.differs]);
+  expect(await outcome()).toEqual([1, REASONS.check_differs]);
 });
 
 test.each(['40', '30'])(
@@ -208,7 +208,7 @@ test.each(['40', '30'])(
       await answer('LIVE', '40');
       await pass(3);
     }
-    expect([await confirmedAt(), ...(await outcome())]).toEqual([null, 1, CHECK_REASONS.differs]);
+    expect([await confirmedAt(), ...(await outcome())]).toEqual([null, 1, REASONS.check_differs]);
     await answer('LIVE', '0');
     expect(await outcome()).toEqual([1]);
   },
@@ -226,7 +226,7 @@ test('a lost bust gets one request after a minute, and then attention until it i
   await answer('LIVE', '10');
   await pass(2);
   await answer('LIVE', '0', { cumulativeQuantity: undefined });
-  expect([await confirmedAt(), ...(await outcome())]).toEqual([null, 1, CHECK_REASONS.surplus]);
+  expect([await confirmedAt(), ...(await outcome())]).toEqual([null, 1, REASONS.check_surplus]);
   expect(await countAttention(service)).toEqual(new Map([['fills_missing', 1]]));
   await book('BUST', { refExecutionId: 'lost bust' });
   await pass(1);
@@ -255,8 +255,8 @@ test('an answer without a total is no lower total', async () => {
 });
 
 test.each([
-  ['0', CHECK_REASONS.replaced],
-  ['40', CHECK_REASONS.differs],
+  ['0', REASONS.check_replaced],
+  ['40', REASONS.check_differs],
 ])(
   'a replaced order that is called cancelled with %s gets no request, but attention',
   async (total, reason) => {
@@ -281,8 +281,8 @@ test('an order that the venue denies twice stays open, with attention until it i
   await pass(5);
   expect(await outcome()).toEqual([0]);
   await answer('UNKNOWN');
-  expect(await outcome()).toEqual([0, CHECK_REASONS.unknown]);
-  expect(isUnresolved({ status: 'NEW', attention: [CHECK_REASONS.unknown] })).toBe(true);
+  expect(await outcome()).toEqual([0, REASONS.check_unknown]);
+  expect(isUnresolved({ status: 'NEW', attention: ['check_unknown'] })).toBe(true);
   await pass(1);
   await answer('LIVE');
   expect(await outcome()).toEqual([0]);
@@ -349,11 +349,11 @@ test('the request for a fill waits for an open replacement, but not in silence',
   await pass(5);
   expect(await outcome()).toEqual([0]);
   await pass(1);
-  expect(await outcome()).toEqual([0, CHECK_REASONS.differs]);
+  expect(await outcome()).toEqual([0, REASONS.check_differs]);
   await book('REPLACED');
   await pass(1);
   await answer('LIVE', '40');
-  expect(await outcome()).toEqual([1, CHECK_REASONS.differs]);
+  expect(await outcome()).toEqual([1, REASONS.check_differs]);
 });
 
 test.each<[string, () => unknown]>([

@@ -1,4 +1,3 @@
-import { CHECK_REASONS } from '../../src/domain/attention';
 import {
   judgeCheck,
   type CheckedOrder,
@@ -29,7 +28,7 @@ test('a live order is confirmed across a cancel or a replacement', () => {
 test('a total that a bust explains confirms nothing, and calls a person while the order is open', () => {
   const order = { difference: CONCLUDED, everFilled: '40' };
   expect(judge(stated('LIVE', '40'), order)).toEqual({
-    difference: { ...CONCLUDED, reason: CHECK_REASONS.differs },
+    difference: { ...CONCLUDED, reason: 'check_differs' },
     isNews: true,
   });
   expect(judge(stated('LIVE', '40'), { ...order, isOpen: false })).toEqual({ difference: CONCLUDED });
@@ -62,7 +61,7 @@ test('an answer that agrees with the books does not restart a difference', () =>
 });
 
 test.each<[string, Partial<CheckedOrder>, string | undefined]>([
-  ['gives attention', {}, CHECK_REASONS.unknown],
+  ['gives attention', {}, 'check_unknown'],
   ['across a cancel or a replacement calls nobody', { isCrossed: true }, undefined],
   ['outside trading hours calls nobody', { wasMarketClosed: true }, undefined],
 ])('a second denial %s', (_name, change, reason) => {

@@ -1,4 +1,4 @@
-import { CLOSE_OUT_REASONS, withoutReason, withReasons } from '../../domain/attention';
+import { withoutReason, withReasons } from '../../domain/attention';
 import { closingOrderPrefix, type CloseKey } from '../../domain/closes/close';
 import { planClose, planSettling, type ClosePlan, type SeenOrder } from '../../domain/closes/round';
 import type { GroupParts, Planning } from '../order-groups/advance-group';
@@ -150,7 +150,7 @@ async function watchOrders(
       await storeAttention(
         connection,
         { accountId, clientOrderId },
-        change(order.attention, CLOSE_OUT_REASONS.unprotected),
+        change(order.attention, 'close_unfinished'),
       );
     }
   };

@@ -1,4 +1,4 @@
-import { REASONS } from '../../domain/attention';
+import type { Reason } from '../../domain/attention';
 import type { CloseLink } from '../../domain/closes/close';
 import { MAIN_VENUE } from '../../domain/venue';
 import { markCancelled } from '../order-groups/cancel-group';
@@ -40,7 +40,7 @@ export async function outdateBrackets(queryable: Queryable, close: CloseLink): P
         where ${ON_POSITION} and ${HAS_MADE_ROOM} returning account_id, group_id
       )
       insert into group_wakes (account_id, group_id, cause) select account_id, group_id, 'request' from outdated`,
-    values: [...positionValues(close), REASONS.group_outdated],
+    values: [...positionValues(close), 'group_outdated' satisfies Reason],
   });
 }
 

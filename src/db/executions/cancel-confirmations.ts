@@ -25,7 +25,7 @@ export const CANCELLED_ORDERS = defineQueue({
  * order must have got that workflow, which could otherwise start after its end.
  */
 const AWAITS_CONFIRMATION = `
-  o.status = 'NEW' and o.cancel_requested_at is not null and o.requested_quantity is null and o.attention is null
+  o.status = 'NEW' and o.cancel_requested_at is not null and o.requested_quantity is null and o.reasons = '{}'
   and not exists (select from waiting_executions w where (w.account_id, w.client_order_id) = (o.account_id, o.client_order_id) offset 0)
   and not exists (select from group_commands g where g.order_id = o.id and g.command = 'NEW_ORDER' offset 0)`;
 

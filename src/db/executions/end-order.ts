@@ -28,7 +28,7 @@ export async function endOrder(
     const isUnsettled = await isUnsettledSale(connection, key);
     if (isTerminal(status) && !isUnsettled) {
       const end = reports.ends?.CANCELLED;
-      if (end?.reason === OPERATOR_END.reason) return endOf(order, end.at);
+      if (end?.isByOperator === true) return endOf(order, end.at);
       return { refusal: `the order has ended already: it is ${status}` };
     }
     await requireCompleteBooks(connection);

@@ -1,5 +1,5 @@
 import type { ApplyExecutionsResult } from '../../contracts/order-messages';
-import { REASONS, withQuarantined, withReasons } from '../../domain/attention';
+import { withQuarantined, withReasons } from '../../domain/attention';
 import type { HashedExecution } from '../../domain/content-hash';
 import { decimalText } from '../../domain/decimal';
 import type { Execution } from '../../domain/execution';
@@ -129,9 +129,9 @@ async function withLookups(
     ({ type, executedAt }) => type === 'FILL' && isFarAhead(executedAt, Date.now()),
   );
   const reasons = [
-    ...(isAtTwoVenues ? [REASONS.two_sources] : []),
-    ...(isCopied ? [REASONS.copied_fill] : []),
-    ...(isMisdated ? [REASONS.misdated] : []),
+    ...(isAtTwoVenues ? ['two_sources' as const] : []),
+    ...(isCopied ? ['copied_fill' as const] : []),
+    ...(isMisdated ? ['misdated' as const] : []),
   ];
   return {
     ...order,
@@ -147,7 +147,7 @@ async function checkCover(
   after: OrderProgress,
 ): Promise<OrderProgress> {
   if (!(await isOversold(connection, order))) return after;
-  const attention = withReasons(after.attention, REASONS.uncovered);
+  const attention = withReasons(after.attention, 'uncovered');
   await storeAttention(connection, order, attention);
   return { ...after, attention };
 }

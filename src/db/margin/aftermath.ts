@@ -1,4 +1,4 @@
-import { CLOSE_OUT_REASONS, withoutReason, withReasons } from '../../domain/attention';
+import { withoutReason, withReasons } from '../../domain/attention';
 import type { OrderKey } from '../../domain/order';
 import { MAIN_VENUE } from '../../domain/venue';
 import { ARE_BOOKS_COMPLETE } from '../books';
@@ -84,7 +84,7 @@ export async function checkAftermath(pool: Pool, graceMs: number): Promise<void>
           where order_id = $1::bigint and since = $3::timestamptz and state <> $2::text`,
         values: [id, state, since],
       });
-      const reason = CLOSE_OUT_REASONS[closesOut ? 'overclosed' : 'stop_missing'];
+      const reason = closesOut ? 'close_out_overclosed' : 'stop_cancelled';
       const change = state === 'raised' ? withReasons : withoutReason;
       if (rowCount === 1) await storeAttention(connection, key, change(attention, reason));
     }),

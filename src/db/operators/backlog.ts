@@ -1,7 +1,6 @@
 import type { PurgedTable } from '../../contracts/maintenance';
 import { SET_ASIDE_REASONS, type SetAsideReason } from '../../contracts/operator-api';
-import { CHECK_REASONS, CLOSE_OUT_REASONS, REASONS } from '../../domain/attention';
-import { allReasons } from '../orders/order-updates';
+import { REASON_LABELS, REASONS } from '../../domain/attention';
 import { allRows, firstRow, type Queryable } from '../pool';
 
 const DEDUP_TABLES = ['processed_events', 'idempotency_keys'] as const satisfies readonly PurgedTable[];
@@ -85,21 +84,16 @@ export async function countUnacknowledged(queryable: Queryable): Promise<number>
   return row?.count ?? 0;
 }
 
-/** Counts the orders with each of the `REASONS` for attention, by its name; at most `MAX_COUNTED` for each. */
+/** Counts the orders with each of the `REASONS` for attention, by its label; at most `MAX_COUNTED` for each. */
 export async function countAttention(queryable: Queryable): Promise<Map<string, number>> {
-  const reasons = [
-    ...Object.entries(REASONS),
-    ...Object.entries(CLOSE_OUT_REASONS),
-    ...Object.values(CHECK_REASONS).map((text) => ['fills_missing', text]),
-  ];
   const rows = await allRows<{ reason: string; count: number }>(queryable, {
     // The limit doesn't apply to the orders that are read, or a flood of one reason would hide another.
     text: `
       select ($3::text[])[array_position($1::text[], reason)] as "reason", least(count(distinct id), $2::integer)::integer as "count"
-      from orders, unnest(${allReasons('orders')}) as reason
-      where attention is not null and reason = any ($1::text[])
+      from orders, unnest(reasons) as reason
+      where reasons <> '{}' and reason = any ($1::text[])
       group by 1`,
-    values: [reasons.map(([, text]) => text), MAX_COUNTED, reasons.map(([name]) => name)],
+    values: [Object.keys(REASONS), MAX_COUNTED, REASON_LABELS],
   });
   return new Map(rows.map(({ reason, count }) => [reason, count]));
 }

@@ -13,7 +13,7 @@ export async function listTasks(queryable: Queryable): Promise<TaskBody[]> {
   const kinds = [
     kind('quarantined', 'quarantined_at', 'quarantined_events where decision_id is null'),
     kind('parked', 'parked_at', 'parked_executions where decision_id is null'),
-    kind('attention', 'updated_at', 'orders where attention is not null'),
+    kind('attention', 'updated_at', `orders where reasons <> '{}'`),
     kind('unacknowledged', 'updated_at', `orders where status = 'UNACKNOWLEDGED'`),
     kind('differences', 'found_at', 'statement_differences where settled_at is null and decision is null'),
   ];

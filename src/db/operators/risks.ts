@@ -1,5 +1,5 @@
 import type { Risk, RiskQuery } from '../../contracts/risks';
-import { CLOSE_OUT_REASONS, REASONS } from '../../domain/attention';
+import { REASONS, type FixedReason } from '../../domain/attention';
 import { findDebtsWithoutMargin } from '../money/debts';
 import { countHoldersWithoutTerms } from '../plans/without-terms';
 import { allRows, rfc3339, type Pool } from '../pool';
@@ -7,14 +7,14 @@ import { inTransaction } from '../transaction';
 
 const NAMED_CASES = 3;
 
-const STOP_REASONS = [
-  REASONS.exit_missing,
-  REASONS.stop_missing,
-  REASONS.stop_unworkable,
-  REASONS.stop_unfunded,
-  REASONS.unprotected,
-  CLOSE_OUT_REASONS.stop_missing,
-  CLOSE_OUT_REASONS.unprotected,
+const STOP_REASONS: readonly FixedReason[] = [
+  'exit_missing',
+  'stop_missing',
+  'stop_unworkable',
+  'stop_unfunded',
+  'unprotected',
+  'stop_cancelled',
+  'close_unfinished',
 ];
 
 const CLOSES_OUT = `exists (select from trading_rules r where r.account_id = l.account_id and r.close_out)`;
@@ -37,9 +37,9 @@ const CASES: Readonly<Record<Risk['kind'], string>> = {
   UNVALUED: `select "accountId", null::text, null::text, null::timestamptz, 0 from ${DEBTORS} where equity is null`,
   NO_TERMS: `select account_id, null::text, null::text, null::timestamptz, 0 from unnest($6::text[]) account_id`,
   NO_STOP: `
-    select account_id, client_order_id, reason, updated_at, -id
-    from orders, lateral (select reason from unnest(attention || further_attention) reason where reason = any ($3::text[]) limit 1) found
-    where not $5::boolean and attention is not null`,
+    select account_id, client_order_id, $3::jsonb ->> reason, updated_at, -id
+    from orders, lateral (select reason from unnest(reasons) reason where $3::jsonb ? reason limit 1) found
+    where not $5::boolean and reasons <> '{}'`,
   CLOSED_OUT: `
     select split_part(subject, ' ', 1), new_value ->> 'clientOrderId',
            concat_ws(' ', new_value ->> 'side', new_value ->> 'quantity', new_value ->> 'symbol'), done_at, -number
@@ -73,7 +73,7 @@ export async function listRisks(
     values: [
       accountId,
       symbol,
-      STOP_REASONS,
+      Object.fromEntries(STOP_REASONS.map((reason) => [reason, REASONS[reason]])),
       dayStart,
       hasOnlyLevels,
       holders.accountIds,

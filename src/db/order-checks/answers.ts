@@ -1,12 +1,11 @@
 import { randomInt } from 'node:crypto';
 import type { CheckAnswer } from '../../contracts/order-check';
-import { CHECK_REASONS, withReasons, type Attention } from '../../domain/attention';
+import { CHECK_REASONS, withReasons, type Attention, type Reason } from '../../domain/attention';
 import type { OrderKey } from '../../domain/order';
 import { judgeCheck, type CheckedOrder, type Verdict } from '../../domain/order-checks';
 import { REQUESTS_AFTER_CHECKS } from '../../domain/venue-command';
 import { isOpen } from '../order-status';
 import { storeAttention } from '../orders/attention';
-import { allReasons } from '../orders/order-updates';
 import { statusRequestOf, storeCommands } from '../orders/planned-commands';
 import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
 import { isMarketClosed, WITH_ORDER, type CheckedVenue } from './checked-orders';
@@ -97,8 +96,8 @@ function pauseAfter({ difference }: Verdict, order: AnsweredOrder, intervalMs: n
   return isSeen && !order.isOpen ? null : intervalMs / 2;
 }
 
-function isOwnReason(reason: string): boolean {
-  return Object.values<string>(CHECK_REASONS).includes(reason);
+function isOwnReason(reason: Reason): boolean {
+  return CHECK_REASONS.includes(reason);
 }
 
 function lockAnswered(connection: PoolClient, venue: string): Promise<AnsweredOrder[]> {
@@ -106,7 +105,7 @@ function lockAnswered(connection: PoolClient, venue: string): Promise<AnsweredOr
   return allRows<AnsweredOrder>(connection, {
     name: 'lock-answered-checks',
     text: `
-      select o.id::text as "id", o.account_id as "accountId", o.client_order_id as "clientOrderId", ${allReasons('o')} as "attention",
+      select o.id::text as "id", o.account_id as "accountId", o.client_order_id as "clientOrderId", o.reasons as "attention",
              c.answer as "answer", (extract(epoch from c.asked_at) * 1000)::float8 as "askedAtMs", c.difference as "difference",
              ${isOpen('o')} as "isOpen", o.cumulative_quantity::text as "filled",
              (o.cumulative_quantity + coalesce(f.taken, 0))::text as "everFilled",
@@ -140,7 +139,7 @@ async function applyToOrder(
   const isChanged = isNews === true || reason !== order.difference?.reason;
   if (!isChanged && needsRequest !== true) return true;
   const locked = await firstRow<{ attention: Attention }>(connection, {
-    text: `select ${allReasons('orders')} as "attention" from orders where id = $1::bigint for update skip locked`,
+    text: `select reasons as "attention" from orders where id = $1::bigint for update skip locked`,
     values: [order.id],
   });
   if (locked === undefined) return false;

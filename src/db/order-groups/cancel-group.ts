@@ -1,5 +1,4 @@
 import type { Sender } from '../../contracts/order-messages';
-import { REASONS } from '../../domain/attention';
 import { isLive, type GroupKey } from '../../domain/order-groups/group';
 import { recordOnce, type Author } from '../audit-log';
 import { recordCancels } from '../orders/cancels';
@@ -26,7 +25,7 @@ export function cancelGroup(
     if (group === undefined) return false;
     const { status } = group.progress;
     const hasEndedOtherwise = !isLive(status) && status !== 'CANCELLED' && status !== 'DONE';
-    if (hasEndedOtherwise && group.attentionOfOrders !== REASONS.may_be_live) return false;
+    if (hasEndedOtherwise && group.attentionOfOrders !== 'may_be_live') return false;
     if (group.cancelRequestedAt === null) await markCancelled(connection, group);
     const orderIds = (await listChildren(connection, key)).map(({ id }) => id);
     await recordCancels(connection, orderIds, { sentBy });

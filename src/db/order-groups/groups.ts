@@ -34,7 +34,7 @@ export const isPlanned = (group: string): string =>
 
 const COLUMNS = `
   g.id::text as "id", g.request as "request", g.progress as "progress", g.revision as "revision", g.next_step as "nextStep",
-  (select (array_agg(o.attention order by o.id) filter (where o.attention is not null))[1] from orders o
+  (select (array_agg(o.reasons[1] order by o.id) filter (where o.reasons <> '{}'))[1] from orders o
    where o.account_id = g.account_id and o.group_id = g.group_id) as "attentionOfOrders",
   (select trim_scale(p.quantity)::text from protection_gaps p
    where (p.account_id, p.group_id) = (g.account_id, g.group_id) and p.is_raised and p.quantity > 0) as "unprotectedQuantity",

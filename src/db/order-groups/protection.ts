@@ -1,5 +1,5 @@
 import { assert } from '../../domain/assert';
-import { REASONS, withoutReason, withReasons } from '../../domain/attention';
+import { withoutReason, withReasons } from '../../domain/attention';
 import type { GroupKey } from '../../domain/order-groups/group';
 import { findGaps, type Gap, type UncoveredPosition } from '../../domain/order-groups/share-checks';
 import { booksState } from '../books';
@@ -37,7 +37,7 @@ const IS_ASKED_FOR = `(
 const PROTECTS = `${isAcknowledged('o')} and (${cancellingSince('o')} is null or ${IS_ASKED_FOR})`;
 const UNFILLED = 'greatest(o.quantity - o.cumulative_quantity - coalesce(o.missing_quantity, 0), 0)';
 /** Fills that never come must not cost a stop in silence. */
-const SHOWS_MISSING_FILLS = `'${REASONS.fills_missing}' = any (o.attention || o.further_attention)`;
+const SHOWS_MISSING_FILLS = `'fills_missing' = any (o.reasons)`;
 /** The venue's clock may differ from Tekil's, but a fill `f` is neither before its order `o` nor after its booking. */
 const FILLED_AT = 'least(greatest(f.executed_at, o.accepted_at), f.booked_at)';
 const OF_BRACKET = '(o.account_id, o.group_id) = (b.account_id, b.group_id)';
@@ -273,7 +273,7 @@ async function changeAttention(connection: PoolClient, key: GroupKey, graceMs: n
   });
   if (gap === undefined) return;
   const change = gap.isRaised ? withReasons : withoutReason;
-  await storeAttention(connection, first, change(attention, REASONS.unprotected));
+  await storeAttention(connection, first, change(attention, 'unprotected'));
 }
 
 /** PostgreSQL can't know how many brackets there are, and would join thousands of them row by row. */

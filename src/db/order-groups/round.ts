@@ -1,5 +1,6 @@
 import type { GroupDelivery, GroupRound } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
+import { sentenceOf } from '../../domain/attention';
 import type { DeadlineRules } from '../../domain/deadlines';
 import { markdownCode } from '../../domain/markdown';
 import { groupSummary, isLive } from '../../domain/order-groups/group';
@@ -21,7 +22,7 @@ export function roundOf({ request }: GroupRow, plan: Plan, nowMs: number): Omit<
   const stop = request.stopLoss === undefined ? '' : `, protected ${protectedQuantity}`;
   const details = [
     `${markdownCode(groupSummary(request))}: **${status}**, filled ${filledQuantity}, open ${openQuantity}${stop}`,
-    ...attention.map((reason) => `Needs attention: ${reason}.`),
+    ...attention.map((reason) => `Needs attention: ${sentenceOf(reason)}.`),
     ...(nextStep === undefined ? [] : [`Next step: ${nextStep}.`]),
   ].join('\n\n');
   if (wakeAtMs === undefined) return { details, nextStep, isOver: !isLive(status) };

@@ -1,5 +1,4 @@
 import { assert } from '../../domain/assert';
-import { REASONS } from '../../domain/attention';
 import type { DeadlineRules } from '../../domain/deadlines';
 import { ZERO } from '../../domain/decimal';
 import { needsRoom } from '../../domain/order-groups/bracket';
@@ -179,7 +178,7 @@ async function readUnfunded(
   { request, progress, revision, isOutOfStep }: GroupRow,
 ): Promise<boolean> {
   if (request.side === 'sell' && (revision === 0 || isOutOfStep)) return isStopUnfunded(queryable, request);
-  return progress.attention.includes(REASONS.stop_unfunded);
+  return progress.attention.includes('stop_unfunded');
 }
 
 /** Adds the facts that are costly, and that few plans depend on. */

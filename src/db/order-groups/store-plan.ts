@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { GROUP_CHANGED, type GroupChange } from '../../contracts/order-groups';
-import { withReasons } from '../../domain/attention';
-import type { GroupProgress } from '../../domain/order-groups/group';
+import { sentenceOf, withReasons } from '../../domain/attention';
+import { convertReasons, type GroupProgress } from '../../domain/order-groups/group';
 import type { Plan } from '../../domain/order-groups/situation';
 import { lockAcceptedOrder, updateOrder } from '../orders/order-updates';
 import type { PoolClient } from '../pool';
 import type { GroupRow } from './groups';
 
-type Progress = Omit<GroupChange, 'groupId' | 'revision'>;
+type Progress = GroupProgress & Pick<GroupChange, 'cancelRequestedAt'>;
 
 /** The part of a plan that is stored and published. */
 function progressOf(
@@ -62,6 +62,6 @@ export async function storePlan(
   );
   const attention = withReasons(kept, ...plan.attention.filter((reason) => !before.includes(reason)));
   await updateOrder(connection, order, { ...order, attention }, [
-    { type: GROUP_CHANGED, detail: { groupId, revision, ...progress } },
+    { type: GROUP_CHANGED, detail: { groupId, revision, ...convertReasons(progress, sentenceOf) } },
   ]);
 }

@@ -1,4 +1,4 @@
-import { REASONS } from '../../domain/attention';
+import type { Reason } from '../../domain/attention';
 import { MIN_PLACES, PACE_WINDOW_MS } from '../../domain/closes/admission';
 import type { GroupKey, GroupRequest } from '../../domain/order-groups/group';
 import {
@@ -306,7 +306,7 @@ export async function wakeByFunds(queryable: Queryable): Promise<void> {
       ) told using (account_id, group_id)
       where found.group_id is null or told.group_id is null`,
     ),
-    values: [REASONS.stop_unfunded],
+    values: ['stop_unfunded' satisfies Reason],
   });
 }
 

@@ -1,7 +1,7 @@
 import {
   isEnteredTwice,
   REASONS,
-  withoutReason,
+  sentenceOf,
   type Acknowledgement,
   type Attention,
 } from '../../domain/attention';
@@ -17,22 +17,14 @@ import {
 } from './impossible-fills';
 import { allRows, firstRow, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
-import { allReasons, lockOrder, type LockedOrder } from './order-updates';
+import { lockOrder, type LockedOrder } from './order-updates';
 
 /** A second venue acknowledges an order early, so later acknowledgements needn't be compared. */
 const MAX_COMPARED_ACKNOWLEDGEMENTS = 100;
 
-/** Finds every reason why an order needs attention. */
-export async function findAttention(queryable: Queryable, key: OrderKey): Promise<Attention> {
-  const row = await firstRow<{ attention: Attention }>(queryable, {
-    text: `select ${allReasons('orders')} as "attention" from orders where account_id = $1::text and client_order_id = $2::text`,
-    values: [key.accountId, key.clientOrderId],
-  });
-  return row?.attention ?? [];
-}
-
 /**
  * Removes one reason for attention, because an operator has seen it. The others stay. Seeing an impossible price lets it count.
+ * @param seen the sentence that was shown
  * @param seenFills after a restore: the fills that had one then. A later fill keeps the reason.
  */
 export function markOrderSeen(
@@ -47,7 +39,7 @@ export function markOrderSeen(
     const attention = (await lockOrder(connection, key))?.attention ?? [];
     const isPrice = seen === REASONS.impossible_price;
     const fills = isPrice ? (seenFills ?? (await listImpossibleFills(connection, key))) : undefined;
-    let left = seen === null ? attention : withoutReason(attention, seen);
+    let left: Attention = attention.filter((reason) => sentenceOf(reason) !== seen);
     if (fills !== undefined) {
       await acceptFillPrices(connection, key, fills);
       left = attentionWithFills(attention, await listImpossibleFills(connection, key));
@@ -57,8 +49,8 @@ export function markOrderSeen(
       ...author,
       action: 'mark order as seen',
       subject: subjectOfOrder(key),
-      before: { attention },
-      after: { attention: left },
+      before: { attention: attention.map(sentenceOf) },
+      after: { attention: left.map(sentenceOf) },
       input: { ...key, attention: seen, fills },
     });
   });
@@ -71,9 +63,7 @@ export async function storeAttention(
   attention: Attention,
 ): Promise<void> {
   await queryable.query({
-    text: `
-      update orders set attention = ($3::text[])[1], further_attention = ($3::text[])[2:]
-      where account_id = $1::text and client_order_id = $2::text`,
+    text: 'update orders set reasons = $3::text[] where account_id = $1::text and client_order_id = $2::text',
     values: [key.accountId, key.clientOrderId, attention],
   });
 }
@@ -115,7 +105,7 @@ export async function showsLateEntry(
   order: LockedOrder,
   executions: readonly Execution[],
 ): Promise<boolean> {
-  if (!order.attention.includes(REASONS.may_be_live)) return false;
+  if (!order.attention.includes('may_be_live')) return false;
   const types = executions.filter(({ executedAt }) => !isOld(executedAt, order)).map(({ type }) => type);
   if (!types.includes('NEW') || types.includes('STATUS')) return false;
   return (await listAcknowledgements(queryable, order)).every(({ executedAt }) => isOld(executedAt, order));

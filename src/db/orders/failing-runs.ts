@@ -1,4 +1,4 @@
-import { REASONS, withoutReason, withReasons } from '../../domain/attention';
+import { withoutReason, withReasons } from '../../domain/attention';
 import type { OrderKey } from '../../domain/order';
 import {
   FAILURES_OF_A_STOP,
@@ -197,7 +197,7 @@ export async function showStop(connection: PoolClient, key: OrderKey, isShown: b
   const order = await lockOrder(connection, key);
   if (order === undefined) return;
   const change = isShown ? withReasons : withoutReason;
-  await storeAttention(connection, key, change(order.attention, REASONS.stopped));
+  await storeAttention(connection, key, change(order.attention, 'stopped'));
 }
 
 export interface HeldRun {

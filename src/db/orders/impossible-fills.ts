@@ -1,4 +1,4 @@
-import { REASONS, withoutReason, withReasons, type Attention } from '../../domain/attention';
+import { withoutReason, withReasons, type Attention } from '../../domain/attention';
 import type { OrderKey } from '../../domain/order';
 import { allRows, type PoolClient, type Queryable } from '../pool';
 
@@ -15,8 +15,8 @@ export interface PricedFill extends FillIdentity {
 
 export function attentionWithFills(attention: Attention, impossible: readonly PricedFill[]): Attention {
   return impossible.length === 0
-    ? withoutReason(attention, REASONS.impossible_price)
-    : withReasons(attention, REASONS.impossible_price);
+    ? withoutReason(attention, 'impossible_price')
+    : withReasons(attention, 'impossible_price');
 }
 
 export const idsOf = (fills: readonly FillIdentity[]): string[][] => [

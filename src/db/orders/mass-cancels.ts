@@ -2,7 +2,6 @@ import type { MassCancelBody } from '../../contracts/mass-cancels';
 import type { Sender } from '../../contracts/order-messages';
 import type { OpenOrderScope } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
-import { OPERATOR_END } from '../../domain/execution';
 import { isolateBatch, isolateInTurn } from '../isolation';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { defineQueue, isWaiting } from '../queue';
@@ -223,7 +222,7 @@ const PROGRESS = `(
            'requestedAt', ${rfc3339('m.requested_at')}, 'endedAt', ${rfc3339('m.ended_at')},
            'requested', count(*),
            'confirmed', count(*) filter (
-             where status = 'CANCELLED' and end_reason is distinct from '${OPERATOR_END.reason}' and (${mayBeLive('orders')}) is not true),
+             where status = 'CANCELLED' and venue_reports #> '{ends,CANCELLED,isByOperator}' is null and (${mayBeLive('orders')}) is not true),
            'stillOpen', count(*) filter (where ${isOpen('orders')} or ${mayBeLive('orders')})))
   from orders where id = any (m.order_ids))`;
 

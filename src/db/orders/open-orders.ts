@@ -1,6 +1,5 @@
 import type { OpenOrderCount, OpenOrderScope } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
-import { REASONS } from '../../domain/attention';
 import type { OrderKey } from '../../domain/order';
 import { MAX_CANCEL_ATTEMPTS } from '../../domain/order-progress';
 import { MAIN_VENUE } from '../../domain/venue';
@@ -19,7 +18,8 @@ export interface OpenOrder extends OrderKey {
 }
 
 /** True for an order that has ended, and whose cancel is sent all the same. See `isCancellable`. */
-export const mayBeLive = (order: string): string => `${order}.attention = '${REASONS.may_be_live}'`;
+export const mayBeLive = (order: string): string =>
+  `(${order}.reasons <> '{}' and ${order}.reasons[1] = 'may_be_live')`;
 
 /** Since when a cancel of an open order has had no answer. Null if there is none. One that was given up is long overdue. */
 export const cancellingSince = (order: string): string =>

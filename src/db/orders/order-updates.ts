@@ -47,10 +47,6 @@ interface RawLockedOrder extends Omit<LockedOrder, DecimalColumn> {
   readonly reportedThrough: number;
 }
 
-/** Every reason for attention of an order. */
-export const allReasons = (order: string): string =>
-  `array_remove(array_prepend(${order}.attention, ${order}.further_attention), null)`;
-
 /** Lock order: a transaction locks the order first and its position second. */
 export async function lockOrder(connection: PoolClient, key: OrderKey): Promise<LockedOrder | undefined> {
   const [order] = await lockOrders(connection, [key]);
@@ -66,7 +62,7 @@ export async function lockOrders(connection: PoolClient, keys: readonly OrderKey
              symbol as "symbol", side as "side", status as "status", quantity::text as "quantity",
              cumulative_quantity::text as "cumulativeQuantity", cumulative_cost::text as "cumulativeCost",
              trim_scale(limit_price)::text as "limitPrice", trim_scale(stop_price)::text as "stopPrice", overfilled as "overfilled",
-             ${allReasons('locked')} as "attention", unanswered_cancels as "unansweredCancels",
+             reasons as "attention", unanswered_cancels as "unansweredCancels",
              venue_order_id as "venueOrderId", cancel_attempt as "cancelAttempt",
              cancel_requested_at is not null as "isCancelPending", cancel_rejections as "cancelRejections",
              end_reason as "endReason", last_event_sequence as "lastEventSequence", venue_reports as "reports",
@@ -126,7 +122,7 @@ const UPDATE_ORDER = withNamedParameters({
           cumulative_quantity = @cumulativeQuantity::numeric, cumulative_cost = @cumulativeCost::numeric,
           overfilled = @overfilled::boolean, venue_reports = @reports::jsonb,
           missing_quantity = nullif(@missingQuantity::numeric, 0),
-          attention = (@attention::text[])[1], further_attention = (@attention::text[])[2:],
+          reasons = @attention::text[],
           cancel_attempt = @cancelAttempt::integer, cancel_rejections = @cancelRejections::integer,
           unanswered_cancels = @unansweredCancels::integer,
           cancel_requested_at = case when @isCancelPending::boolean then coalesce(cancel_requested_at, clock_timestamp()) end,

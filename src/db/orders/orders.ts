@@ -3,6 +3,7 @@ import type { OrderCount } from '../../contracts/operator-views';
 import type { Replacement } from '../../contracts/order-api';
 import { assert } from '../../domain/assert';
 import type { CommissionTerms } from '../../domain/commission-terms';
+import { sentenceOf, type Attention } from '../../domain/attention';
 import { averagePrice, decimal, decimalText, ZERO } from '../../domain/decimal';
 import { lowerCase } from '../../domain/letter-case';
 import {
@@ -46,6 +47,8 @@ export interface OrderRow extends OrderKey {
   /** The exact cost of the fills divided by their quantity: 18 decimal places, ties to even. Null without fills. */
   readonly averagePrice: string | null;
   readonly overfilled: boolean;
+  readonly reasons: Attention;
+  /** The sentence of the first reason. */
   readonly attention: string | null;
   readonly cancelRequestedAt: string | null;
   /** How many cancels the venue has rejected. */
@@ -79,7 +82,7 @@ const ORDER_COLUMNS = `
   trim_scale(o.stop_price)::text as "stopPrice",
   o.time_in_force as "timeInForce", ${rfc3339('o.expire_at')} as "expireAt", o.status as "status",
   o.refusal_code as "refusalCode", trim_scale(o.cumulative_quantity)::text as "cumulativeQuantity",
-  trim_scale(o.cumulative_cost)::text as "cumulativeCost", o.overfilled as "overfilled", o.attention as "attention",
+  trim_scale(o.cumulative_cost)::text as "cumulativeCost", o.overfilled as "overfilled", o.reasons as "reasons",
   ${rfc3339('o.cancel_requested_at')} as "cancelRequestedAt", o.cancel_attempt as "cancelAttempt",
   o.cancel_rejections as "cancelRejections", o.venue_order_id as "venueOrderId", o.end_reason as "endReason",
   (select jsonb_strip_nulls(jsonb_build_object(
@@ -94,7 +97,7 @@ const ORDER_COLUMNS = `
   o.closes_out as "closeOut", o.commission as "commission",
   ${rfc3339('o.accepted_at')} as "acceptedAt", ${rfc3339('o.updated_at')} as "updatedAt"`;
 
-interface RawOrder extends Omit<OrderRow, 'averagePrice'> {
+interface RawOrder extends Omit<OrderRow, 'averagePrice' | 'attention'> {
   readonly cumulativeCost: string;
 }
 
@@ -103,7 +106,8 @@ function orderRow(raw: RawOrder): OrderRow {
   const expireAt = row.expireAt === null ? null : (canonicalTimestamp(row.expireAt) ?? row.expireAt);
   const filled = decimal(row.cumulativeQuantity);
   const average = filled.eq(ZERO) ? null : decimalText(averagePrice(decimal(cumulativeCost), filled));
-  return { ...row, expireAt, averagePrice: average };
+  const attention = row.reasons[0] === undefined ? null : sentenceOf(row.reasons[0]);
+  return { ...row, expireAt, averagePrice: average, attention };
 }
 
 export async function findOrder(queryable: Queryable, key: OrderKey): Promise<OrderRow | undefined> {
@@ -175,7 +179,7 @@ const MATCHES = `
   and ($8::timestamptz is null or o.accepted_at >= $8::timestamptz)
   and ($9::timestamptz is null or o.accepted_at < $9::timestamptz)
   and ($14::bigint is null or o.id between $14::bigint and $15::bigint)
-  and (not $10::boolean or o.attention is not null)
+  and (not $10::boolean or o.reasons <> '{}')
   and ($11::text is null
        or ((strpos(${lowerId(`concat_ws(' ', o.client_order_id, o.account_id, o.symbol)`)}, $11::text) > 0
             or translate(${lowerId('o.symbol')}, '/._-', '') = translate($11::text, '/._-', ''))

@@ -8,7 +8,7 @@ const KINDS = [
   ['reports', 'quarantined_events where decision_id is null'],
   ['reports', 'parked_executions where decision_id is null'],
   ['adjustments', 'adjustments where decision is null'],
-  ['orders', 'orders where attention is not null'],
+  ['orders', `orders where reasons <> '{}'`],
 ] as const;
 
 /** Counts by account what an operator should look at before a day is closed. */

@@ -1,6 +1,6 @@
 import type { GroupChange } from '../../contracts/order-groups';
-import { REASONS } from '../../domain/attention';
-import type { GroupKey, GroupLink } from '../../domain/order-groups/group';
+import { reasonOf, type Reason } from '../../domain/attention';
+import { convertReasons, type GroupKey, type GroupLink } from '../../domain/order-groups/group';
 import { insertGroup, isLive, listChildren, lockGroup } from '../order-groups/groups';
 import { isOfKindThat } from '../orders/group-kinds';
 import { storePlan } from '../order-groups/store-plan';
@@ -31,7 +31,7 @@ export function restoreGroupChange(pool: Pool, accountId: string, change: GroupC
     await storePlan(
       connection,
       { ...group, cancelRequestedAt },
-      change,
+      convertReasons(change, reasonOf),
       first.clientOrderId,
       change.revision,
     );
@@ -50,6 +50,6 @@ export async function interruptTwaps(queryable: Queryable): Promise<GroupKey[]> 
       )
       insert into group_wakes (account_id, group_id, cause) select account_id, group_id, 'request' from interrupted
       returning account_id as "accountId", group_id as "groupId"`,
-    values: [REASONS.group_incomplete],
+    values: ['group_incomplete' satisfies Reason],
   });
 }

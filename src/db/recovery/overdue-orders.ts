@@ -1,4 +1,4 @@
-import { REASONS, withoutReason, withReasons } from '../../domain/attention';
+import { withoutReason, withReasons } from '../../domain/attention';
 import type { OrderKey, ReplaceRequest } from '../../domain/order';
 import { LOOKS, type Looked, type OverdueLimits } from '../../domain/overdue';
 import { ARE_BOOKS_COMPLETE } from '../books';
@@ -172,11 +172,7 @@ export function recordLook(
 async function showStuck(connection: PoolClient, key: OrderKey, isShown: boolean): Promise<void> {
   const order = await lockOrder(connection, key);
   if (order === undefined) return;
-  await storeAttention(
-    connection,
-    key,
-    (isShown ? withReasons : withoutReason)(order.attention, REASONS.overdue),
-  );
+  await storeAttention(connection, key, (isShown ? withReasons : withoutReason)(order.attention, 'overdue'));
 }
 
 /** Lists the overdue orders that need a person. */

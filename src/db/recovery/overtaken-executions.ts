@@ -80,7 +80,7 @@ export function listWatchedOrders(queryable: Queryable): Promise<OrderKey[]> {
   return allRows<OrderKey>(queryable, {
     text: `
       select distinct account_id as "accountId", client_order_id as "clientOrderId"
-      from ${UNPUBLISHED_EVENTS} e join orders o using (account_id, client_order_id) where o.attention is not null`,
+      from ${UNPUBLISHED_EVENTS} e join orders o using (account_id, client_order_id) where o.reasons <> '{}'`,
   });
 }
 

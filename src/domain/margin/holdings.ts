@@ -1,5 +1,4 @@
 import { decimal, decimalText, largest, smallest, ZERO, type Decimal } from '../decimal';
-import { OPERATOR_END } from '../execution';
 import { isTerminal, type Side } from '../order';
 import { isFinal, type Child } from '../order-groups/children';
 import { retryTime } from '../order-groups/pauses';
@@ -155,7 +154,7 @@ function fillableOf(order: WatchedOrder): Decimal {
 
 /** True if the order can still change the position. */
 export function isUnfinished(order: Pick<WatchedOrder, 'status' | 'reports' | 'missingQuantity'>): boolean {
-  if (order.reports.ends?.CANCELLED?.reason === OPERATOR_END.reason && isTerminal(order.status)) return false;
+  if (order.reports.ends?.CANCELLED?.isByOperator === true && isTerminal(order.status)) return false;
   return !isFinal(order) || decimal(order.missingQuantity).gt(ZERO);
 }
 

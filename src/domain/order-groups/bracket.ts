@@ -1,4 +1,4 @@
-import { REASONS, type Attention } from '../attention';
+import { type Attention } from '../attention';
 import { decimal, decimalText, largest, roundDownTo, ZERO, type Decimal } from '../decimal';
 import {
   awaitsOnlyFills,
@@ -168,12 +168,10 @@ function ownCancels({ before }: Situation, exits: readonly Exit[], steps: readon
 
 /** The stop has a reason of its own, which an operator hasn't seen yet if only the take profit was missing. */
 function attentionOf({ exits, open }: Bracket): Attention {
-  if (open.lt(ZERO)) return [REASONS.overclosed];
+  if (open.lt(ZERO)) return ['overclosed'];
   const missing = open.gt(ZERO) ? exits.filter(isMissing) : [];
   if (missing.length === 0) return [];
-  return stopOf(missing) === undefined
-    ? [REASONS.exit_missing]
-    : [REASONS.exit_missing, REASONS.stop_missing];
+  return stopOf(missing) === undefined ? ['exit_missing'] : ['exit_missing', 'stop_missing'];
 }
 
 /** Why exits may not do their job, although the venue takes them. */
@@ -182,9 +180,9 @@ function doubtsAbout(situation: Situation): Pick<Plan, 'attention' | 'wakeAtMs'>
   const isStuck = stuckAtMs !== undefined && stuckAtMs <= situation.nowMs;
   return {
     attention: [
-      ...(hasUnworkableExit(situation) ? [REASONS.stop_unworkable] : []),
-      ...(isStuck ? [REASONS.stop_stuck] : []),
-      ...(situation.isUnfunded ? [REASONS.stop_unfunded] : []),
+      ...(hasUnworkableExit(situation) ? ['stop_unworkable' as const] : []),
+      ...(isStuck ? ['stop_stuck' as const] : []),
+      ...(situation.isUnfunded ? ['stop_unfunded' as const] : []),
     ],
     wakeAtMs: isStuck ? undefined : stuckAtMs,
   };

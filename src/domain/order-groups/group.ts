@@ -1,5 +1,5 @@
 import type { CloseLink } from '../closes/close';
-import type { Attention } from '../attention';
+import type { Reason } from '../attention';
 import { isClientOrderId, type OrderRequest, type Side } from '../order';
 import type { Reminder } from '../reminder';
 
@@ -145,7 +145,7 @@ export function isLive(status: GroupStatus): boolean {
 }
 
 /** What a group has to remember, because its children don't show it. It is stored and published. */
-export interface GroupState {
+export interface GroupState<R = Reason> {
   /** The quantity that something else has closed. It only shrinks if the books are corrected. */
   readonly released: string;
   /** The exits that the group has cancelled itself. */
@@ -153,7 +153,7 @@ export interface GroupState {
   /** The status requests about children that have ended without a total. */
   readonly questions: Readonly<Record<string, Reminder>>;
   /** Why Tekil has cancelled the group by itself, as a reason for attention. */
-  readonly interruption?: string;
+  readonly interruption?: R;
 }
 
 export interface GroupFigures {
@@ -166,10 +166,23 @@ export interface GroupFigures {
 }
 
 /** A group after its latest plan. Each change is an event. */
-export interface GroupProgress extends GroupFigures {
+export interface GroupProgress<R = Reason> extends GroupFigures {
   readonly status: GroupStatus;
-  readonly attention: Attention;
-  readonly state: GroupState;
+  readonly attention: readonly R[];
+  readonly state: GroupState<R>;
+}
+
+/** Converts the reasons of a group, which are stored as codes and published as sentences. */
+export function convertReasons<From, To>(
+  progress: GroupProgress<From>,
+  convert: (reason: From) => To,
+): GroupProgress<To> {
+  const { interruption, ...state } = progress.state;
+  return {
+    ...progress,
+    attention: progress.attention.map(convert),
+    state: interruption === undefined ? state : { ...state, interruption: convert(interruption) },
+  };
 }
 
 /** A group that has just been accepted. */

@@ -1,4 +1,4 @@
-import { REASONS, withReasons } from '../attention';
+import { withReasons, type Reason } from '../attention';
 import { isDue, nextTry, type Reminder } from '../reminder';
 import { isFinal, isOpen } from './children';
 import { firstProgress, isLive, type GroupRequest } from './group';
@@ -32,21 +32,19 @@ export function planGroup(situation: Situation): Plan {
   return withQuestions(situation, isCancelled ? cancelled(situation, plan, interruption) : plan);
 }
 
-function findInterruption(situation: Situation, { status }: Plan): string | undefined {
+function findInterruption(situation: Situation, { status }: Plan): Reason | undefined {
   const { isOutdated, isCancelRequested, wasToReturn = false } = situation;
-  return isOutdated && (isLive(status) || wasToReturn) && !isCancelRequested
-    ? REASONS.group_outdated
-    : undefined;
+  return isOutdated && (isLive(status) || wasToReturn) && !isCancelRequested ? 'group_outdated' : undefined;
 }
 
 /** A cancelled group places nothing any more, and leaves its position as it is. One that was done stays so, even after a bust. */
-function cancelled({ children, before }: Situation, plan: Plan, interruption: string | undefined): Plan {
+function cancelled({ children, before }: Situation, plan: Plan, interruption: Reason | undefined): Plan {
   const { filledQuantity, openQuantity, protectedQuantity, protectedUntilMs } = plan;
   const wasDone = before.status === 'DONE' && interruption === undefined;
   const hasEnded = !children.some(isOpen) || before.status === 'CANCELLED' || wasDone;
   const endStatus = wasDone ? 'DONE' : 'CANCELLED';
   const liveStatus = plan.status === 'WAITING' ? 'WAITING' : 'OPEN';
-  const overclosed = plan.attention.filter((reason) => reason === REASONS.overclosed);
+  const overclosed = plan.attention.filter((reason) => reason === 'overclosed');
   return {
     ...{ filledQuantity, openQuantity, protectedQuantity, protectedUntilMs },
     status: hasEnded ? endStatus : liveStatus,
@@ -81,7 +79,7 @@ function withQuestions({ children, before, nowMs, areReportsWaiting }: Situation
     .map(({ atMs }) => (areReportsWaiting ? Math.max(atMs, nowMs + BACKLOG_PAUSE_MS) : atMs));
   return {
     ...plan,
-    attention: isUnanswered ? withReasons(plan.attention, REASONS.total_unknown) : plan.attention,
+    attention: isUnanswered ? withReasons(plan.attention, 'total_unknown') : plan.attention,
     state: { ...plan.state, questions },
     steps,
     wakeAtMs: earliest([plan.wakeAtMs, plan.protectedUntilMs, ...times]),

@@ -20,7 +20,7 @@ import { listActions, subjectOfOrder } from '../../db/audit-log';
 import { listCloseActions } from '../../db/closes/close-actions';
 import { listSetAside } from '../../db/executions/set-aside-events';
 import { findOrderCheck } from '../../db/order-checks/views';
-import { findAttention, markOrderSeen } from '../../db/orders/attention';
+import { markOrderSeen } from '../../db/orders/attention';
 import { listDuplicates } from '../../db/orders/duplicates';
 import { endOrder, isUnsettledSale } from '../../db/executions/end-order';
 import {
@@ -38,7 +38,7 @@ import {
 } from '../../db/orders/orders';
 import { listOrderSteps } from '../../db/orders/order-steps';
 import { withOrderFees } from '../../db/positions/fill-list';
-import { isUnresolved, REASONS } from '../../domain/attention';
+import { isUnresolved, REASONS, sentenceOf } from '../../domain/attention';
 import { isCancellable } from '../../domain/old-reports';
 import { LIVE_STATUSES } from '../../domain/order';
 import { authorOf, requirePermission, senderOf } from '../authentication';
@@ -110,19 +110,20 @@ export const OPERATOR_ORDER_OPERATIONS = {
       const { pool } = deps;
       const order = await requireOrder(deps, params);
       const { accountId, clientOrderId } = order;
-      const [origin, events, duplicates, setAside, ownActions, closeActions, attention] = await Promise.all([
+      const [origin, events, duplicates, setAside, ownActions, closeActions] = await Promise.all([
         findOrderOrigin(pool, order),
         listOrderEvents(pool, order, { afterSequence: 0, limit: SHOWN_EVENTS }),
         listDuplicates(pool, order, SHOWN_DUPLICATES),
         listSetAside(pool, { accountId, clientOrderId, decided: true, limit: SHOWN_SET_ASIDE }),
         listActions(pool, SHOWN_ACTIONS, { subject: subjectOfOrder(order) }),
         listCloseActions(pool, order),
-        findAttention(pool, order),
       ]);
       const check = await findOrderCheck(pool, order.id);
       const unresolved =
-        isUnresolved({ status: order.status, attention }) || (await isUnsettledSale(pool, order));
+        isUnresolved({ status: order.status, attention: order.reasons }) ||
+        (await isUnsettledSale(pool, order));
       const actions = [...ownActions, ...closeActions];
+      const attention = order.reasons.map(sentenceOf);
       const life = { events, duplicates, setAside, actions, attention, unresolved, ...(check && { check }) };
       return { order: orderResource(order), answer: null, quote: null, ...origin, ...life };
     },

@@ -25,7 +25,7 @@ import { countHoldersWithoutTerms } from '../../db/plans/without-terms';
 import { countStuckOrders } from '../../db/recovery/overdue-orders';
 import type { Pool } from '../../db/pool';
 import { countFailingAccounts } from '../../db/task-failures';
-import { REASONS } from '../../domain/attention';
+import { REASON_LABELS } from '../../domain/attention';
 import { HELD_STATES } from '../../domain/repair';
 import type { Metrics } from '../../platform/metrics';
 import { startSampler, type Sample } from '../../platform/sampler';
@@ -67,7 +67,7 @@ function samplesOf(pool: Pool, m: Metrics, config: Config): SharedSample[] {
     [
       'attention',
       [m.attentionOrders],
-      async () => [byLabel('reason', await countAttention(pool), Object.keys(REASONS))],
+      async () => [byLabel('reason', await countAttention(pool), [...new Set(REASON_LABELS)])],
     ],
     ['stopped', [m.stoppedWorkflows, m.failingAccounts], () => stopped(pool)],
     [

@@ -94,7 +94,7 @@ const BOOKS = `
           select detail ->> 'keyId' = 'close-out' from order_events e
           where (e.account_id, e.client_order_id, e.type) = ($1, orders.client_order_id, 'CANCEL_REQUESTED') and detail ? 'keyId'
           order by sequence desc limit 1) is true,
-        'hasAttention', attention is not null, 'changedMs', ${msOf('updated_at')},
+        'hasAttention', reasons <> '{}', 'changedMs', ${msOf('updated_at')},
         'isFinished', coalesce(missing_quantity, 0) = 0 and (
           status in ('FILLED', 'REJECTED') or status in ('CANCELLED', 'EXPIRED') and venue_reports ? 'filledQuantity'))
       from orders where account_id = $1 and status <> 'REFUSED' order by id),
