@@ -66,8 +66,7 @@ begin
       has_uncovered_orders = excluded.has_uncovered_orders, slack = excluded.slack, due_at = excluded.due_at, doubt = excluded.doubt,
       troubled_since = case when excluded.troubled_since is not null then least(l.troubled_since, now()) end,
       round_at = case when (l.level, l.is_unknown, l.has_uncovered_orders)
-                           = (excluded.level, excluded.is_unknown, excluded.has_uncovered_orders) then l.round_at end,
-      below_since = null, below_until = null;
+                           = (excluded.level, excluded.is_unknown, excluded.has_uncovered_orders) then l.round_at end;
   return cardinality(accounts);
 end
 $body$;

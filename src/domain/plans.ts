@@ -61,10 +61,7 @@ export const FOLLOWED_TERMS = TERM_NAMES.filter((name) => !FIXED_TERMS.some((fix
 /** The source of a term that no change of the plan reaches. */
 export const OWN = 'own';
 
-/**
- * Where each term of an account comes from: `OWN`, or else the plan's value when it was last copied. Version 0.7.0 reads the same
- * record, and leaves a term alone that differs from it.
- */
+/** Where each term of an account comes from: `OWN`, or else the plan's value when it was last copied. */
 export type Sources = Readonly<Record<keyof AccountTerms, string | boolean | null>>;
 
 export interface Membership {
@@ -82,7 +79,7 @@ export function followsPlan({ plan }: StoredMember): boolean {
   return plan != null && plan !== UNCHECKED;
 }
 
-/** Reads an account's rule. Version 0.7.0 stores no `OWN`, so a term that differs from its source is the account's own, too. */
+/** Reads an account's rule. Version 0.7.0 has stored no `OWN`, so a term that differs from its source is the account's own, too. */
 export function membershipOf(rule: StoredMember = {}): Membership {
   const terms = termsIn(rule);
   const stored: Sources = followsPlan(rule) ? membersIn(rule.sources ?? {}) : NO_TERMS;

@@ -1,6 +1,5 @@
 import { migrate, MIGRATIONS_DIRECTORY } from '../../src/db/migrations';
 import { listTradingRules } from '../../src/db/trading/trading-rules';
-import { allRows } from '../../src/db/pool';
 import { silentLogger } from '../../src/platform/logger';
 import { createEmptyDatabase, type TestDatabase } from '../support/test-database';
 
@@ -59,26 +58,6 @@ describe('what version 0.1.0 stored', () => {
       { symbol: 'ALWAYS', minutes: null },
       { symbol: 'NIGHT', minutes: '{[0,120),[1320,1560),[9960,10080)}' },
       { symbol: 'WEEK', minutes: '{[0,6780),[7740,8640),[9660,10080)}' },
-    ]);
-  });
-
-  test('its services can still check an order', async () => {
-    const check = (...values: readonly unknown[]) =>
-      allRows(database.pool, {
-        text: 'select check_trading_rules($1, $2, $3, $4, $5, $6) as broken',
-        values,
-      });
-    await database.pool.query(`
-      delete from instruments;
-      insert into trading_rules (account_id, plan, reason, changed_by) values ('acme', 'unchecked', 'an upgrade', 'cli')`);
-    const quote = { bid: 1.0844, ask: 1.0846 };
-    expect(await check('acme', 'EURUSD', 'buy', '10', '1.08', quote)).toEqual([{ broken: null }]);
-    expect(await check('acme', 'EURUSD', 'buy', '10', '10.8', quote)).toMatchObject([
-      { broken: { value: '895.76' } },
-    ]);
-    expect(await check('acme', 'EURUSD', 'buy', '10', '10.8', null)).toEqual([{ broken: null }]);
-    expect(await check('called', 'EURUSD', 'sell', '10', null, quote)).toEqual([
-      { broken: { code: 'TRADING_HALTED', reason: 'margin call' } },
     ]);
   });
 });

@@ -45,12 +45,10 @@ describe('rounds', () => {
     expect(await isTaken(LONG_AGO)).toBe(false);
   });
 
-  test('are not put off by a time in the future, and are left to a process of 0.6.0 while that judges', async () => {
+  test('are not put off by a time in the future', async () => {
     const { market } = await setup();
     await market.hold({ EURUSD: '1.04' });
     expect(await isTaken(`round_at = now() + interval '1 hour'`)).toBe(true);
-    expect(await isTaken(`${LONG_AGO}, below_until = now() + interval '10 s'`)).toBe(false);
-    expect(await isTaken('below_until = now()')).toBe(true);
   });
 
   test('name the open closing order at each level', async () => {

@@ -190,21 +190,6 @@ describe('a process', () => {
       expect(await locked.levels()).toEqual(['MARGIN_CALL']);
     },
   );
-
-  test('of 0.6.0 judges only while no later one does, and leaves it few marks', async () => {
-    const account = await market.accountA();
-    await judgeLevels(pool);
-    await move({ EURUSD: '1.09' });
-    await ageLease(0);
-    await pool.query('select judge_margin_levels(true)');
-    expect(await account.levels()).toEqual([]);
-    await ageLease(11);
-    await pool.query('select judge_margin_levels(true) from generate_series(1, 5)');
-    expect(await rows('select from margin_marks')).toHaveLength(2);
-    await move({ EURUSD: '1.1' });
-    await judgeLevels(pool);
-    expect(await account.levels()).toEqual(['MARGIN_CALL', 'OK']);
-  });
 });
 
 test('the age of an open snapshot is measured until it ends', async () => {

@@ -62,23 +62,11 @@ test("a lifted stop lasts until the plan's stop changes, also if that change is 
   expect(await ruleOf(account)).toMatchObject({ stopWithdrawals: 'always' });
 });
 
-test('a term that version 0.7.0 has set stays while that version copies the plan, until it is changed back', async () => {
+test('a term that version 0.7.0 has stored without a source stays while the plan changes', async () => {
   const account = await aClient('pro');
-  const update = (columns: string) =>
-    account.list(`update trading_rules set ${columns} where account_id = $1`);
-  const setCloseOut = async (isOn: boolean): Promise<void> => {
-    await update(`close_out = nullif(${isOn}, false), changed_at = now()`);
-    await update(`plan_terms = plan_terms || '{"closeOut": true}'`);
-  };
-  await setCloseOut(false);
-  await inTransaction(pool, (connection) =>
-    applyPlanEdit(connection, { plan: 'pro', closeOut: false }, TESTER),
-  );
-  await update(`plan_terms = (select terms from plans where name = plan), changed_at = now()`);
-  await changePlan({ closeOut: true });
-  expect(termsIn(await ruleOf(account))).toMatchObject({ closeOut: false });
-  await setCloseOut(true);
+  await account.list('update trading_rules set close_out = null where account_id = $1');
   await changePlan({ closeOut: false });
+  await changePlan({ closeOut: true });
   expect(termsIn(await ruleOf(account))).toMatchObject({ closeOut: false });
 });
 

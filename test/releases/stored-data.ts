@@ -139,13 +139,6 @@ export function testStoredData(records: readonly string[]): void {
         expect(await statusOf('elsewhere', 'GET', '/v1/orders')).toBe(403);
       });
 
-      test('keeps the old key of prices only if the release needs it', async () => {
-        const { rowCount } = await pool().query(
-          `select from pg_class where relname = 'margin_prices_symbol'`,
-        );
-        expect(rowCount).toBe(release.startsWith('0.6.0') ? 1 : 0);
-      });
-
       if (storesBackend(release)) testBackendData(release, repeat, pool);
 
       test('has positions that agree with their fills, also after a late correction', async () => {

@@ -9,7 +9,6 @@ const REASONS: Readonly<Record<string, string>> = {
   endHandOvers: 'a locked row is handed over again, which is harmless',
   forgetShownChanges: 'a locked row is being deleted by a plan',
   IS_AMONG_GIVEN: 'a locked cancel is published again, which is harmless',
-  judge_margin_levels: 'the accounts stay locked until the transaction has judged them',
   lockAnswered: 'the answers stay locked until the transaction has compared them',
   lockRate: 'one process has the turn, for one transaction',
   markDoubtful: 'a later sample marks a locked row',

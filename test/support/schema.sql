@@ -71,7 +71,7 @@ comment on column api_keys.addresses is 'Networks that the key may be used from;
 comment on column api_keys.planned_expiry is 'When the key would have expired if it hadn''t been replaced; infinity: never. Null if it wasn''t replaced';
 comment on column api_keys.replaces is 'The key that was rotated to create this one. For four-eyes approval, both are one person';
 comment on column api_keys.person is 'The issuer, subject and name of somebody who signs on. Nobody has the secret of such a key';
-comment on column api_keys.backend is 'The rights of a backend''s key. Its text begins with tb_, which version 0.7.0 refuses';
+comment on column api_keys.backend is 'The rights of a backend''s key. Its text begins with tb_';
 
 create table audit_log (
   number bigint not null generated always as identity,
@@ -671,8 +671,6 @@ create table margin_levels (
   is_unknown boolean not null,
   is_negative boolean not null,
   troubled_since timestamp with time zone,
-  below_since timestamp with time zone,
-  below_until timestamp with time zone,
   cover numeric,
   round_at timestamp with time zone,
   asked_at timestamp with time zone,
@@ -693,8 +691,6 @@ CREATE INDEX margin_levels_troubled ON public.margin_levels USING btree (account
 CREATE INDEX margin_levels_uncovered ON public.margin_levels USING btree (account_id) WHERE has_uncovered_orders;
 comment on table margin_levels is 'The last known level of margin accounts. One without a row is OK';
 comment on column margin_levels.troubled_since is 'Since then, it has been unknown or at CLOSE_OUT';
-comment on column margin_levels.below_since is 'The first of the samples in a row that have found it below its maintenance margin';
-comment on column margin_levels.below_until is 'Without a further sample, that row of samples ends at this time';
 comment on column margin_levels.cover is 'Equity divided by maintenance margin, at its last valuation';
 comment on column margin_levels.round_at is 'When the next round of its close-out is due. Null: at once';
 comment on column margin_levels.asked_at is 'When its close-out has last requested the status of orders';
@@ -739,7 +735,6 @@ create table margin_prices (
   generation_samples smallint not null default 0,
   constraint margin_prices_pkey PRIMARY KEY (symbol, generation)
 );
-CREATE TRIGGER margin_prices_guard_readings BEFORE UPDATE ON public.margin_prices FOR EACH ROW WHEN (((new.band_until = old.band_until) AND (NOT ((new.history)::text IS DISTINCT FROM (old.history)::text)))) EXECUTE FUNCTION guard_readings();
 CREATE TRIGGER margin_prices_keep_one BEFORE INSERT ON public.margin_prices FOR EACH ROW EXECUTE FUNCTION keep_one_price();
 comment on table margin_prices is 'The prices at which accounts are valued: one row for each symbol. Read it with stored_price or stored_prices';
 comment on column margin_prices.price is 'The mid of the median reading';
@@ -749,7 +744,7 @@ comment on column margin_prices.awaits_open is 'It has been split, and its marke
 comment on column margin_prices.low is 'With high: the band, or what else may be true';
 comment on column margin_prices.low_mid is 'With high_mid: the mids of the worst case';
 comment on column margin_prices.bid is 'With ask: the last reading';
-comment on column margin_prices.band_until is 'The band has its own time, because processes of 0.6.0 store only a price';
+comment on column margin_prices.band_until is 'The band can be in force while the price is not good. Null before the first sample';
 comment on column margin_prices.is_doubtful is 'The price may be good, but nothing is done against a client because of it';
 comment on column margin_prices.priced_at is 'The time of the last reading';
 comment on column margin_prices.source is 'Where the price is from: feed, close, afterHours or operator';
@@ -1048,7 +1043,6 @@ CREATE INDEX order_groups_live ON public.order_groups USING btree (account_id, s
 CREATE INDEX order_groups_only_exits ON public.order_groups USING btree (account_id, symbol, accepted_at) WHERE ((request ?| '{stopLoss,takeProfit}'::text[]) AND (NOT (request ? 'entry'::text)));
 CREATE INDEX order_groups_rare_status ON public.order_groups USING btree (status, id) WHERE (status = ANY (ARRAY['CANCELLED'::text, 'REJECTED'::text, 'EXPIRED'::text, 'REFUSED'::text]));
 CREATE INDEX order_groups_symbol ON public.order_groups USING btree (symbol COLLATE "C", id);
-CREATE INDEX order_groups_without_entry ON public.order_groups USING btree (account_id, symbol, accepted_at) WHERE (NOT (request ?| '{entry,twap}'::text[]));
 CREATE TRIGGER order_groups_list_open_bracket AFTER INSERT ON public.order_groups FOR EACH ROW WHEN ((new.request ?| '{stopLoss,takeProfit}'::text[])) EXECUTE FUNCTION list_open_bracket();
 comment on table order_groups is 'Brackets and TWAPs, each with its latest plan. Rows are never deleted';
 comment on column order_groups.venue is 'The venue of the first order. The exits of a bracket go there as well';
@@ -1909,7 +1903,6 @@ CREATE INDEX trading_rules_spelling ON public.trading_rules USING btree (transla
 CREATE INDEX trading_rules_states ON public.trading_rules USING btree (account_id, symbol) WHERE ((state <> 'ACTIVE'::text) OR ('state'::text = ANY (exceptions)) OR ((account_id = ''::text) AND (symbol = ''::text)));
 CREATE INDEX trading_rules_with_cash ON public.trading_rules USING btree (account_id) WHERE (funds = 'cash'::text);
 CREATE INDEX trading_rules_with_close_out ON public.trading_rules USING btree (account_id) WHERE close_out;
-CREATE TRIGGER trading_rules_keep_own_terms BEFORE UPDATE OF plan_terms ON public.trading_rules FOR EACH ROW WHEN (((old.plan = new.plan) AND (old.changed_at <> new.changed_at))) EXECUTE FUNCTION keep_own_terms();
 CREATE TRIGGER trading_rules_mark_former_margin AFTER DELETE OR UPDATE ON public.trading_rules FOR EACH ROW WHEN ((old.margin_currency IS NOT NULL)) EXECUTE FUNCTION mark_margin_account('former');
 CREATE TRIGGER trading_rules_mark_margin AFTER INSERT OR DELETE OR UPDATE ON public.trading_rules FOR EACH ROW EXECUTE FUNCTION mark_margin_account();
 comment on table trading_rules is 'Limits and trading states. All rules that match an order apply to it, so the strictest counts, except for exceptions';

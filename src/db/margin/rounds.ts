@@ -1,7 +1,7 @@
 import { STEP_MS } from '../../domain/margin/holdings';
 import { isOpen } from '../order-status';
 import { allRows, type Queryable } from '../pool';
-import { defineQueue, isWaiting } from '../queue';
+import { defineQueue } from '../queue';
 
 /** When the close-out of an account has its next round. Each function is one statement, so a process that freezes holds no lock. */
 
@@ -43,8 +43,8 @@ export const CLOSE_OUTS = defineQueue({
 });
 
 /**
- * Takes the accounts that need a round: those that have had none, the worst first, and then the longest waiting. While a process of 0.6.0
- * judges the levels, it keeps `below_until` ahead and runs the rounds itself. An account that has lost its margin loses its claims.
+ * Takes the accounts that need a round: those that have had none, the worst first, and then the longest waiting. An account that has lost
+ * its margin loses its claims.
  */
 export async function takeDueCloseOuts(queryable: Queryable, limit: number): Promise<string[]> {
   const rows = await allRows<{ accountId: string }>(queryable, {
@@ -52,8 +52,7 @@ export async function takeDueCloseOuts(queryable: Queryable, limit: number): Pro
     text: `
       with next as materialized (
         select account_id, round_at, level, cover from margin_levels l
-        where ${CLOSE_OUTS.isDue('l')} and ${isWaiting('below_until', 10_000)} is not true
-          and (round_at is null or ${IS_WAITING} is not true)
+        where ${CLOSE_OUTS.isDue('l')} and (round_at is null or ${IS_WAITING} is not true)
         order by ${URGENCY} limit $1::integer for update skip locked
       ), taken as (
         update margin_levels l set ${CLOSE_OUTS.renew('l')} where account_id = any (array(select account_id from next))

@@ -71,7 +71,7 @@ export function asRequested(request: TradingRuleChange): DecideSources {
     sourcesAfter(request.plan == null ? before : joinPlan(before, plan), request, plan);
 }
 
-/** Stores which terms of a changed rule are the account's own. The trigger `keep_own_terms` needs this to be a statement of its own. */
+/** Stores which terms of a changed rule are the account's own. */
 export async function storeSources(
   connection: PoolClient,
   accountId: string,

@@ -266,12 +266,25 @@ export async function splitPrice(
 }
 
 /**
- * A price from before a split must not value the quantity after it. Until the market opens, a feed may repeat that price. A trigger
- * clears the readings, because processes of 0.6.0 send this statement, too.
+ * The bounds that the row `p` leaves for gains while it has no price. A symbol that trades may be quoted in the new units already, so its
+ * price bounds nothing. A halt may have come too late, so the prices before it count, too.
  */
+const UNSPLIT_QUOTE = `
+  select p.unsplit_low, p.unsplit_high, p.unsplit_at where p.price is null
+  union all
+  select least(p.price, p.bid, m.recent_low), greatest(p.price, p.ask, m.recent_high), m.read_at from symbol_price(p.symbol) m
+  where p.price is not null
+    and (m.is_kept or exists (select from trading_rules r where r.account_id = '' and r.symbol = p.symbol and r.state = 'HALTED'))`;
+
+/** A price from before a split must not value the quantity after it. Until the market opens, a feed may repeat that price. */
 export async function forgetPrice(queryable: Queryable, symbol: string): Promise<void> {
   await queryable.query({
-    text: 'update margin_prices set price = null, good_until = null, awaits_open = true where symbol = $1::text',
+    text: `
+      update margin_prices p
+      set awaits_open = true, (unsplit_low, unsplit_high, unsplit_at) = (${UNSPLIT_QUOTE}),
+          price = null, good_until = null, history = null, source = null, priced_at = null,
+          low = null, high = null, low_mid = null, high_mid = null, bid = null, ask = null
+      where symbol = $1::text`,
     values: [symbol],
   });
 }
