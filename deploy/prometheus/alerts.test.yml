@@ -1079,6 +1079,18 @@ tests:
           - labels: 'ALERTS{alertname="RepairsWait", alertstate="firing", severity="page"}'
             value: 1
 
+  - name: RepairsWait is quiet while repairs end
+    interval: 15s
+    input_series:
+      - series: 'tekil_stopped_workflows{state="stopped"}'
+        values: '100x60'
+      - series: 'tekil_workflow_repairs_total'
+        values: '0+75x60'
+    promql_expr_test:
+      - expr: ALERTS{alertname="RepairsWait", alertstate="firing"}
+        eval_time: 15m
+        exp_samples: []
+
   - name: RepairsWait is quiet during the first minutes
     interval: 1m
     input_series:
@@ -1092,19 +1104,33 @@ tests:
   - name: WorkflowTasksFail fires at the first failure
     interval: 1m
     input_series:
-      - series: 'temporal_workflow_task_execution_failed_total{workflow_type="orderWorkflow", failure_reason="NonDeterminismError"}'
+      - series: 'temporal_workflow_task_execution_failed_total{workflow_type="orderWorkflow", failure_reason="WorkflowError"}'
         values: '_x10 1x20'
     promql_expr_test:
       - expr: ALERTS{alertname="WorkflowTasksFail", alertstate="firing"}
         eval_time: 14m
         exp_samples:
-          - labels: 'ALERTS{alertname="WorkflowTasksFail", alertstate="firing", workflow_type="orderWorkflow", failure_reason="NonDeterminismError", severity="page"}'
+          - labels: 'ALERTS{alertname="WorkflowTasksFail", alertstate="firing", workflow_type="orderWorkflow", failure_reason="WorkflowError", severity="page"}'
+            value: 1
+
+  - name: WorkflowTasksFail fires for a failed replay unless it is that of an order
+    interval: 1m
+    input_series:
+      - series: 'temporal_workflow_task_execution_failed_total{workflow_type="orderWorkflow", failure_reason="NonDeterminismError"}'
+        values: '_x10 1+100x20'
+      - series: 'temporal_workflow_task_execution_failed_total{workflow_type="orderGroupWorkflow", failure_reason="NonDeterminismError"}'
+        values: '_x10 1x20'
+    promql_expr_test:
+      - expr: ALERTS{alertname="WorkflowTasksFail", alertstate="firing"}
+        eval_time: 14m
+        exp_samples:
+          - labels: 'ALERTS{alertname="WorkflowTasksFail", alertstate="firing", workflow_type="orderGroupWorkflow", failure_reason="NonDeterminismError", severity="page"}'
             value: 1
 
   - name: WorkflowTasksFail is quiet some time after the last failure
     interval: 1m
     input_series:
-      - series: 'temporal_workflow_task_execution_failed_total{workflow_type="orderWorkflow", failure_reason="NonDeterminismError"}'
+      - series: 'temporal_workflow_task_execution_failed_total{workflow_type="orderWorkflow", failure_reason="WorkflowError"}'
         values: '_x10 1x60'
     promql_expr_test:
       - expr: ALERTS{alertname="WorkflowTasksFail", alertstate="firing"}

@@ -543,11 +543,17 @@ groups:
           runbook: docs/operations.md#activities-keep-being-retried
 
       - alert: WorkflowTasksFail
+        # An order's run that can't replay is replaced at once, as after an upgrade. The next three rules fire if that doesn't help.
         expr: |
-          sum by (installation, workflow_type, failure_reason) (increase(temporal_workflow_task_execution_failed_total[10m])) > 0
-          or sum by (installation, workflow_type, failure_reason) (
-            temporal_workflow_task_execution_failed_total
-            unless temporal_workflow_task_execution_failed_total offset 10m
+          (
+            sum by (installation, workflow_type, failure_reason) (increase(temporal_workflow_task_execution_failed_total[10m])) > 0
+            or sum by (installation, workflow_type, failure_reason) (
+              temporal_workflow_task_execution_failed_total
+              unless temporal_workflow_task_execution_failed_total offset 10m
+            )
+          )
+          unless on (installation, workflow_type, failure_reason) last_over_time(
+            temporal_workflow_task_execution_failed_total{workflow_type="orderWorkflow", failure_reason="NonDeterminismError"}[10m]
           )
         for: 2m
         labels: { severity: page }
@@ -573,7 +579,10 @@ groups:
           runbook: docs/operations.md#an-order-is-overdue
 
       - alert: RepairsWait
-        expr: sum by (installation) (max by (installation, state) (tekil_stopped_workflows{state=~"stopped|begun"})) > 0
+        # After an upgrade, thousands of runs may take their turns.
+        expr: |
+          sum by (installation) (max by (installation, state) (tekil_stopped_workflows{state=~"stopped|begun"})) > 0
+          unless sum by (installation) (increase(tekil_workflow_repairs_total[2m])) > 0
         for: 5m
         labels: { severity: page }
         annotations:
