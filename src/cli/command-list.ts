@@ -202,7 +202,7 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[]>> = 
     {
       term: 'status [options]',
       description:
-        'check servers, processes and settings; exits with 1 if a check fails, else with 2 if a setting is unsafe',
+        'check if it is safe to trade; exits with 1 if a check fails, else with 2 if a safeguard is missing',
       load: () => require('./status').registerStatus as typeof registerStatus,
     },
     {

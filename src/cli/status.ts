@@ -3,7 +3,8 @@ import { Option, type Command } from 'commander';
 import { z } from 'zod';
 import { loadConfig } from '../config/config';
 import { checkAgainIfBusy } from '../platform/busy-process';
-import { readStatus, type StatusLine } from '../services/shared/status';
+import type { StatusLine } from '../services/shared/safeguards';
+import { readStatus } from '../services/shared/status';
 import { cellsIn, jsonOption, printRows, tableOption, type OutputOptions } from './output';
 import { parseField, printNotes } from './shared';
 

@@ -130,7 +130,8 @@ test.each<[Record<string, string>, RegExp[]]>([
 
 test.each<[Partial<VenueFacts>, RegExp[]]>([
   [{}, []],
-  [{ health: 'unknown' }, [/^UNSAFE.*VENUE_HEALTH_URLS/]],
+  [{ health: 'unknown' }, [/^UNSAFE.*run fix-adapter.*VENUE_HEALTH_URLS/]],
+  [{ health: 'unknown', isReported: true }, [/^note.*VENUE_HEALTH_URLS/]],
   [{ stopOrders: false }, [/^note.*--stop-orders/]],
   [{ checks: undefined }, [/^UNSAFE.*not checked/]],
   [{ checks: undefined, hasChecksOff: true }, [/^note.*VENUE_CHECKS/]],
@@ -143,6 +144,7 @@ test.each<[Partial<VenueFacts>, RegExp[]]>([
     checks: { fromRecords: false },
     hasChecksOff: false,
     hasHealthUrl: false,
+    isReported: false,
   };
   expect(textsOf(judgeVenue({ ...venue, ...changes }))).toEqual(matching(...patterns));
 });

@@ -10,6 +10,8 @@ export interface VenueFacts {
   readonly hasChecksOff: boolean;
   /** True if VENUE_HEALTH_URLS names it. */
   readonly hasHealthUrl: boolean;
+  /** True if an adapter stores its readiness in a journal, as fix-adapter does. */
+  readonly isReported: boolean;
 }
 
 /** An instrument, and whether it trades at this time. */
@@ -28,13 +30,20 @@ export interface QuoteFacts {
 const SIMULATED_FEED = 'simulated';
 
 export function judgeVenue(venue: VenueFacts): Finding[] {
-  const { name, health, stopOrders, checks, hasChecksOff, hasHealthUrl } = venue;
+  const { name, health, stopOrders, checks, hasChecksOff, hasHealthUrl, isReported } = venue;
+  // With an address, an unknown health fails the check `routing`.
+  const isUnwatched = health === 'unknown' && !hasHealthUrl;
+  const setting = `VENUE_HEALTH_URLS=${name}=http://HOST:PORT/readyz`;
   return [
-    // With an address, an unknown health fails the check `routing`.
     ...unsafeIf(
-      health === 'unknown' && !hasHealthUrl,
+      isUnwatched && !isReported,
+      'adapter',
+      `none is known for ${name}; start it with "tekil run fix-adapter", or name any other in ${setting}`,
+    ),
+    ...noteIf(
+      isUnwatched && isReported,
       'routing',
-      `nobody watches the adapter of ${name}, so orders are accepted while it is gone; give order-worker VENUE_HEALTH_URLS=${name}=http://HOST:9464/readyz`,
+      `while ${name} is down, its orders expire; with ${setting}, they are refused at once or go to another venue`,
     ),
     ...noteIf(
       !stopOrders,

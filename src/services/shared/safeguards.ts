@@ -9,7 +9,12 @@ import { judgeLink, judgeQuoteSenders, judgeSessions, type Link } from '../../do
 import type { Finding } from '../../domain/safety/finding';
 import { judgeQuotes, judgeVenue } from '../../domain/safety/market';
 import { judgeTerms } from '../../domain/safety/terms';
+import { venueTopics } from '../../kafka/topics';
+import type { NamedResult } from '../../platform/check-result';
+import { checkReadiness } from '../../venues/kit/readiness';
 import { readAllQuotes } from './gate-board';
+
+export type StatusLine = NamedResult | Finding;
 
 /** Judges the settings alone. */
 export function judgeSettings(config: Config, given = givenText): Finding[] {
@@ -17,12 +22,11 @@ export function judgeSettings(config: Config, given = givenText): Finding[] {
 }
 
 /** Judges what is stored and what runs. If the gate or the journals' database doesn't answer, their own lines say so. */
-export async function judgeInstallation(config: Config, pool: Pool, journals: Pool): Promise<Finding[]> {
-  const { VENUE_CHECKS: rates = [], VENUE_HEALTH_URLS: addresses = [] } = config;
+export async function judgeInstallation(config: Config, pool: Pool, journals: Pool): Promise<StatusLine[]> {
   const [terms, markets, venues, sessions, adapters, quotes] = await Promise.all([
     readTermFacts(pool),
     listMarkets(pool),
-    listVenues(pool),
+    judgeVenues(config, pool, journals),
     listSessions(pool),
     journals === pool ? [] : listSessions(journals).catch(() => []),
     readAllQuotes(config).catch(() => ({ feeds: [], symbols: [] })),
@@ -30,15 +34,30 @@ export async function judgeInstallation(config: Config, pool: Pool, journals: Po
   return [
     ...judgeTerms(terms),
     ...judgeQuotes(markets, quotes),
-    ...venues.flatMap((each) =>
-      judgeVenue({
+    ...venues,
+    ...judgeSessions([...sessions, ...adapters]),
+  ];
+}
+
+/** A venue whose health order-worker doesn't check is judged by what its adapter has stored. */
+async function judgeVenues(config: Config, pool: Pool, journals: Pool): Promise<StatusLine[]> {
+  const { VENUE_CHECKS: rates = [], VENUE_HEALTH_URLS: addresses = [] } = config;
+  const lines: StatusLine[] = [];
+  for (const each of await listVenues(pool)) {
+    const { venueCommands } = venueTopics(config.KAFKA_TOPIC_PREFIX, each.name);
+    const readiness = each.health === 'unknown' ? await checkReadiness(journals, venueCommands) : undefined;
+    if (readiness !== undefined)
+      lines.push({ state: readiness.state, name: 'adapter', detail: readiness.detail });
+    lines.push(
+      ...judgeVenue({
         ...each,
         hasChecksOff: rates.some(({ venue, perMinute }) => venue === each.name && perMinute === 0),
         hasHealthUrl: addresses.some(({ venue }) => venue === each.name),
+        isReported: readiness !== undefined,
       }),
-    ),
-    ...judgeSessions([...sessions, ...adapters]),
-  ];
+    );
+  }
+  return lines;
 }
 
 function linksOf(config: Config, given: typeof givenText): Link[] {

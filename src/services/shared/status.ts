@@ -12,7 +12,7 @@ import { requireAllVenues } from '../../db/venues/register-venues';
 import { durationText } from '../../domain/dedup-window';
 import { nounFor } from '../../domain/noun-for';
 import { judgeTemporalVersion } from '../../domain/safety/deployment';
-import { noteIf, unsafeIf, type Finding } from '../../domain/safety/finding';
+import { noteIf, unsafeIf } from '../../domain/safety/finding';
 import { withAdmin } from '../../kafka/connections';
 import {
   describeTopics,
@@ -39,11 +39,9 @@ import { guardCommand, noteMissingPin } from './installation-pin';
 import { createKafkaClient, topicOptions } from './kafka-settings';
 import { openJournals } from './operator-connections';
 import { openPool } from './process-resources';
-import { judgeInstallation, judgeSettings } from './safeguards';
+import { judgeInstallation, judgeSettings, type StatusLine } from './safeguards';
 import { answerInTime, checkSystem, runCheck } from './system-checks';
 import { temporalServer } from './temporal-server';
-
-export type StatusLine = NamedResult | Finding;
 
 const CONNECTIONS = 4;
 const CLOSE_TIMEOUT_MS = 200;
@@ -80,7 +78,7 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<S
 
 /** A safeguard that can't be read may be missing, so that fails. */
 async function checkSafeguards(config: Config, pool: Pool, journals: Pool): Promise<StatusLine[]> {
-  const judge = async (): Promise<Finding[]> => {
+  const judge = async (): Promise<StatusLine[]> => {
     const [findings, gaps] = await Promise.all([
       judgeInstallation(config, pool, journals),
       noteMissingPin(pool, config),
