@@ -78,17 +78,12 @@ function venueOrderIdOf({ type, executedAt: at, venueOrderId: id, attempt = 0 }:
   return id === undefined ? {} : { venueOrderId: { id, attempt: type === 'REPLACED' ? attempt : 0, at } };
 }
 
+/** unconfirmed_quantity.sql knows an unsent order by this time. */
 const UNSENT_AT = '1970-01-01T00:00:00Z';
 
 /** Summarises that Tekil has ended an order that it never sent. Anything that a venue reports is later. */
 export function unsentEnd(status: 'CANCELLED' | 'EXPIRED', reason: string): VenueReports {
   return { ends: { [status]: { at: UNSENT_AT, reason } } };
-}
-
-/** True if Tekil has ended an order that it never sent, and no venue has reported anything about it. */
-export function wasNeverSent({ isKnown, ends = {} }: VenueReports): boolean {
-  const times = Object.values(ends).map(({ at }) => at);
-  return isKnown !== true && times.length > 0 && times.every((at) => at === UNSENT_AT);
 }
 
 const PROOFS_OF_LIFE: ReadonlySet<string> = new Set(['NEW', 'FILL', 'BUST', 'CORRECT', 'REPLACED']);

@@ -1,4 +1,5 @@
-import type { Execution, ExecutionType } from '../../src/domain/execution';
+import { OPERATOR_END, type Execution, type ExecutionType } from '../../src/domain/execution';
+import { unsentEnd } from '../../src/domain/order-state';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
 import { permutations } from '../support/permutations';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -35,6 +36,50 @@ test.each<[string, number, Report[]]>([
   ['FILLED after an end without a total', 100, [['CANCELLED'], FILLED]],
   ['FILLED after an end with a total', 30, [cancelled('30'), FILLED]],
 ])('with %s, %i is missing in every order of arrival', async (_, missing, reports) => {
+  await expectInEveryArrival(
+    reports,
+    `coalesce(missing_quantity, 0)::float8 as "missing",
+     missing_quantity is not null and 'fills_missing' <> all (reasons) as "isSilent"`,
+    { missing, isSilent: false },
+  );
+});
+
+const ENDED: Report = ['CANCELLED'];
+const ANSWER: Report = ['STATUS', { orderStatus: 'CANCELLED' }];
+const BY_OPERATOR: Report = ['CANCELLED', OPERATOR_END];
+
+test.each<[string, number, Report[]]>([
+  ['no end', 0, [FILL]],
+  ['a cancel without a total', 80, [FILL, ENDED]],
+  ['an expiry without a total', 100, [['EXPIRED']]],
+  ['a total', 0, [FILL, cancelled('30')]],
+  ['all its fills', 0, [['FILL', { quantity: '100' }], ENDED]],
+  ['an answer', 0, [LIVE, ENDED, ANSWER]],
+  ['only an answer from before its end', 100, [LIVE, ENDED]],
+  ['an answer that a later life has outdated', 100, [ANSWER, LIVE, ENDED]],
+  ["an operator's end", 0, [LIVE, BY_OPERATOR]],
+  ["an operator's end that a later life has outdated", 100, [BY_OPERATOR, LIVE, ['EXPIRED']]],
+  ["a venue's cancel in an operator's words", 100, [['CANCELLED', { reason: OPERATOR_END.reason }]]],
+])('with %s, %i is unconfirmed in every order of arrival', async (_, unconfirmed, reports) => {
+  await expectInEveryArrival(reports, 'unconfirmed_quantity(orders)::float8 as "unconfirmed"', {
+    unconfirmed,
+  });
+});
+
+test.each([
+  ['has nothing unconfirmed', {}, 0],
+  ['counts whole if a venue knows it after all', { isKnown: true }, 100],
+])('an order that Tekil has ended as unsent %s', async (_, known, unconfirmed) => {
+  const order = keyOf(await anAcceptedOrder(database.pool, { quantity: '100' }));
+  const { rows } = await database.pool.query(
+    `update orders set status = 'EXPIRED', venue_reports = $3 where account_id = $1 and client_order_id = $2
+     returning unconfirmed_quantity(orders)::float8 as "unconfirmed"`,
+    [order.accountId, order.clientOrderId, { ...unsentEnd('EXPIRED', 'late'), ...known }],
+  );
+  expect(rows).toEqual([{ unconfirmed }]);
+});
+
+async function expectInEveryArrival(reports: Report[], columns: string, row: object): Promise<void> {
   const { pool } = database;
   const startMs = Math.floor(Date.now() / 1_000) * 1_000 + 1;
   for (const arrival of permutations(reports)) {
@@ -53,11 +98,9 @@ test.each<[string, number, Report[]]>([
       await applyTo(pool, order, execution);
     }
     const { rows } = await pool.query(
-      `select coalesce(missing_quantity, 0)::float8 as "missing",
-              missing_quantity is not null and ($3 = any (reasons)) is not true as "isSilent"
-       from orders where account_id = $1 and client_order_id = $2`,
-      [accountId, clientOrderId, 'fills_missing'],
+      `select ${columns} from orders where account_id = $1 and client_order_id = $2`,
+      [accountId, clientOrderId],
     );
-    expect([arrival, rows]).toEqual([arrival, [{ missing, isSilent: false }]]);
+    expect([arrival, rows]).toEqual([arrival, [row]]);
   }
-});
+}

@@ -67,7 +67,7 @@ class World {
       kind,
       left,
       status: 'NEW',
-      reports: {},
+      unconfirmedQuantity: '0',
     });
   }
 
@@ -77,12 +77,11 @@ class World {
     const rests = ['stop', 'resting'].includes(order.kind) && !order.isCancelPending;
     if (order.left === 0 || book.isSilent || this.draw(rests ? 30 : 2) > 0) return;
     const filled = Number(order.missingQuantity) || [0, order.left, this.draw(order.left)][this.draw(3)]!;
-    const reports = { filledQuantity: String(filled) };
     if (order.status !== 'NEW') {
       book.held -= signOf(order.side) * filled;
-      Object.assign(order, { reports, left: 0, missingQuantity: '0', hasFills: filled > 0 });
-    } else if (this.draw(2) === 0)
-      Object.assign(order, { reports, left: filled, missingQuantity: String(filled) });
+      Object.assign(order, { unconfirmedQuantity: '0', left: 0, missingQuantity: '0', hasFills: filled > 0 });
+    } else if (this.draw(2) === 0) Object.assign(order, { left: filled, missingQuantity: String(filled) });
+    else Object.assign(order, { unconfirmedQuantity: order.unfilledQuantity });
     Object.assign(order, { status: 'CANCELLED', changedAtMs: this.nowMs });
   }
 

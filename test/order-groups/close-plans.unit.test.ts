@@ -92,7 +92,7 @@ describe('a closing order that the venue is working', () => {
     clientOrderId: 'close:c:1',
     venue: 'main',
     status: 'NEW',
-    reports: { isKnown: true },
+    unconfirmedQuantity: '0',
     quantity: '100',
     cumulativeQuantity: '0',
     missingQuantity: '0',

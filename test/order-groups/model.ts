@@ -1,4 +1,4 @@
-import { decimal, decimalText, ZERO } from '../../src/domain/decimal';
+import { decimal, decimalText, largest, ZERO } from '../../src/domain/decimal';
 import type { Execution, ExecutionType, ReportedStatus } from '../../src/domain/execution';
 import { missingQuantity } from '../../src/domain/missing-fills';
 import { isTerminal } from '../../src/domain/order';
@@ -13,6 +13,7 @@ import {
 import { firstPlacement, planGroup } from '../../src/domain/order-groups/plan';
 import type { ChildTerms, Increments, Plan, Situation, Step } from '../../src/domain/order-groups/situation';
 import { advanceOrder, beginCancel, withReport, type OrderProgress } from '../../src/domain/order-progress';
+import { unfilledQuantity } from '../../src/domain/order-state';
 import type { Quote } from '../../src/domain/price';
 
 /** A group with its planner, the books and a venue, all in memory. Commands and reports travel only when the test lets them. */
@@ -101,8 +102,12 @@ export class ModelOrder {
 
   get child(): Child {
     const { progress } = this;
+    const { filledQuantity, answers = {} } = progress.reports;
+    const hasTotal = filledQuantity !== undefined || Object.keys(answers).some((answer) => answer !== 'LIVE');
+    const isUnconfirmed = ['CANCELLED', 'EXPIRED'].includes(progress.status) && !hasTotal;
     return {
       ...progress,
+      unconfirmedQuantity: decimalText(isUnconfirmed ? largest(unfilledQuantity(progress), ZERO) : ZERO),
       ...{
         clientOrderId: this.id,
         role: this.role,

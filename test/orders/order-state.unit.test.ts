@@ -5,8 +5,6 @@ import {
   mergeReports,
   reportOf,
   stateOf,
-  unsentEnd,
-  wasNeverSent,
   type OrderFacts,
   type VenueReports,
 } from '../../src/domain/order-state';
@@ -75,12 +73,6 @@ describe('the state of an order', () => {
   test('is open while the venue may still carry out a larger replacement', () => {
     expect(stateAfter([report('FILL')], '10', '20')).toBe('PARTIALLY_FILLED 10/10');
     expect(stateAfter([report('FILL')], '4', '5')).toBe('PARTIALLY_FILLED 4/6');
-  });
-
-  test.each(['NEW', 'FILL'] as const)('no longer counts as never sent after a %s', (type) => {
-    const unsent = unsentEnd('EXPIRED', 'could not be sent to the venue in time');
-    expect(wasNeverSent(unsent)).toBe(true);
-    expect(wasNeverSent(mergeReports(unsent, report(type)))).toBe(false);
   });
 });
 

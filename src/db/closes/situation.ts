@@ -10,6 +10,7 @@ import { areReportsBooked } from '../executions/booking-heartbeats';
 import { isLive, isPlanned } from '../order-groups/groups';
 import { isTrading, REDEFINITIONS } from '../order-groups/situation';
 import { isOpen } from '../order-status';
+import { isUnconfirmed } from '../orders/totals';
 import { firstRow, listOf, millisecondsOf, rfc3339, type Queryable } from '../pool';
 import { byKey, closingOrders, isPlainStop } from './closes';
 import { awaitedByCloses, historyOfClose, unclaimedOf } from '../order-groups/exit-room';
@@ -98,7 +99,7 @@ export async function readCloseFacts(
 }
 
 const SEEN_ORDER = `
-  o.id::text as "id", o.client_order_id as "clientOrderId", o.status as "status", o.venue_reports as "reports",
+  o.id::text as "id", o.client_order_id as "clientOrderId", o.status as "status", trim_scale(counted_unconfirmed(o))::text as "unconfirmedQuantity",
   coalesce(o.venue, '${MAIN_VENUE}') as "venue", trim_scale(greatest(o.quantity, o.requested_quantity))::text as "quantity",
   trim_scale(o.cumulative_quantity)::text as "cumulativeQuantity", trim_scale(coalesce(o.missing_quantity, 0))::text as "missingQuantity",
   ${millisecondsOf('o.accepted_at')} as "placedAtMs"`;
@@ -107,7 +108,7 @@ const SEEN_ORDER = `
 const ENDED = `
   select ${SEEN_ORDER} from orders o
   where o.account_id = c.account_id and o.updated_at >= c.accepted_at - interval '1 minute'
-    and o.status in ('CANCELLED', 'EXPIRED') and not o.venue_reports ? 'filledQuantity'
+    and ${isUnconfirmed('o')}
     and o.side = c.side and counted_symbol(o.account_id, o.client_order_id, o.symbol) = c.symbol and o.client_order_id <> all (c.sales)
     and o.client_order_id not in (select u.client_order_id from ${WITHHELD})`;
 

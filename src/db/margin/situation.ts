@@ -8,6 +8,7 @@ import { ARE_BOOKS_COMPLETE } from '../books';
 import { isLive } from '../order-groups/groups';
 import { remainingGroups } from '../orders/remaining-groups';
 import { isClosingOrder } from '../orders/close-link';
+import { isUnconfirmed } from '../orders/totals';
 import { firstRow, listOf, millisecondsOf, type Queryable } from '../pool';
 
 /** The pause after failed closing orders stops growing after this many. */
@@ -60,7 +61,7 @@ const ORDERS = `
     select id from committed
     union
     select id from orders
-    where account_id = $1::text and updated_at >= ${LATELY} and status in ('CANCELLED', 'EXPIRED') and not venue_reports ? 'filledQuantity'
+    where account_id = $1::text and updated_at >= ${LATELY} and ${isUnconfirmed('orders')}
     union
     select id from (
       select id, row_number() over (partition by symbol, venue order by id desc) as age from orders
@@ -68,11 +69,12 @@ const ORDERS = `
     where age <= ${COUNTED_FAILURES}
   )
   select coalesce(json_agg(json_build_object(
-    'id', o.id::text, 'clientOrderId', o.client_order_id, 'status', o.status, 'reports', o.venue_reports, 'side', o.side,
+    'id', o.id::text, 'clientOrderId', o.client_order_id, 'status', o.status, 'side', o.side,
     'symbol', counted_symbol($1::text, o.client_order_id, o.symbol), 'venue', coalesce(o.venue, '${MAIN_VENUE}'),
     'kind', case when o.closes_out then 'closing' when o.stop_price is not null then 'stop'
                  when o.limit_price is null or o.time_in_force in ('ioc', 'fok') then 'immediate' else 'resting' end, 'isSale', ${isClosingOrder('o')},
     'unfilledQuantity', trim_scale(greatest(o.quantity, o.requested_quantity) - o.cumulative_quantity)::text,
+    'unconfirmedQuantity', trim_scale(counted_unconfirmed(o))::text,
     'missingQuantity', trim_scale(coalesce(c.quantity, o.missing_quantity, 0))::text, 'hasFills', o.cumulative_quantity > 0,
     'price', coalesce(case o.side when 'buy' then c.cost else -c.cost end, o.limit_price, o.stop_price,
                       (o.quote_evidence ->> case o.side when 'buy' then 'ask' else 'bid' end)::numeric)::text,

@@ -64,6 +64,7 @@ const CHILD = `json_build_object(
   'limitPrice', trim_scale(o.limit_price)::text, 'stopPrice', trim_scale(o.stop_price)::text,
   'requestedQuantity', trim_scale(o.requested_quantity)::text, 'cumulativeQuantity', trim_scale(o.cumulative_quantity)::text,
   'missingQuantity', trim_scale(coalesce(o.missing_quantity, 0))::text, 'reports', o.venue_reports,
+  'unconfirmedQuantity', trim_scale(unconfirmed_quantity(o))::text,
   'placedAtMs', ${millisecondsOf('o.accepted_at')}, 'changedAtMs', ${millisecondsOf('o.updated_at')}, 'route', ${routeOf('o')},
   'quote', o.quote_evidence ->> case g.side when 'buy' then 'ask' else 'bid' end,
   'cancelRejections', o.cancel_rejections, 'unansweredCancels', o.unanswered_cancels, 'isCancelPending', o.cancel_requested_at is not null,

@@ -1,7 +1,7 @@
 import { decimal, decimalText, largest, smallest, ZERO, type Decimal } from '../decimal';
 import { isRecent, isUnfinished } from '../margin/holdings';
 import { isTerminal } from '../order';
-import { isFinal, type Child } from '../order-groups/children';
+import { type Child } from '../order-groups/children';
 import { hasFailedCancels } from '../order-progress';
 import type { ClosedHolding, CloseStatus } from './close';
 import type { LargeExit } from './large-exits';
@@ -20,10 +20,10 @@ export interface SeenOrder extends Pick<
   Child,
   | 'clientOrderId'
   | 'status'
-  | 'reports'
   | 'quantity'
   | 'cumulativeQuantity'
   | 'missingQuantity'
+  | 'unconfirmedQuantity'
   | 'placedAtMs'
 > {
   readonly id: string;
@@ -197,20 +197,13 @@ function mayTakeStops(holding: Holding, situation: CloseSituation): boolean {
 /** A holding is sold once all of it fits, at its venue and in sum, even if every other order fills. */
 function nextOrder(holding: Holding, situation: CloseSituation): NewOrder | undefined {
   const { venues, ended, orders } = situation;
-  const doubtful = [...ended, ...orders].filter(
-    (order) => isTerminal(order.status) && isUnfinished(order) && !isFinal(order),
-  );
   const roomAt = (position: VenuePosition): Decimal =>
     decimal(position.held)
       .minus(position.committed)
-      .minus(totalOf(doubtful.filter(isAt(position)), unfilledOf));
+      .minus(totalOf([...ended, ...orders].filter(isAt(position)), (order) => order.unconfirmedQuantity));
   const own = venues.find(isAt(holding));
   if (own === undefined || own.isPlanning) return undefined;
   const spare = smallest(roomAt(own), totalOf(venues, roomAt)).minus(holding.unsold);
   if (spare.lt(ZERO)) return undefined;
   return { venue: own.venue, quantity: closingQuantity(holding.unsold, situation) };
-}
-
-function unfilledOf({ quantity, cumulativeQuantity }: SeenOrder): Decimal {
-  return decimal(quantity).minus(cumulativeQuantity);
 }

@@ -33,8 +33,8 @@ export interface WatchedOrder extends Pick<
   Child,
   | 'clientOrderId'
   | 'status'
-  | 'reports'
   | 'missingQuantity'
+  | 'unconfirmedQuantity'
   | 'placedAtMs'
   | 'changedAtMs'
   | 'cancelRejections'
@@ -146,16 +146,23 @@ export function countsWhole({ kind, isSale }: WatchedOrder): boolean {
   return kind === 'closing' || isSale === true;
 }
 
-/** An order without a total counts whole. */
-function fillableOf(order: WatchedOrder): Decimal {
-  if (!isUnfinished(order)) return ZERO;
-  return largest(decimal(order.missingQuantity), isFinal(order) ? ZERO : decimal(order.unfilledQuantity));
+function fillableOf({
+  status,
+  missingQuantity,
+  unconfirmedQuantity,
+  unfilledQuantity,
+}: WatchedOrder): Decimal {
+  return largest(
+    decimal(missingQuantity),
+    decimal(isTerminal(status) ? unconfirmedQuantity : unfilledQuantity),
+  );
 }
 
 /** True if the order can still change the position. */
-export function isUnfinished(order: Pick<WatchedOrder, 'status' | 'reports' | 'missingQuantity'>): boolean {
-  if (order.reports.ends?.CANCELLED?.isByOperator === true && isTerminal(order.status)) return false;
-  return !isFinal(order) || decimal(order.missingQuantity).gt(ZERO);
+export function isUnfinished(
+  order: Pick<Child, 'status' | 'missingQuantity' | 'unconfirmedQuantity'>,
+): boolean {
+  return !isFinal(order) || order.missingQuantity !== '0';
 }
 
 export function isClosing(order: WatchedOrder): boolean {

@@ -1,6 +1,6 @@
 import { decimal, largest, ZERO, type Decimal } from '../decimal';
 import { isAcknowledged, isTerminal, type OrderStatus, type ReplacementStatus } from '../order';
-import { wasNeverSent, type VenueReports } from '../order-state';
+import { type VenueReports } from '../order-state';
 import { childNumber, ROLES, type Role } from './group';
 
 /** An order of a group, as planners see it. Decimals are canonical text. */
@@ -17,6 +17,8 @@ export interface Child {
   readonly cumulativeQuantity: string;
   /** Fills that the venue has announced and not reported yet. */
   readonly missingQuantity: string;
+  /** What it may have filled beyond its fills, if it has ended without a total: see unconfirmed_quantity.sql. */
+  readonly unconfirmedQuantity: string;
   readonly reports: VenueReports;
   readonly placedAtMs: number;
   readonly changedAtMs: number;
@@ -67,11 +69,12 @@ export function isWorking(child: Child): boolean {
   return isOpen(child) && isAcknowledged(child.status);
 }
 
-/** True if the order has ended and its total is known. Fills can arrive after a cancel that doesn't state it. */
-export function isFinal({ status, reports }: Pick<Child, 'status' | 'reports'>): boolean {
-  if (status !== 'CANCELLED' && status !== 'EXPIRED') return isTerminal(status);
-  const isAnswered = Object.keys(reports.answers ?? {}).some((answer) => answer !== 'LIVE');
-  return isAnswered || reports.filledQuantity !== undefined || wasNeverSent(reports);
+/** True if the order has ended and its total is known. */
+export function isFinal({
+  status,
+  unconfirmedQuantity,
+}: Pick<Child, 'status' | 'unconfirmedQuantity'>): boolean {
+  return isTerminal(status) && unconfirmedQuantity === '0';
 }
 
 /** True if an order has ended because it didn't reach the venue in time. */
