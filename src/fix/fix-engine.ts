@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline';
 import { doubling } from '../platform/doubling';
 import type { Logger } from '../platform/logger';
 import { FixMessage, formatFields, readableText, wireText, type FixFields } from './fix-message';
+import type { StoreSettings } from './session-settings';
 
 export interface EngineOptions {
   readonly java: string;
@@ -12,8 +13,8 @@ export interface EngineOptions {
   /** The lines of QuickFIX/J's settings. */
   readonly settings: readonly string[];
   readonly logonFields: FixFields;
-  /** Where the sequence numbers are kept, as lines of `storeSettings`. Without it, each logon begins a new session. */
-  readonly store?: readonly string[];
+  /** Where the sequence numbers are kept. Without it, each logon begins a new session. */
+  readonly store?: StoreSettings;
 }
 
 export interface EngineEvents {
@@ -71,6 +72,7 @@ export class FixEngine {
   #hasPaused = false;
   /** The engine's last event says why a connection has ended. */
   #lastEvent = '';
+  #storeFault: string | undefined;
 
   /** What to do about each kind of line. */
   readonly #handlers: Readonly<Record<string, (first: string, second: string) => void>> = {
@@ -86,6 +88,10 @@ export class FixEngine {
       if (this.#isScheduled && !isScheduled) this.#logger.info('the FIX session is outside its schedule');
       this.#isScheduled = isScheduled;
       this.#hasPaused ||= !isScheduled;
+    },
+    store: (text) => {
+      this.#noteStore(text === '' ? undefined : readableText(text));
+      this.#write('password', this.#password());
     },
     refused: (reject) => {
       this.#events.onRefused(new FixMessage(reject));
@@ -147,6 +153,11 @@ export class FixEngine {
     return this.#isScheduled;
   }
 
+  /** The reason why the engine can't reach its database. It stores each message first, so it sends nothing meanwhile. */
+  get storeFault(): string | undefined {
+    return this.#storeFault;
+  }
+
   /**
    * Sends a message, unless it is too late.
    * @returns false if it certainly wasn't sent
@@ -194,7 +205,7 @@ export class FixEngine {
   }
 
   #start(): void {
-    const { java, folder, settings, logonFields, store = [] } = this.#options;
+    const { java, folder, settings, logonFields, store } = this.#options;
     const child = spawn(
       java,
       [...JVM_FLAGS, '-cp', `${folder}${delimiter}${join(folder, '*')}`, 'FixEngine'],
@@ -221,7 +232,20 @@ export class FixEngine {
     child.once('close', (code, signal) => {
       this.#onEnd(signal ?? `exit code ${String(code)}`);
     });
-    this.#write('start', settings.join(SOH), formatFields(logonFields), store.join(SOH));
+    const storeLines = store === undefined ? [] : [...store.lines, `password=${this.#password()}`];
+    this.#write('start', settings.join(SOH), formatFields(logonFields), storeLines.join(SOH));
+  }
+
+  /** Encoded, because a line can carry neither a tab nor most of Unicode. */
+  #password(): string {
+    return encodeURIComponent(this.#options.store?.readPassword() ?? '');
+  }
+
+  #noteStore(fault: string | undefined): void {
+    if (fault === this.#storeFault) return;
+    this.#storeFault = fault;
+    if (fault === undefined) this.#logger.info('the FIX engine reaches its database again');
+    else this.#logger.warn({ reason: fault }, "the FIX engine can't reach its database, and sends nothing");
   }
 
   #onEnd(how: string): void {

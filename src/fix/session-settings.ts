@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { withExtras, type ExtraFields, type FixFields } from './fix-message';
-import { readPasswordFileOf } from '../platform/secret-file';
+import { DatabaseClient } from '../platform/database-client';
 
 /** Where the venue is, and the names of both sides. The venue gives all of them. */
 export const sessionSettings = {
@@ -132,19 +132,25 @@ export function engineSettings(settings: EngineSettings, address: Address): stri
   ];
 }
 
+export interface StoreSettings {
+  readonly lines: readonly string[];
+  /** Returns the present password, which a file can change at any time. */
+  readonly readPassword: () => string;
+}
+
 /**
- * The database of the journal for the engine, which keeps this password for as long as it runs.
+ * The database of the journal for the engine.
  * @param databaseUrl from `openEngineDatabase`
  */
-export function storeSettings(databaseUrl: string, schema: string): string[] {
-  const { hostname, port, pathname, username, password, search } = new URL(databaseUrl);
-  return [
+export function storeSettings(databaseUrl: string, schema: string): StoreSettings {
+  const { hostname, port, pathname, username, search } = new URL(databaseUrl);
+  const lines = [
     `jdbcUrl=jdbc:postgresql://${hostname}:${port || '5432'}${pathname}${search}`,
     `username=${decodeURIComponent(username)}`,
-    `password=${readPasswordFileOf(databaseUrl) ?? decodeURIComponent(password)}`,
     `schema=${schema}`,
     // Only for an engine of 0.3.0 or earlier, which has a pool.
     'maximumPoolSize=4',
     'connectionTimeout=5000',
   ];
+  return { lines, readPassword: () => new DatabaseClient({ connectionString: databaseUrl }).password ?? '' };
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { Kafka, logLevel, type KafkaConfig, type LogEntry, type SASLOptions } from 'kafkajs';
 import type { Logger } from '../platform/logger';
+import { staleFileHint } from '../platform/secret-file';
 import './internals/aborted-transactions';
 import './internals/batch-decoder';
 import './internals/idle-connections';
@@ -17,7 +18,7 @@ export interface KafkaServers {
   readonly brokers: readonly string[];
   /** Unset: without TLS. */
   readonly tls?: KafkaConfig['ssl'];
-  readonly login?: SASLOptions;
+  readonly login?: SASLOptions & { readonly passwordFile?: string | undefined };
 }
 
 export interface KafkaClientOptions extends KafkaServers {
@@ -50,7 +51,7 @@ export function createKafka(options: KafkaClientOptions, logger: Logger): Kafka 
     retry: CLIENT_RETRY,
     logLevel: logLevel.INFO,
     logCreator: () => (entry: LogEntry) => {
-      forward(entry, logger);
+      forward(entry, logger, options.login?.passwordFile);
     },
   };
   const kafka = new Kafka(config);
@@ -78,9 +79,16 @@ export function kafkaUntil(kafka: Kafka, signal: AbortSignal, requestTimeoutMs?:
  * kafkajs logs an error even if it is about to retry, so its errors become warnings, and its information becomes debug
  * output. Fatal errors are logged by the process that ends because of them.
  */
-function forward({ level, namespace, log }: LogEntry, logger: Logger): void {
+function forward({ level, namespace, log }: LogEntry, logger: Logger, passwordFile?: string): void {
   const { message, timestamp, logger: library, ...facts } = log;
-  const fields = { ...facts, kafkajs: namespace };
+  const isRefused =
+    passwordFile !== undefined &&
+    /authentication failed: (?!Closed|Not connected|Connection|Request)/i.test(message);
+  const fields = {
+    ...facts,
+    kafkajs: namespace,
+    ...(isRefused ? { hint: staleFileHint(passwordFile) } : {}),
+  };
   if (level <= logLevel.WARN) logger.warn(fields, message);
   else logger.debug(fields, message);
 }

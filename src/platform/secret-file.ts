@@ -62,10 +62,14 @@ export function withPasswordFile(databaseUrl: string, path: string): string {
   return `${databaseUrl}${databaseUrl.includes('?') ? '&' : '?'}${PASSWORD_FILE}=${encodeURIComponent(path)}`;
 }
 
-/** Reads the password of a URL that names a file with it. @throws {Error} like `readSecretFile` */
-export function readPasswordFileOf(databaseUrl: string): string | undefined {
-  const path = parametersOf(databaseUrl).get(PASSWORD_FILE);
-  return path === null ? undefined : readSecretFile(path);
+/** Returns the file with the password of a database's URL, if it names one. */
+export function passwordFileOf(databaseUrl: string): string | undefined {
+  return parametersOf(databaseUrl).get(PASSWORD_FILE) ?? undefined;
+}
+
+/** Explains a refused login. A mounted Secret stays readable while it is out of date, so nothing else would name its file. */
+export function staleFileHint(path: string): string {
+  return `the password is from the file ${path}, which may not have the new one yet`;
 }
 
 /** True if a database's URL has a password, or names a file with one. */

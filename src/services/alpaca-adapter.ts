@@ -54,13 +54,9 @@ export async function runAlpacaAdapter(): Promise<void> {
       [sampleOfJournal(adapter, ALPACA_SOURCE, metrics)],
       SAMPLE_INTERVAL_MS,
     );
-    await openAdminServer(
-      lifecycle,
-      config,
-      { logger, metrics },
-      { alpaca: () => api.http.check() },
-      adapter.checks,
-    );
+    const { kafka, ...sending } = adapter.checks;
+    const checks = { alpaca: () => api.http.check(), ...sending };
+    await openAdminServer(lifecycle, config, { logger, metrics }, checks, { kafka });
   });
 }
 

@@ -24,8 +24,8 @@ function sampleOfLine({ line }: FixAdapter, source: string, metrics: Metrics): S
   return {
     name: 'fix-line',
     take: () => {
-      const { isUp, logons, halted, lastMessageAt, nextNumbers } = line.state;
-      metrics.fixLineUp.set({ source }, isUp ? 1 : 0);
+      const { logons, halted, lastMessageAt, nextNumbers } = line.state;
+      metrics.fixLineUp.set({ source }, line.canSend ? 1 : 0);
       metrics.fixOutsideSchedule.set({ source }, line.isScheduled ? 0 : 1);
       metrics.fixLogons.set({ source }, logons);
       metrics.fixHalted.set({ source }, halted === undefined ? 0 : 1);
@@ -94,7 +94,14 @@ export async function runFixAdapter(): Promise<void> {
       schedule: () =>
         adapter.line.isScheduled ? Promise.resolve() : Promise.reject(new Error('the session is closed')),
     };
-    await openAdminServer(lifecycle, config, { logger, metrics, tradingChecks }, checks, adapter.checks);
+    const { kafka, ...sending } = adapter.checks;
+    await openAdminServer(
+      lifecycle,
+      config,
+      { logger, metrics, tradingChecks },
+      { ...checks, ...sending },
+      { kafka },
+    );
   });
 }
 

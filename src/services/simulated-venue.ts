@@ -71,7 +71,8 @@ export async function runSimulatedVenue(): Promise<void> {
     const control = await startControlApi(address, { ...served, publish, feed, logger });
     lifecycle.started('control API', control.close);
     logger.info({ host: address.host, port: control.port }, 'the control API is listening');
-    await openAdminServer(lifecycle, config, { logger, metrics }, {}, served.checks);
+    const { kafka: publishing, ...sending } = served.checks;
+    await openAdminServer(lifecycle, config, { logger, metrics }, sending, { kafka: publishing });
   });
 }
 

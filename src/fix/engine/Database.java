@@ -1,7 +1,10 @@
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.sql.*;
 import java.util.Properties;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The store's only connection, which also holds the session's lock. Each message is stored before it is sent, so an engine that
@@ -27,7 +30,8 @@ class Database {
   private Connection connection;
   private long checkedAt;
 
-  Database(Properties settings) throws SQLException {
+  /** @param onCheck gets the reason why each regular check has failed, or an empty text */
+  Database(Properties settings, Consumer<String> onCheck) throws SQLException {
     this.settings = settings;
     connection = open();
     try (Statement statement = connection.createStatement()) {
@@ -37,7 +41,7 @@ class Database {
     // The engine before may still be logging out.
     lock(FixEngine.STOP_TIMEOUT_MS);
     Executors.newSingleThreadScheduledExecutor(Database::daemon)
-        .scheduleWithFixedDelay(this::isReachable, 0, CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
+        .scheduleWithFixedDelay(() -> onCheck.accept(fault()), 0, CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
   /** Returns the connection, or a new one if it has failed. */
@@ -54,18 +58,30 @@ class Database {
   }
 
   boolean isReachable() {
+    return fault().isEmpty();
+  }
+
+  /** Sets the password of the next connection. It doesn't wait for one that is being opened. */
+  void setPassword(String encoded) {
+    settings.setProperty("password", encoded);
+  }
+
+  private String fault() {
     try {
       connection();
-      return true;
+      return "";
     } catch (SQLException error) {
-      return false;
+      return error.getCause() == null ? error.getMessage() : error.getMessage() + ": " + error.getCause().getMessage();
+    } catch (RuntimeException error) {
+      // It would end the regular checks.
+      return error.toString();
     }
   }
 
   private Connection open() throws SQLException {
     var properties = new Properties();
     properties.setProperty("user", settings.getProperty("username"));
-    properties.setProperty("password", settings.getProperty("password"));
+    properties.setProperty("password", URLDecoder.decode(settings.getProperty("password"), StandardCharsets.UTF_8));
     properties.setProperty("ApplicationName", NAME);
     properties.setProperty("loginTimeout", Integer.toString(CONNECT_TIMEOUT_SECONDS));
     properties.setProperty("socketTimeout", Integer.toString(ANSWER_TIMEOUT_SECONDS));

@@ -2,9 +2,9 @@
 // messages. A line consists of fields separated by tabs, and a message of FIX fields separated by SOH.
 //
 //   engine → owner   up SESSION-START | closed | down | scheduled Y-OR-N | logout TEXT | event TEXT | numbers IN OUT
-//                    in NUMBER MESSAGE | missing MESSAGE | refused REJECT
+//                    in NUMBER MESSAGE | missing MESSAGE | refused REJECT | store FAULT
 //                    sent REFERENCE | unsent REFERENCE | lost REFERENCE | found REFERENCE ANSWER | failed REFERENCE TEXT
-//   owner → engine   start SETTINGS LOGON-FIELDS STORE | ack NUMBER | numbers | reconnect
+//   owner → engine   start SETTINGS LOGON-FIELDS STORE | ack NUMBER | numbers | reconnect | password PASSWORD
 //                    send REFERENCE DEADLINE MESSAGE | find REFERENCE SINCE ID | identify REFERENCE SEQUENCE-NUMBER
 //
 // With a store, a message counts as received only after its `ack`. If this process or its owner dies before that, the venue sends
@@ -13,6 +13,8 @@
 //
 // The setting ReadAhead limits the messages from the oldest one without an `ack` to the newest. Logons, and the venue's messages about
 // the session, wait for every `ack`.
+//
+// `store` follows each check of the database, with an empty FAULT if it works. The owner answers with the present password, URL-encoded.
 //
 // After `closed` nothing can be sent. It comes before or after `down`, and messages may still follow.
 import java.io.*;
@@ -66,7 +68,8 @@ public class FixEngine implements ApplicationExtended {
     ExecutorService lookups = Executors.newSingleThreadExecutor();
     for (String line; (line = lines.readLine()) != null; ) {
       String[] fields = line.split("\t", 4);
-      if (!fields[0].equals("ack")) (fields[0].equals("identify") ? lookups : requests).execute(() -> serve(session, fields));
+      if (fields[0].equals("password")) database.setPassword(fields[1]);
+      else if (!fields[0].equals("ack")) (fields[0].equals("identify") ? lookups : requests).execute(() -> serve(session, fields));
       else if (store != null) store.acknowledge(Long.parseLong(fields[1]));
     }
     // Standard input ends when the owner does. A message that nobody acknowledges any more must not delay the end.
@@ -261,7 +264,7 @@ public class FixEngine implements ApplicationExtended {
       int equals = line.indexOf('=');
       properties.setProperty(line.substring(0, equals), line.substring(equals + 1));
     }
-    database = new Database(properties);
+    database = new Database(properties, fault -> tell("store", fault));
     store = new SessionStore(new SessionRows(database, session), new EventLog(), () -> logonSocket.closeNow());
     return id -> store;
   }

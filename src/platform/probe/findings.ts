@@ -38,7 +38,10 @@ const MAX_CLOCK_OFFSET_SECONDS = 2;
 const SIGNS: readonly (readonly [Cause, RegExp])[] = [
   ['file_descriptors', /^E[MN]FILE /],
   ['certificate', /^(28000|08P01)? .*certificate/],
-  ['password', /^28... |^08P01 .*(authentication failed|no such user)|^ SASL/],
+  [
+    'password',
+    /^28... |^08P01 .*(authentication failed|no such user)|^ (SASL|PostgreSQL asks for a password)/,
+  ],
   ['certificate', /^\w*(CERT|SSL|TLS|SIGNATURE)|^E\w+ .*, open '|^(08P01)? .*SSL/],
   ['connections', /^53300 |^08P01 (no more connections|query_wait_timeout)/],
   ['disk_full', /^53100 /],

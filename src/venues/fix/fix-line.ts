@@ -128,12 +128,20 @@ export class FixLine {
     await this.#allStored;
   }
 
-  /** Rejects with the reason if the session should be logged on and isn't. */
+  /** True if the session is logged on, and the engine can store what it sends. */
+  get canSend(): boolean {
+    return this.state.isUp && this.#engine.storeFault === undefined;
+  }
+
+  /** Rejects with the reason if the session should be logged on and can't send. */
   checkReady(): Promise<void> {
-    const { isUp, halted } = this.state;
-    return isUp || !this.isScheduled
-      ? Promise.resolve()
-      : Promise.reject(new Error(halted ?? 'the FIX line is down'));
+    if (this.canSend || !this.isScheduled) return Promise.resolve();
+    const { storeFault } = this.#engine;
+    const reason =
+      storeFault === undefined
+        ? 'the FIX line is down'
+        : `the FIX engine can't reach its database: ${storeFault}`;
+    return Promise.reject(new Error(this.state.halted ?? reason));
   }
 
   /** @throws {NotSentError} if nobody is logged on */

@@ -8,6 +8,7 @@ import {
   type QueryResultRow,
 } from 'pg';
 import { DatabaseClient } from '../../platform/database-client';
+import { failureText } from '../../platform/failure-text';
 import { createLimiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
 import { planByKey, REFRESH_PLANS } from '../../platform/postgres-pool';
@@ -60,6 +61,8 @@ export class JournalLock implements Queryable {
   /** The other process's last activity, and how often this one has seen it. */
   #silence: { readonly since: string | undefined; polls: number } = { since: undefined, polls: 0 };
   #stream: string | undefined;
+  /** Why the last attempt to get the lock back has failed. */
+  #fault: string | undefined;
   #watch: Repetition | undefined;
 
   constructor(options: LockOptions, logger: Logger) {
@@ -87,7 +90,10 @@ export class JournalLock implements Queryable {
   query<Row extends QueryResultRow>(statement: QueryConfig): Promise<QueryResult<Row>> {
     return this.#inTurn(async () => {
       const client = this.#client;
-      if (client === undefined) throw new Error('the adapter does not hold the lock of its journal');
+      if (client === undefined)
+        throw new Error(
+          `the adapter does not hold the lock of its journal${this.#fault === undefined ? '' : `: ${this.#fault}`}`,
+        );
       try {
         const sentAtMs = performance.now();
         const result = await client.query<Row>(statement);
@@ -134,7 +140,9 @@ export class JournalLock implements Queryable {
     await this.query({ text: REFRESH_PLANS }).catch(() => undefined);
     if (this.#client !== undefined) return;
     const isTakenOver = await this.#tryToLock().catch((error: unknown) => {
-      this.#logger.debug({ err: error }, 'the lock of the journal is not back yet');
+      const level = failureText(error) === this.#fault ? 'debug' : 'warn';
+      this.#fault = failureText(error);
+      this.#logger[level]({ err: error }, 'the lock of the journal is not back yet');
       return false;
     });
     if (!isTakenOver) return;
@@ -174,6 +182,7 @@ export class JournalLock implements Queryable {
       }
       if (this.#stream !== undefined) await lockStream(client, this.#stream);
       this.#client = client;
+      this.#fault = undefined;
       return false;
     } finally {
       if (this.#client !== client) void client.end();
