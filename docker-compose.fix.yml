@@ -1,11 +1,12 @@
 # Sends orders to a FIX venue instead of the simulated one. Needs a Docker Compose that knows "service:" build contexts.
 #
 #   export TEKIL_FIX_FOLDER=/etc/my-broker FIX_USERNAME=me FIX_PASSWORD=secret
-#   export QUOTE_SOURCE=fix QUOTE_FIX_SETTINGS_FILE=/etc/tekil/fix/quotes.json
+#   export QUOTE_SOURCE=fix
 #   docker compose --file docker-compose.yml --file docker-compose.fix.yml up --build
 #
-# The containers see TEKIL_FIX_FOLDER as /etc/tekil/fix. It holds orders.json, the session's settings (docs/fix.md), and
-# the other files that variables name. QUOTE_SOURCE=udp keeps the simulated quotes, which only suit a demo account.
+# The containers see TEKIL_FIX_FOLDER as /etc/tekil/fix. It holds orders.json, with the sessions for orders and quotes
+# (fix.json in docs/production.md), and the other files that variables name, such as FIX_PASSWORD_FILE in the place of FIX_PASSWORD.
+# QUOTE_SOURCE=udp keeps the simulated quotes, which only suit a demo account.
 #
 # This project has volumes of its own, so simulated trades never mix with real ones. It uses the same ports.
 # test/drills/images.drill.test.ts runs these services, but without Docker.
@@ -23,8 +24,10 @@ x-with-engine: &with-engine
 
 # A variable without a value comes from your shell, if it is set there.
 x-login: &login
+  FIX_SETTINGS_FILE: /etc/tekil/fix/orders.json
   FIX_USERNAME:
   FIX_PASSWORD:
+  FIX_PASSWORD_FILE:
   FIX_TLS_CA_FILE:
   FIX_TLS_CERT_FILE:
   FIX_TLS_KEY_FILE:
@@ -38,7 +41,6 @@ services:
     command: [node, dist/src/services/fix-adapter.js]
     environment:
       <<: *login
-      FIX_SETTINGS_FILE: /etc/tekil/fix/orders.json
       FIX_SOURCE:
 
   quote-health:
@@ -57,7 +59,7 @@ services:
       - -ec
       - |
         node dist/src/cli/main.js bootstrap
-        echo 'To get a key: docker compose --project-name tekil-fix exec order-api node dist/src/cli/main.js api-key create --account NAME --plan PLAN'
+        echo 'Go on with steps 5, 7 and 8 of docs/production.md. For "npx tekil", write: docker compose --project-name tekil-fix exec -T order-api node dist/src/cli/main.js'
 
   # Another rate than 30 checks of open orders a minute, such as main=60: docs/order-checks.md.
   order-worker:

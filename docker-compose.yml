@@ -24,9 +24,11 @@
 name: tekil
 
 x-environment: &environment
-  DATABASE_URL: postgres://tekil:tekil@postgres:5432/tekil
+  DATABASE_URL: postgres://tekil_process:tekil@postgres:5432/tekil
+  VENUE_DATABASE_URL: postgres://tekil_venue:tekil@postgres:5432/tekil
   TEMPORAL_ADDRESS: temporal:7233
   KAFKA_BROKERS: kafka:19092
+  KAFKA_REPLICATION_FACTOR: '1'
   QUOTE_GATE_URL: http://quote-health:8090
   ADMIN_HOST: 0.0.0.0
   ADMIN_PORT: '9464'
@@ -78,6 +80,19 @@ services:
       interval: 5s
       timeout: 5s
       retries: 20
+
+  # The database's owner creates the users of the processes. This also reaches a volume of an earlier release.
+  postgres-owner:
+    image: postgres:18.6
+    restart: on-failure:5
+    depends_on:
+      postgres:
+        condition: service_healthy
+    environment:
+      PGHOST: postgres
+      PGUSER: postgres
+      PGPASSWORD: postgres
+    command: [psql, --command=alter role tekil createrole]
 
   # Creates or updates Temporal's two databases. Running it again changes nothing.
   temporal-schema:
@@ -147,26 +162,12 @@ services:
       retries: 30
       start_period: 30s
 
-  temporal-namespace:
-    image: temporalio/admin-tools:1.31.2
-    restart: on-failure:5
-    depends_on:
-      temporal:
-        condition: service_healthy
-    environment:
-      TEMPORAL_ADDRESS: temporal:7233
-    entrypoint: [/bin/sh, -euc]
-    command:
-      - >-
-        temporal operator namespace describe --namespace default ||
-        temporal operator namespace create --namespace default --retention 7d
-
   temporal-ui:
     image: temporalio/ui:2.49.1
     restart: unless-stopped
     depends_on:
-      temporal-namespace:
-        condition: service_completed_successfully
+      temporal:
+        condition: service_healthy
     environment:
       TEMPORAL_ADDRESS: temporal:7233
     ports:
@@ -209,17 +210,17 @@ services:
       retries: 10
       start_period: 30s
 
-  # Creates the database schema, the search attributes, the topics and the schedules. Running it again changes nothing.
-  # A new, empty installation also gets keys, instruments and money, as with "npm start".
+  # Creates the database's schema, users and grants, the namespace, the topics, the schedules and the pin. Running it again
+  # changes nothing. A new, empty installation also gets keys, instruments and money, as with "npm start".
   bootstrap:
     <<: *tekil
     build: .
     restart: on-failure:5
     depends_on:
-      postgres:
-        condition: service_healthy
-      temporal-namespace:
+      postgres-owner:
         condition: service_completed_successfully
+      temporal:
+        condition: service_healthy
       kafka:
         condition: service_healthy
     command:
@@ -231,6 +232,7 @@ services:
           --api-url=http://127.0.0.1:${TEKIL_API_PORT:-8080} --console-url=http://127.0.0.1:${TEKIL_CONSOLE_PORT:-8060}
     environment:
       <<: *environment
+      DATABASE_OWNER_URL: postgres://tekil:tekil@postgres:5432/tekil
       SIMULATED_FEED_PRICES: &prices EURUSD=1.0845,GBPUSD=1.271,USDJPY=149.5,GOLD.CFD=2400,EURUSD.CFD=1.0845
     healthcheck:
       disable: true
@@ -266,7 +268,8 @@ services:
       <<: *environment
       GATE_HOST: 0.0.0.0
       GATE_PORT: '8090'
-      # quote-health listens on all addresses. simulated-venue sends to it by name.
+      # quote-health listens on all addresses. simulated-venue sends to it by name, from an address that changes.
+      # The port isn't published, so only this project's containers reach it.
       QUOTE_FEED_HOST: 0.0.0.0
       QUOTE_FEED_PORT: '9100'
 

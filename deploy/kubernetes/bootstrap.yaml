@@ -1,5 +1,5 @@
-# Creates the database schema, the search attributes, the topics and the schedules. Running it again changes nothing. Until it has
-# run for the first time, the other processes restart.
+# Creates the database's schema, users and grants, the namespace, the topics, the schedules and the pin. Running it again changes
+# nothing. Until it has run for the first time, the other processes restart.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -20,6 +20,16 @@ spec:
         runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
+      volumes:
+        - name: database
+          secret:
+            secretName: tekil
+        - name: owner
+          secret:
+            secretName: tekil-owner
+        - name: venue
+          secret:
+            secretName: tekil-venue
       containers:
         - name: tekil
           image: tekil
@@ -27,12 +37,23 @@ spec:
           envFrom:
             - configMapRef:
                 name: tekil
-            - secretRef:
-                name: tekil
-            # The DATABASE_URL of the schema's owner, if the processes have a user with fewer rights. The last source wins.
-            - secretRef:
-                name: tekil-owner
-                optional: true
+          env:
+            - name: DATABASE_URL_FILE
+              value: /etc/tekil/database/DATABASE_URL
+            - name: DATABASE_OWNER_URL_FILE
+              value: /etc/tekil/owner/DATABASE_URL
+            - name: VENUE_DATABASE_URL_FILE
+              value: /etc/tekil/venue/DATABASE_URL
+          volumeMounts:
+            - name: database
+              mountPath: /etc/tekil/database
+              readOnly: true
+            - name: owner
+              mountPath: /etc/tekil/owner
+              readOnly: true
+            - name: venue
+              mountPath: /etc/tekil/venue
+              readOnly: true
           resources:
             requests:
               cpu: 500m

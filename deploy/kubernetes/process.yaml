@@ -16,14 +16,24 @@ spec:
         runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
+      # A whole secret is mounted, because a file with a subPath never gets a new value.
+      volumes:
+        - name: database
+          secret:
+            secretName: tekil
       containers:
         - name: tekil
           image: tekil
           envFrom:
             - configMapRef:
                 name: tekil
-            - secretRef:
-                name: tekil
+          env:
+            - name: DATABASE_URL_FILE
+              value: /etc/tekil/database/DATABASE_URL
+          volumeMounts:
+            - name: database
+              mountPath: /etc/tekil/database
+              readOnly: true
           ports:
             - name: admin
               containerPort: 9464

@@ -1,4 +1,4 @@
-# Both instances need the whole feed. A feed by multicast needs a network that supports it, or "hostNetwork: true",
+# Each instance needs the whole feed. A feed by multicast needs a network that supports it, or "hostNetwork: true",
 # which the Pod Security Standards "restricted" and "baseline" forbid.
 apiVersion: apps/v1
 kind: StatefulSet

@@ -86,12 +86,14 @@ describeWith(
     const { files, broken } = await followManualLinks();
     expect(broken).toEqual([]);
     expect(files).toBeGreaterThan(documentationPages().length);
+    const status = await compose.exec('order-api', ['sh', '-c', 'node dist/src/cli/main.js status || true']);
+    expect(status).toMatch(/^ok +PostgreSQL/m);
+    expect(status).not.toContain("connect as the database's owner");
     expect(await compose.exec('order-api', ['id', '-u'])).toBe('1000\n');
 
     const readBooks = () => Promise.all([tekil('api-key', 'list'), tekil('balances', 'list')]);
     const before = await readBooks();
-    for (const name of ['temporal-schema', 'temporal-indexes', 'temporal-namespace'])
-      await compose.exec(name);
+    for (const name of ['postgres-owner', 'temporal-schema', 'temporal-indexes']) await compose.exec(name);
     expect(await compose.exec('bootstrap')).toContain('nothing was changed');
     expect(await readBooks()).toEqual(before);
   });

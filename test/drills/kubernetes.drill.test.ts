@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { packageRoot } from '../../src/platform/package-root';
+import { VERSION } from '../../src/platform/version';
 import { PREVIOUS_RELEASE } from '../cluster/versions';
 import { codeBlocks } from '../support/documentation';
 import { describeWith } from '../support/outside';
@@ -10,10 +11,12 @@ import { openSandbox, quoted, type Sandbox } from './sandbox';
 
 const APPLY = 'kubectl apply --validate=strict --warnings-as-errors --kustomize deploy/kubernetes';
 const KUSTOMIZATION = 'deploy/kubernetes/kustomization.yaml';
-const PROCESSES = [
-  'console',
-  ...['fill-bridge', 'order-api', 'order-worker', 'quote-health'].flatMap((name) => [name, name]),
-];
+const twice = (name: string): string[] => [name, name];
+const SCALED = ['console', ...['fill-bridge', 'order-api', 'order-worker'].flatMap(twice)];
+const PROCESSES = [...SCALED, 'fix-adapter', 'quote-health'];
+const RELEASED_PROCESSES = [...SCALED, ...twice('quote-health')];
+const VARIABLES =
+  'DATABASE_URL=service DATABASE_OWNER_URL=owner VENUE_DATABASE_URL=venue FIX_PASSWORD=secret';
 const CONTROL_PLANE = `
   token=${randomUUID()}
   openssl genrsa -out accounts.key 2048
@@ -41,7 +44,7 @@ let sandbox: Sandbox;
 
 /** kubectl knows only the drill's own cluster. */
 const shell = (script: string): Promise<string> =>
-  sandbox.run(`export HOME=$PWD KUBECONFIG=$PWD/config DATABASE_URL=service OWNER_URL=owner\n${script}`);
+  sandbox.run(`export HOME=$PWD KUBECONFIG=$PWD/config ${VARIABLES}\n${script}`);
 const copyManifests = () => shell(`rm -rf deploy; cp -r ${quoted(packageRoot())}/deploy .`);
 const readPods = async (): Promise<Pod[]> =>
   (JSON.parse(await shell('kubectl get pods --output json')) as { items: Pod[] }).items;
@@ -51,7 +54,7 @@ const setReady = (pod: string, status: 'True' | 'False') =>
   setStatus(`pod/${pod}`, { phase: 'Running', conditions: [{ type: 'Ready', status }] });
 
 /** Follows the manual, in a new namespace. */
-async function install(namespace: string): Promise<void> {
+async function install(namespace: string, processes = PROCESSES): Promise<void> {
   const manual = codeBlocks().find(
     ({ info, place }) => info === 'sh kubernetes' && place.includes('production'),
   )!;
@@ -59,12 +62,13 @@ async function install(namespace: string): Promise<void> {
     kubectl create namespace ${namespace}
     kubectl label namespace ${namespace} pod-security.kubernetes.io/{enforce,warn}=restricted
     kubectl config set-context --current --namespace ${namespace}
+    echo {} > fix.json
     ${manual.text}`);
-  await rollOut('tekil:');
+  await rollOut('tekil', processes);
 }
 
 /** Starts new pods and ends the job, until all pods are there and have this text in their container. */
-async function rollOut(text: string): Promise<void> {
+async function rollOut(text: string, processes = PROCESSES): Promise<void> {
   await waitFor(`all pods to have ${text}`, async () => {
     const pods = await readPods();
     const pending = pods.filter(({ status }) => status.phase === 'Pending');
@@ -73,7 +77,7 @@ async function rollOut(text: string): Promise<void> {
       else await setReady(metadata.name, 'True');
     }
     const names = pods.map(({ metadata }) => metadata.labels.app ?? 'bootstrap');
-    expect(names.sort()).toEqual(['bootstrap', ...PROCESSES]);
+    expect(names.sort()).toEqual(['bootstrap', ...processes].sort());
     return pending.length === 0 && pods.every(({ spec }) => JSON.stringify(spec.containers).includes(text));
   });
 }
@@ -104,7 +108,22 @@ describeWith(
     );
   });
 
+  test('gives the FIX engine and the login only to the processes with a session', async () => {
+    const withSession = (await readPods()).filter(({ spec }) => JSON.stringify(spec).includes('tekil-fix'));
+    expect(withSession.map(({ metadata }) => metadata.labels.app)).toEqual(['fix-adapter', 'quote-health']);
+    for (const { spec } of withSession) {
+      expect(spec.containers).toMatchObject([{ image: `tekil-fix:${VERSION}` }]);
+      expect(
+        JSON.stringify(spec)
+          .match(/(?<="secretName":")[^"]+/g)
+          ?.sort(),
+      ).toEqual(['tekil-fix', 'tekil-venue']);
+    }
+  });
+
   test('replaces a lost gate while the other is not ready', async () => {
+    await shell('kubectl scale statefulset/quote-health --replicas 2');
+    await rollOut('tekil', [...PROCESSES, 'quote-health']);
     await setReady('quote-health-0', 'False');
     await shell(`
       kubectl wait statefulset/quote-health --for 'jsonpath={.status.readyReplicas}=1'
@@ -112,7 +131,8 @@ describeWith(
       kubectl wait pod/quote-health-1 --for create`);
     expect(await shell('kubectl get pod quote-health-1 --output jsonpath={.status.phase}')).toBe('Pending');
     await setReady('quote-health-0', 'True');
-    await rollOut('tekil:');
+    await shell('kubectl scale statefulset/quote-health --replicas 1');
+    await rollOut('tekil');
   });
 
   test('takes a changed setting ten minutes after the job has ended', async () => {
@@ -126,18 +146,17 @@ describeWith(
     expect(await shell('kubectl get configmaps --output yaml')).toContain('other-kafka:9092');
   });
 
-  test('upgrades the previous release, and its gates keep running until they are replaced', async () => {
+  test('upgrades the previous release, whose two gates become one with a FIX session', async () => {
     await shell(
       `rm -rf deploy; git -C ${quoted(packageRoot())} archive ${PREVIOUS_RELEASE.commit} deploy | tar -x`,
     );
-    await install('released');
+    await install('released', RELEASED_PROCESSES);
     await copyManifests();
     await shell(`
       sed -i 's/newTag: .*/newTag: next/' ${KUSTOMIZATION}
       kubectl delete job bootstrap
       ${APPLY}
       kubectl wait statefulset/quote-health --for 'jsonpath={.status.observedGeneration}=2'`);
-    expect(await shell('kubectl get pod quote-health-0 --output jsonpath={.status.phase}')).toBe('Running');
-    await rollOut('tekil:next');
+    await rollOut(':next');
   });
 });

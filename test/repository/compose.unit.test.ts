@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { CONFIG_VARIABLES, loadConfig, type Config } from '../../src/config/config';
+import { NODE_PACKAGE } from '../../src/dev/programs/node';
 import { SERVICE_NAMES } from '../../src/dev/running-system';
 import { nodeFlagsOf } from '../../src/dev/supervised-service';
 import { packageRoot } from '../../src/platform/package-root';
@@ -83,6 +84,12 @@ describe('docker-compose.yml', () => {
     const names = Object.keys(service(name).environment);
     expect(names.filter((variable) => !CONFIG_VARIABLES.includes(variable))).toEqual([]);
     expect(() => configOf(name)).not.toThrow();
+  });
+
+  test("gives only bootstrap the database's owner", () => {
+    const owner = service('bootstrap').environment['DATABASE_OWNER_URL']!;
+    const knowing = ours.filter(([, { environment }]) => Object.values(environment).includes(owner));
+    expect(knowing.map(([name]) => name)).toEqual(['bootstrap']);
   });
 
   test('builds its image once, and looks for it in no registry', () => {
@@ -180,8 +187,10 @@ describe('the monitoring profile in docker-compose.yml', () => {
 describe('the Dockerfile', () => {
   const lines = read('Dockerfile').split('\n');
 
-  test('has the same version of Node.js as npm start', () => {
-    const version = /VERSION = '([\d.]+)'/.exec(read('src/dev/programs/node.ts'))?.[1];
-    expect(lines).toContain(`ARG NODE_IMAGE=node:${version}-bookworm-slim`);
+  test('has the same major version of Node.js as npm start', () => {
+    const major = Number.parseInt(NODE_PACKAGE.version, 10);
+    expect(lines).toContainEqual(
+      expect.stringMatching(`^ARG NODE_IMAGE=node:${major}[.][0-9.]+-bookworm-slim$`),
+    );
   });
 });

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
 import { packageRoot } from '../../src/platform/package-root';
@@ -10,14 +10,17 @@ interface Container {
   readonly resources?: object;
   readonly lifecycle?: { readonly preStop: { readonly exec: { readonly command: readonly string[] } } };
   readonly env?: readonly { readonly name: string; readonly value: string }[];
-  readonly envFrom?: readonly {
-    readonly configMapRef?: { readonly name: string };
-    readonly secretRef?: { readonly name: string };
+  readonly envFrom?: readonly { readonly configMapRef: { readonly name: string } }[];
+  readonly volumeMounts?: readonly {
+    readonly name: string;
+    readonly mountPath: string;
+    readonly subPath?: string;
   }[];
 }
 
 interface PodSpec {
   readonly containers: readonly Container[];
+  readonly volumes?: readonly { readonly name: string; readonly secret: { readonly secretName: string } }[];
   readonly enableServiceLinks?: boolean;
   readonly automountServiceAccountToken?: boolean;
   readonly securityContext?: object;
@@ -46,7 +49,10 @@ interface Kustomization {
   readonly resources: readonly string[];
   readonly images: readonly { readonly newTag: string }[];
   readonly configMapGenerator: readonly { readonly name: string; readonly literals: readonly string[] }[];
-  readonly patches: readonly { readonly path: string; readonly target: { readonly kind: string } }[];
+  readonly patches: readonly {
+    readonly path: string;
+    readonly target: { readonly kind: string; readonly name?: string };
+  }[];
 }
 
 export interface Pod extends Container, Omit<PodSpec, 'containers'> {
@@ -66,28 +72,54 @@ export const resources = kustomization.resources.flatMap((file) =>
 export const pods = resources.flatMap(({ kind, metadata, spec }): Pod[] => {
   const own = spec.template?.spec;
   if (own === undefined) return [];
-  const path = kustomization.patches.find(({ target }) => target.kind === kind)?.path;
-  const patch = path === undefined ? own : (parse(read(path)) as Resource).spec.template!.spec;
-  const container = { ...own.containers[0]!, ...patch.containers[0] };
-  const { securityContext = {} } = patch;
-  return [{ ...own, ...patch, ...container, securityContext, name: metadata.name, kind }];
+  const patches = kustomization.patches
+    .filter(({ target }) => target.kind === kind && (target.name ?? metadata.name) === metadata.name)
+    .map(({ path }) => (parse(read(path)) as Resource).spec.template!.spec);
+  const parts = [own, ...patches].map((part) => ({ ...part.containers[0]!, ...part }));
+  const merged = parts.reduce((pod, patch) => ({
+    ...pod,
+    ...patch,
+    env: mergeByName(pod.env, patch.env),
+    volumes: mergeByName(pod.volumes, patch.volumes),
+    volumeMounts: mergeByName(pod.volumeMounts, patch.volumeMounts),
+  }));
+  return [{ ...merged, name: metadata.name, kind }];
 });
 
-/** The variables that Kubernetes gives a pod: service links, overridden by `envFrom`, overridden by `env`. */
-export function environmentOf(pod: Pod, secrets: Readonly<Record<string, Variables>>): Variables {
-  const { enableServiceLinks = true, envFrom = [], env = [] } = pod;
+function mergeByName<T extends { readonly name: string }>(
+  own: readonly T[] = [],
+  patch: readonly T[] = [],
+): T[] {
+  return [...new Map([...own, ...patch].map((each) => [each.name, each])).values()];
+}
+
+/** Writes each key of each secret to a file, for `environmentOf`. */
+export function writeSecrets(folder: string, secrets: Readonly<Record<string, Variables>>): void {
+  for (const [name, keys] of Object.entries(secrets)) {
+    mkdirSync(join(folder, name), { recursive: true });
+    for (const [key, value] of Object.entries(keys)) writeFileSync(join(folder, name, key), value);
+  }
+}
+
+/**
+ * The variables that Kubernetes gives a pod: service links, overridden by `envFrom`, overridden by `env`.
+ * @param folder from `writeSecrets`. The paths of mounted secrets lead there
+ */
+export function environmentOf(pod: Pod, folder: string): Variables {
+  const { enableServiceLinks = true, envFrom = [], env = [], volumes = [], volumeMounts = [] } = pod;
+  const outside = (value: string): string =>
+    volumeMounts.reduce((path, { name, mountPath }) => {
+      const { secretName } = volumes.find((volume) => volume.name === name)!.secret;
+      return path.replace(`${mountPath}/`, `${join(folder, secretName)}/`);
+    }, value);
   const services = resources.filter(({ kind, spec }) => kind === 'Service' && spec.clusterIP !== 'None');
   return Object.fromEntries([
     ...linksOf('kubernetes', { name: 'https', port: 443 }),
     ...(enableServiceLinks
       ? services.flatMap(({ metadata, spec }) => linksOf(metadata.name, spec.ports![0]!))
       : []),
-    ...envFrom.flatMap(({ configMapRef, secretRef }) =>
-      configMapRef === undefined
-        ? Object.entries(secrets[secretRef!.name] ?? {})
-        : literalsOf(configMapRef.name),
-    ),
-    ...env.map(({ name, value }) => [name, value] as const),
+    ...envFrom.flatMap(({ configMapRef }) => literalsOf(configMapRef.name)),
+    ...env.map(({ name, value }) => [name, outside(value)] as const),
   ]);
 }
 

@@ -1,30 +1,37 @@
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CONFIG_VARIABLES, loadConfig } from '../../src/config/config';
 import { SERVICE_NAMES } from '../../src/dev/running-system';
 import { nodeFlagsOf } from '../../src/dev/supervised-service';
 import { packageRoot } from '../../src/platform/package-root';
 import { readYaml } from './deployed-rules';
-import { environmentOf, kustomization, pods, resources } from './kubernetes';
+import { environmentOf, kustomization, pods, resources, writeSecrets } from './kubernetes';
 
 const named = (kind: string): string[] =>
   resources.filter((each) => each.kind === kind).map(({ metadata }) => metadata.name);
-const SECRETS = {
+const SECRETS = mkdtempSync(join(tmpdir(), 'tekil-secrets-'));
+writeSecrets(SECRETS, {
   tekil: { DATABASE_URL: 'postgres://tekil@postgres/tekil' },
   'tekil-owner': { DATABASE_URL: 'postgres://owner@postgres/tekil' },
-};
+  'tekil-venue': { DATABASE_URL: 'postgres://venue@postgres/tekil' },
+  'tekil-fix': { 'fix.json': '{}', FIX_PASSWORD: 'secret' },
+});
+afterAll(() => {
+  rmSync(SECRETS, { recursive: true });
+});
 const worker = pods.find(({ name }) => name === 'order-worker')!;
 const sharedVariables = environmentOf(worker, SECRETS);
 const processes = resources.filter(({ kind }) => kind === 'Deployment' || kind === 'StatefulSet');
 
 describe('deploy/kubernetes', () => {
-  test('runs every process but the simulator, in the version of the package', () => {
-    const expected = SERVICE_NAMES.filter((name) => name !== 'simulated-venue');
+  test('runs every process, with fix-adapter instead of the simulator, in the version of the package', () => {
+    const expected = SERVICE_NAMES.map((name) => (name === 'simulated-venue' ? 'fix-adapter' : name));
     expect(processes.map(({ metadata }) => metadata.name).sort()).toEqual([...expected].sort());
     const { version } = JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as {
       version: string;
     };
-    expect(kustomization.images[0]?.newTag).toBe(version);
+    expect(kustomization.images.map(({ newTag }) => newTag)).toEqual([version, version]);
   });
 
   test.each(pods)('starts $name with a valid configuration, and only a job as the owner', (pod) => {
@@ -34,7 +41,13 @@ describe('deploy/kubernetes', () => {
     const variables = environmentOf(pod, SECRETS);
     const names = Object.keys(variables).filter((each) => !each.startsWith('KUBERNETES_'));
     expect(names.filter((each) => !CONFIG_VARIABLES.includes(each))).toEqual([]);
-    expect(loadConfig(variables)).toMatchObject(SECRETS[kind === 'Job' ? 'tekil-owner' : 'tekil']);
+    const user = ['fix-adapter', 'quote-health'].includes(name) ? 'venue' : 'tekil';
+    expect(loadConfig(variables).DATABASE_URL).toBe(`postgres://${user}@postgres/tekil`);
+    expect(pod.volumes?.some(({ secret }) => secret.secretName === 'tekil-owner')).toBe(kind === 'Job');
+  });
+
+  test.each(pods)('$name mounts whole secrets, whose files get new values', ({ volumeMounts }) => {
+    expect(volumeMounts?.filter(({ subPath }) => subPath !== undefined)).toEqual([]);
   });
 
   test.each(pods)('$name ignores the service links that the manifests of 0.3.0 leave on', (pod) => {
