@@ -2,17 +2,19 @@ import { execFile, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
+import { programFolder } from '../../src/dev/home';
 import { startPostgres, type PostgresServer } from '../../src/dev/postgres';
 import { postgres } from '../../src/dev/programs/postgres';
 import { provide } from '../../src/dev/programs/program';
-import { temporal } from '../../src/dev/programs/temporal';
 import { packageRoot } from '../../src/platform/package-root';
 import { serverAddress } from '../support/environment';
 import { freeTestPort } from '../support/ports';
 import { PATIENT_LIMITS } from '../support/system';
 import { waitFor } from '../support/wait-for';
+import { fixEngine } from '../venues/fix-venues';
+import { startBroker, type ScriptedBroker } from './scripted-broker';
 
 export const STEP_TIMEOUT_MS = 600_000;
 const LOG_CHARACTERS = 2_000;
@@ -31,6 +33,8 @@ export class ProductionMachine {
   readonly #shell = spawn('bash', { cwd: this.folder, detached: true, stdio: ['pipe', 'pipe', 'ignore'] });
   #output = '';
   #postgres: PostgresServer | undefined;
+  #broker: ScriptedBroker | undefined;
+  #ownValues: Readonly<Record<string, string>> = {};
 
   constructor() {
     this.#shell.stdout.on('data', (chunk: Buffer) => {
@@ -38,44 +42,73 @@ export class ProductionMachine {
     });
   }
 
-  /** Returns the values for the addresses in docs/production.md. */
-  async prepare(): Promise<Record<string, string>> {
-    // Roles belong to a whole server, so the shared one is not empty enough.
-    this.#postgres = await startPostgres({ dataDir: this.#dataDir, durable: false });
-    const name = `production-${randomUUID()}`;
+  /** The broker of the page. */
+  get broker(): ScriptedBroker {
+    return this.#broker!;
+  }
+
+  /** @param host the name under which Kafka and Temporal are reached */
+  async prepare(host = '127.0.0.1'): Promise<void> {
+    [this.#postgres, this.#broker] = await Promise.all([
+      // Roles belong to a whole server, so the shared one is not empty enough.
+      startPostgres({ dataDir: this.#dataDir, durable: false }),
+      startBroker('password4'),
+      fixEngine(),
+    ]);
+    const name = `production-${randomUUID().slice(0, 8)}`;
     const [apiPort, gatePort] = [await freeTestPort(), await freeTestPort()];
+    // Other tests share the machine, Kafka and Temporal, and Kafka has one broker.
     const settings = {
       ...PATIENT_LIMITS,
-      PATH: [process.env['PATH'], await provide(postgres()), dirname((await provide(temporal)).path)].join(
-        delimiter,
-      ),
+      PATH: [process.env['PATH'], await provide(postgres())].join(delimiter),
       npm_config_prefer_offline: true,
       npm_config_audit: false,
       NODE_COMPILE_CACHE: join(this.#dataDir, 'compile-cache'),
+      TEKIL_HOME: programFolder(),
+      TEMPORAL_NAMESPACE: name,
       KAFKA_TOPIC_PREFIX: `${name}.`,
-      KAFKA_EXECUTIONS_GROUP_ID: name,
+      KAFKA_REPLICATION_FACTOR: 1,
       API_PORT: apiPort,
       GATE_PORT: gatePort,
       QUOTE_GATE_URL: `http://127.0.0.1:${gatePort}`,
-      QUOTE_FEED_PORT: await freeTestPort('udp'),
-      CONSOLE_PORT: 0,
-      VENUE_CONTROL_PORT: 0,
     };
     await this.run(`
       unset DATABASE_URL TEMPORAL_ADDRESS KAFKA_BROKERS
       export ${assignments(settings)}
-      psql ${this.#postgres.url} -c "create role owner login createrole password 'secret'" -c 'create database tekil owner owner'`);
+      psql ${this.#postgres.url} -c "create role tekil_owner login createrole password 'password1'" -c 'create database tekil owner tekil_owner'`);
     await promisify(execFile)('npm', ['pack', '--silent', '--ignore-scripts', packageRoot()], {
       cwd: this.folder,
     });
-    return {
-      DATABASE: `127.0.0.1:${this.#postgres.port}/tekil`,
-      OWNER: 'owner:secret',
-      API: `http://127.0.0.1:${apiPort}`,
-      KAFKA_BROKERS: serverAddress('KAFKA_BROKERS'),
-      TEMPORAL_ADDRESS: serverAddress('TEMPORAL_ADDRESS'),
-      TEMPORAL_NAMESPACE: name,
+    const session = (port: number): string => `"host": "127.0.0.1", "tls": false, "port": ${port}`;
+    this.#ownValues = {
+      'postgres.example.com:5432/tekil?sslmode=verify-full': `127.0.0.1:${this.#postgres.port}/tekil?sslmode=disable`,
+      'kafka-1.example.com:9092,kafka-2.example.com:9092,kafka-3.example.com:9092': serverAddress(
+        'KAFKA_BROKERS',
+      ).replaceAll('127.0.0.1', host),
+      'temporal.example.com:7233': serverAddress('TEMPORAL_ADDRESS').replace('127.0.0.1', host),
+      '_TLS=on': '_TLS=off',
+      '"host": "fix.example.com", "port": 9880': session(this.#broker.orderPort),
+      '"host": "fix.example.com", "port": 9881': session(this.#broker.quotePort),
+      '"MYFIRM"': '"TEKIL"',
+      '"BROKER"': '"VENUE"',
+      'Sun 17:00-Fri 17:00': 'Mon 00:00-Sun 24:00',
+      '127.0.0.1:8080': `127.0.0.1:${apiPort}`,
     };
+  }
+
+  /** Replaces the example values in a command of docs/production.md with those of this machine. */
+  own(command: string): string {
+    return Object.entries(this.#ownValues).reduce(
+      (text, [example, own]) => text.replaceAll(example, own),
+      command,
+    );
+  }
+
+  /** Sends SIGTERM to all background jobs, and returns their exit codes. */
+  stopJobs(): Promise<string> {
+    return this.run(
+      'pids=$(jobs -rp); for pid in $pids; do kill $pid; done; for pid in $pids; do wait $pid; echo -n $?; done',
+    );
   }
 
   /** Types commands into the shell, which stops at the first that fails. Variables and background jobs stay. */
@@ -111,7 +144,7 @@ export class ProductionMachine {
 
   async remove(): Promise<void> {
     if (this.#shell.exitCode === null) process.kill(-this.#shell.pid!, 'SIGKILL');
-    await this.#postgres?.stop();
+    await Promise.all([this.#postgres?.stop(), this.#broker?.stop()]);
     for (const folder of [this.folder, this.#dataDir]) rmSync(folder, { recursive: true, force: true });
   }
 }

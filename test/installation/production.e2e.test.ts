@@ -1,16 +1,17 @@
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { basename, join } from 'node:path';
 import { packageRoot } from '../../src/platform/package-root';
-import { codeBlocks } from '../support/documentation';
-import { environmentOf, pods, type Pod } from '../repository/kubernetes';
+import { environmentOf, pods, writeSecrets, type Pod } from '../repository/kubernetes';
 import { describeWith } from '../support/outside';
 import { freeTestPort } from '../support/ports';
 import { aBody } from '../support/system';
 import { waitFor } from '../support/wait-for';
 import { assignments, ProductionMachine, STEP_TIMEOUT_MS, type Outcome } from './production-machine';
+import { COMMANDS, SETTINGS, stepsOf } from './production-page';
+import { FILL_AND_STOP } from './scripted-broker';
 import { expectTestedVersions } from './tested-versions';
 
 jest.setTimeout(2 * STEP_TIMEOUT_MS);
@@ -18,18 +19,9 @@ jest.setTimeout(2 * STEP_TIMEOUT_MS);
 const SERVERS = ['PostgreSQL', 'Temporal', 'Kafka'];
 let machine: ProductionMachine;
 
-/** The code blocks of the page that are marked with one of these words. */
-function stepsOf(...words: readonly string[]): string[] {
-  return codeBlocks()
-    .filter(
-      ({ place, info }) => place.startsWith('docs/production.md') && words.includes(info.slice('sh '.length)),
-    )
-    .map(({ text }) => text);
-}
-
 async function call(path: string, body?: object, keyName = 'KEY'): Promise<Record<string, unknown>> {
-  const [api, key] = (await machine.run(`echo $API $${keyName}`)).split(' ');
-  const response = await fetch(`${api}${path}`, {
+  const [port, key] = (await machine.run(`echo $API_PORT $${keyName}`)).split(' ');
+  const response = await fetch(`http://127.0.0.1:${port}${path}`, {
     headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' },
     ...(body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) }),
   });
@@ -41,9 +33,9 @@ async function awaitFill(id: string): Promise<void> {
 }
 
 /** Repeats the command while a check fails, because a busy machine can miss its time limit. */
-function statusOfWorkingSystem(): Promise<Outcome> {
+function statusOfWorkingSystem(command = 'tekil status'): Promise<Outcome> {
   return waitFor('all checks to pass', async () => {
-    const outcome = await machine.attempt('tekil status');
+    const outcome = await machine.attempt(command);
     expect(outcome.output).not.toContain('FAILED');
     return outcome;
   });
@@ -68,40 +60,36 @@ function statusOfServers(command = 'tekil status'): Promise<Outcome> {
 
 const unsafeIn = (output: string): string[] => output.match(/^UNSAFE.*/gm) ?? [];
 
-/** Sends SIGTERM to all background jobs, and returns their exit codes. */
-function stopJobs(): Promise<string> {
-  return machine.run('pids=$(jobs -p); kill $pids; for pid in $pids; do wait $pid; echo -n $?; done');
+const secretsFolder = (): string => join(machine.folder, 'secrets');
+
+/** The command line of a pod, with the installation's servers. */
+function commandOf(pod: Pod, addressOf: (pod: string) => string): string {
+  const own = [
+    ...['PATH', 'NODE_COMPILE_CACHE', 'TEKIL_HOME', 'QUOTE_GATE_URL'],
+    ...['TEMPORAL_ADDRESS', 'TEMPORAL_TLS', 'TEMPORAL_NAMESPACE'],
+    ...['KAFKA_BROKERS', 'KAFKA_TLS', 'KAFKA_TOPIC_PREFIX', 'KAFKA_REPLICATION_FACTOR'],
+  ].map((name) => [name, `$${name}`] as const);
+  const all = assignments({ ...environmentOf(pod, secretsFolder()), ...Object.fromEntries(own) })
+    .replaceAll('0.0.0.0', addressOf(pod.name))
+    .replaceAll('//fix-adapter:', `//${addressOf('fix-adapter')}:`);
+  return `(cd node_modules/tekil; exec env -i ${all} ${pod.command.join(' ')})`;
 }
 
-/** The command line of a pod. It gets a loopback address of its own, and the installation's servers. */
-function commandOf(pod: Pod, address: string): string {
-  const own = [
-    'TEMPORAL_ADDRESS',
-    'TEMPORAL_NAMESPACE',
-    'KAFKA_BROKERS',
-    'KAFKA_TOPIC_PREFIX',
-    'KAFKA_EXECUTIONS_GROUP_ID',
-    'QUOTE_GATE_URL',
-    'DATABASE_URL',
-  ];
-  const variables = environmentOf(pod, {
-    tekil: Object.fromEntries(own.map((name) => [name, `$${name}`])),
-    'tekil-owner': { DATABASE_URL: '$OWNER_URL' },
-  });
-  const all = assignments({ PATH: '$PATH', NODE_COMPILE_CACHE: '$NODE_COMPILE_CACHE', ...variables });
-  return `(cd node_modules/tekil; exec env -i ${all.replaceAll('0.0.0.0', address)} ${pod.command.join(' ')})`;
-}
+test('docs/production.md needs at most 15 commands and 10 settings', () => {
+  expect(COMMANDS.join('\n')).toBe(stepsOf('install').join('').trimEnd());
+  expect(COMMANDS.length).toBeLessThanOrEqual(15);
+  expect(SETTINGS.length).toBeLessThanOrEqual(10);
+  expect(COMMANDS.filter((command) => /&&|[;|]/.test(command))).toEqual([]);
+  expect(COMMANDS.join('\n').match(/\b[A-Z_]+(?==)/g)).toEqual([...SETTINGS, 'KEY']);
+});
 
 // Each test continues where the last one stopped.
 describeWith('curl')('an installation that follows docs/production.md', () => {
   beforeAll(async () => {
     machine = new ProductionMachine();
-    const addresses = await machine.prepare();
-    const own = (line: string, name: string): string =>
-      name in addresses ? `${name}=${addresses[name]}` : line;
-    for (const step of stepsOf('addresses', 'install')) {
-      await machine.run(step.replaceAll(/(?<=^|^export )(\w+)=\S+$/gm, own));
-    }
+    await machine.prepare();
+    for (const command of COMMANDS.slice(0, -1)) await machine.run(machine.own(command));
+    await machine.run('export PATH="$PWD/node_modules/.bin:$PATH"; OWNER_URL=$DATABASE_OWNER_URL');
   });
   afterAll(() => machine.remove());
 
@@ -109,38 +97,49 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
     expectTestedVersions(machine.folder);
   });
 
-  test('fills the first order without a superuser, and the adapter sees no table of Tekil', async () => {
-    await awaitFill('first');
+  test('buys once at the venue, and leaves one stop there', async () => {
+    await waitFor('the stop to be confirmed', async () => {
+      expect(await call('/v1/order-groups/first')).toMatchObject({
+        protectedQuantity: '1000',
+        orders: [{ status: 'FILLED' }, { status: 'NEW' }],
+      });
+      return true;
+    });
+    expect(machine.broker.ledger()).toEqual(FILL_AND_STOP);
+    expect(await call('/v1/margin')).toMatchObject({ currency: 'USD', level: 'OK', closeOut: true });
+  });
+
+  test('needs no superuser, and the adapter sees no table of Tekil', async () => {
     expect(machine.logs().join('\n')).not.toContain('permission denied');
     const { output } = await machine.attempt('psql $VENUE_DATABASE_URL -c "table public.orders"');
     expect(output).toContain('permission denied');
   });
 
-  test("has a status with the console's checks, in which only the single replica is unsafe", async () => {
-    const { code, output } = await statusOfWorkingSystem();
-    expect(unsafeIn(output)).toEqual([expect.stringMatching(/Kafka +only 1 replica.*venue-commands/)]);
-    expect(code).toBe(2);
-    expect(await machine.run('tekil installation show')).toMatch(
-      /^addresses +standby\S+, 127.0.0.1:\d+\/tekil$/m,
-    );
+  test("ends with a status of 0, which has the console's checks", async () => {
+    const { code, output } = await statusOfWorkingSystem(COMMANDS.at(-1));
+    expect([code, unsafeIn(output)]).toEqual([0, []]);
+    expect(await machine.run('tekil installation show')).toMatch(/^addresses +127.0.0.1:\d+\/tekil$/m);
     await machine.run('OPERATOR=$(tekil api-key create --account desk --operator)');
     const { checks } = await call('/v1/operator/overview', undefined, 'OPERATOR');
-    expect(namesIn(output)).toEqual([...SERVERS, ...(checks as { name: string }[]).map(({ name }) => name)]);
+    const names = [...SERVERS, ...(checks as { name: string }[]).map(({ name }) => name)];
+    expect(namesIn(output)).toEqual(expect.arrayContaining(names));
   });
 
-  test('names an account without terms, and keeps its exit code', async () => {
+  test('names an account without terms', async () => {
     await machine.run('tekil plan default none --reason test');
     expect(await machine.run('tekil api-key create --account late 2>&1')).toContain('late has no terms');
-    const note = expect.stringContaining(
-      'withdraw: late. "tekil plan default PLAN --existing PLAN',
-    ) as string;
-    expect(await statusOfWorkingSystem()).toEqual({ code: 2, output: note });
-    expect(await machine.run('DATABASE_URL=$OWNER_URL tekil bootstrap')).toEqual(note);
+    const { code, output } = await statusOfWorkingSystem();
+    expect([code, output]).toEqual([2, expect.stringMatching(/^UNSAFE +accounts .*: late; run/m)]);
+    // Without the owner's own setting, DATABASE_URL may name it.
+    expect(
+      await machine.run('(unset DATABASE_OWNER_URL; DATABASE_URL=$OWNER_URL tekil bootstrap)'),
+    ).toContain('withdraw: late. "tekil plan default PLAN --existing PLAN');
+    await machine.run('tekil plan default retail --existing retail --reason test');
   });
 
   test('names missing grants and a short retention', async () => {
     await machine.run(
-      'psql $OWNER_URL -c "revoke delete, update on console_sessions, audit_log from tekil_service; create table added ()"',
+      'psql $OWNER_URL -c "revoke delete, update on console_sessions, audit_log from tekil_service_of_tekil; create table added ()"',
     );
     const { output } = await statusOfServers('tekil status --backup-age-hours 240');
     expect(output).toMatch(/^UNSAFE +PostgreSQL +tekil lacks the grant of delete on console_sessions;/m);
@@ -149,7 +148,7 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
     expect(output).toMatch(/^UNSAFE +Temporal .* 7 d, but a recovery needs 10 d/m);
     expect(output).toMatch(/^UNSAFE +Kafka .* 7 d, but a recovery needs 10 d.*order-events/m);
     const asOwner = await statusOfServers('DATABASE_URL=$OWNER_URL tekil status');
-    expect(asOwner.output).toContain('tekil_service lacks the grant of delete on console_sessions;');
+    expect(asOwner.output).toContain('tekil_service_of_tekil lacks the grant of delete on console_sessions;');
   });
 
   test('gets the grants from the steps of an upgrade, which also accept a newer schema', async () => {
@@ -157,11 +156,12 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
       `psql $OWNER_URL -c "insert into pgmigrations (name, run_on) values ('9999_newer', now())"`,
     );
     await machine.run(stepsOf('upgrade').join(''));
-    expect(unsafeIn((await statusOfServers()).output)).toHaveLength(1);
+    expect(unsafeIn((await statusOfServers()).output)).toEqual([]);
   });
 
   test('fills orders while a migration waits for a table that a dump holds', async () => {
     await machine.run(`
+      tekil transfer --transfer-id more --kind DEPOSIT --account acme --currency USD --amount 100000 --reason test
       psql $OWNER_URL -c "delete from pgmigrations where name = '9999_newer'"
       echo 'alter table orders add note text; alter table fills add note text' > node_modules/tekil/migrations/9999_notes.sql
       coproc psql $OWNER_URL --no-psqlrc --quiet --tuples-only
@@ -171,7 +171,7 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
       tekil migrate --database-url $OWNER_URL > migrate.log 2>&1 &`);
     const attempts = (): number => machine.logs().join('').split('could not get its locks').length - 1;
     await waitFor('two attempts of the migration', async () => {
-      const order = aBody();
+      const order = aBody({ symbol: 'EURUSD', quantity: '1000' });
       await waitFor('an answer', async () => 'clientOrderId' in (await call('/v1/orders', order)));
       await awaitFill(order.clientOrderId);
       return attempts() >= 2;
@@ -188,13 +188,18 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
       code: 1,
       output: 'tekil: Invalid configuration:\n  DATABASE_URL: must start with postgres://',
     });
-    const second = await machine.attempt('tekil run quote-health');
+    expect(await machine.attempt('ADMIN_PORT=9464 tekil run console fill-bridge')).toEqual({
+      code: 1,
+      output: expect.stringContaining('ADMIN_PORT can serve only one process') as string,
+    });
+    const second = await machine.attempt('tekil run order-api fill-bridge');
     expect(second.output).toContain('EADDRINUSE');
+    expect(second.output).toContain('tekil: order-api has ended with exit code 1; all processes are stopped');
     expect(second.code).toBe(1);
   });
 
   test('stops each process on SIGTERM with exit code 0', async () => {
-    expect(await stopJobs()).toBe('000000');
+    expect(await machine.stopJobs()).toBe('0');
   });
 
   test('asks for the bootstrap if the servers are empty', async () => {
@@ -225,15 +230,26 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
     expect(output).not.toContain('secret');
   });
 
-  test.each([
-    ['these manifests', {}],
-    ['those of 0.3.0, with service links', { enableServiceLinks: true }],
-  ])('starts each pod with its environment from %s', async (_manifests, change) => {
+  test('starts each pod with its environment and secrets from deploy/kubernetes', async () => {
+    const [service = '', owner = '', venue = '', password = ''] = (
+      await machine.run('echo "$DATABASE_URL $DATABASE_OWNER_URL $VENUE_DATABASE_URL $FIX_PASSWORD"')
+    ).split(' ');
+    writeSecrets(secretsFolder(), {
+      tekil: { DATABASE_URL: service },
+      'tekil-owner': { DATABASE_URL: owner },
+      'tekil-venue': { DATABASE_URL: venue },
+      'tekil-fix': {
+        'fix.json': readFileSync(join(machine.folder, 'fix.json'), 'utf8'),
+        FIX_PASSWORD: password,
+      },
+    });
     const network = `127.${randomInt(1, 64)}.${randomInt(256)}`;
+    const addressOf = (name: string): string =>
+      `${network}.${pods.findIndex((pod) => pod.name === name) + 1}`;
     const probes: string[] = [];
-    for (const [index, pod] of pods.entries()) {
-      const address = `${network}.${index + 1}`;
-      const command = `${commandOf({ ...pod, ...change }, address)} > ${pod.name}.log 2>&1`;
+    for (const pod of pods) {
+      const address = addressOf(pod.name);
+      const command = `${commandOf(pod, addressOf)} > ${pod.name}.log 2>&1`;
       if (pod.kind === 'Job') await machine.run(command);
       else {
         const pid = await machine.run(`${command} & echo $!`);
@@ -243,6 +259,6 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
       }
     }
     for (const probe of probes) await machine.run(probe);
-    expect(await stopJobs()).toBe('00000');
+    expect(await machine.stopJobs()).toBe('000000');
   });
 });

@@ -20,6 +20,8 @@ interface MarketRules {
   readonly numbers: 'keep' | 'restart';
   readonly dictionary: Dictionary;
   readonly refusesRepeatedIds?: boolean;
+  /** A logon without it is cut off. */
+  readonly password?: string;
   /** Why the venue refuses a message; undefined if it doesn't. */
   readonly refusal: (message: FixMessage) => string | undefined;
   readonly instrumentTag: number;
@@ -41,6 +43,7 @@ export interface Market extends StandIn {
   losses: number;
   /** Fills a part of a live order. */
   fill(clOrdId: string, quantity: string): void;
+  stateOf(clOrdId: string): { readonly filled: string; readonly isLive: boolean };
 }
 
 export const MARKET_PRICE = '1.0674';
@@ -87,16 +90,25 @@ export async function startMarket(rules: MarketRules): Promise<Market> {
   const book = new OrderBook(rules, (type, fields) => {
     if (!state.isMute) venue.send(type, fields);
   });
-  const venue = await startStandIn(rules.numbers, (message) => {
-    if (message.get(35) === 'D' && state.losses > 0) {
-      state.losses -= 1;
-      venue.cut();
-    } else book.receive(message, state.pieces);
-  });
+  const venue = await startStandIn(
+    rules.numbers,
+    (message) => {
+      if (message.get(35) === 'D' && state.losses > 0) {
+        state.losses -= 1;
+        venue.cut();
+      } else book.receive(message, state.pieces);
+    },
+    'FIX.4.4',
+    rules.password,
+  );
   const fill = (clOrdId: string, quantity: string): void => {
     book.fill(clOrdId, decimal(quantity));
   };
-  return Object.assign(state, venue, { fill, entered: book.entered });
+  return Object.assign(state, venue, {
+    fill,
+    stateOf: (id: string) => book.stateOf(id),
+    entered: book.entered,
+  });
 }
 
 class OrderBook {
@@ -134,6 +146,11 @@ class OrderBook {
     order.filled = order.filled.plus(quantity);
     order.status = order.filled.eq(order.quantity) ? '2' : '1';
     this.#report(order, 'F', this.#rules.tradeFields(quantity, this.#reports));
+  }
+
+  stateOf(clOrdId: string): ReturnType<Market['stateOf']> {
+    const { filled = ZERO, status } = this.#orders.get(clOrdId) ?? {};
+    return { filled: decimalText(filled), isLive: status === '0' || status === '1' };
   }
 
   #open(message: FixMessage, id: string, pieces: number): void {

@@ -77,11 +77,12 @@ export async function startStandIn(
   numbers: 'keep' | 'restart',
   answer: (message: FixMessage) => void,
   version = 'FIX.4.4',
+  password = '',
 ): Promise<StandIn> {
   const { java, folder } = await standInProgram();
   const flags = ['-Xmx128m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Duser.timezone=UTC'];
   const classpath = [folder, join(folder, '*')].join(delimiter);
-  const child = spawn(java, [...flags, '-cp', classpath, 'TestVenue', version, numbers], {
+  const child = spawn(java, [...flags, '-cp', classpath, 'TestVenue', version, numbers, password], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   const received: FixMessage[] = [];

@@ -14,9 +14,11 @@ public class TestVenue {
   private static final int HEARTBEAT_SECONDS = 3;
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.ISO_8859_1);
   private static final BlockingQueue<String[]> ORDERS = new LinkedBlockingQueue<>();
+  private static String password;
 
-  /** @param arguments the version of FIX, and "keep" or "restart" for the sequence numbers after a lost connection */
+  /** @param arguments the version of FIX, "keep" or "restart" for the sequence numbers after a lost connection, and the password, if any */
   public static void main(String[] arguments) throws Exception {
+    password = arguments[2];
     var server = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
     OUT.println("listening\t" + server.socket().getLocalPort());
     new Thread(TestVenue::readOrders).start();
@@ -105,6 +107,11 @@ public class TestVenue {
     @Override
     public void logon(FIXConnection connection, FIXMessage message) throws IOException {
       OUT.println("logon\t" + textOf(message));
+      FIXValue given = message.valueOf(554);
+      if (!password.isEmpty() && (given == null || !given.contentEquals(password))) {
+        isOpen = false;
+        return;
+      }
       FIXValue reset = message.valueOf(141);
       connection.sendLogon(reset != null && reset.asBoolean());
     }
