@@ -37,8 +37,8 @@ export function useSendClose(path: {
         `open orders already reduce the position, so cancel them first: ${inTheWay.join(', ')}`,
       );
     if (close?.status === 'INCOMPLETE') throw new Error(`the position is still open: ${close.reason}`);
-    const sale = close?.orders[0];
-    if (sale !== undefined && window.location.pathname === page) navigate(orderPath(sale));
+    const closingOrder = close?.orders[0];
+    if (closingOrder !== undefined && window.location.pathname === page) navigate(orderPath(closingOrder));
     return answer;
   };
 }

@@ -25,7 +25,7 @@ export async function endOrder(
   return atomically(database, async (connection) => {
     const order = await lockAcceptedOrder(connection, key);
     const { accountId, clientOrderId, status, reports } = order;
-    const isUnsettled = await isUnsettledSale(connection, key);
+    const isUnsettled = await isUnsettledClosingOrder(connection, key);
     if (isTerminal(status) && !isUnsettled) {
       const end = reports.ends?.CANCELLED;
       if (end?.isByOperator === true) return endOf(order, end.at);
@@ -63,7 +63,7 @@ function endOf({ accountId, clientOrderId, symbol, side }: LockedOrder, executed
 }
 
 /** Returns true if the order is that of a close, and has ended without a total. */
-export async function isUnsettledSale(queryable: Queryable, key: OrderKey): Promise<boolean> {
+export async function isUnsettledClosingOrder(queryable: Queryable, key: OrderKey): Promise<boolean> {
   const row = await firstRow(queryable, {
     text: `
       select from orders o, unsettled_sales(o.account_id, counted_symbol(o.account_id, o.client_order_id, o.symbol), o.side) u

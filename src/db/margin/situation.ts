@@ -72,7 +72,7 @@ const ORDERS = `
     'id', o.id::text, 'clientOrderId', o.client_order_id, 'status', o.status, 'side', o.side,
     'symbol', counted_symbol($1::text, o.client_order_id, o.symbol), 'venue', coalesce(o.venue, '${MAIN_VENUE}'),
     'kind', case when o.closes_out then 'closing' when o.stop_price is not null then 'stop'
-                 when o.limit_price is null or o.time_in_force in ('ioc', 'fok') then 'immediate' else 'resting' end, 'isSale', ${isClosingOrder('o')},
+                 when o.limit_price is null or o.time_in_force in ('ioc', 'fok') then 'immediate' else 'resting' end, 'isOfClose', ${isClosingOrder('o')},
     'unfilledQuantity', trim_scale(greatest(o.quantity, o.requested_quantity) - o.cumulative_quantity)::text,
     'unconfirmedQuantity', trim_scale(counted_unconfirmed(o))::text,
     'missingQuantity', trim_scale(coalesce(c.quantity, o.missing_quantity, 0))::text, 'hasFills', o.cumulative_quantity > 0,

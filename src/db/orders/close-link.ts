@@ -14,9 +14,14 @@ export const closeLink = (order: string): string => `
     where (closing.account_id, closing.close_id) = (${order}.account_id, split_part(${order}.client_order_id, ':', 2))
       and ${order}.client_order_id = any (closing.sales)) end`;
 
+/** True if a close has sent the order, as SQL. */
 export const isClosingOrder = (order: string): string => `(${closeLink(order)} is not null)`;
 
-export async function isSale(queryable: Queryable, { accountId, clientOrderId }: OrderKey): Promise<boolean> {
+/** Returns true if a close has sent the order. */
+export async function isOrderOfClose(
+  queryable: Queryable,
+  { accountId, clientOrderId }: OrderKey,
+): Promise<boolean> {
   if (!clientOrderId.startsWith(CLOSING_ORDER_PREFIX)) return false;
   const row = await firstRow(queryable, {
     text: `select from orders o where o.account_id = $1::text and o.client_order_id = $2::text and ${isClosingOrder('o')}`,

@@ -8,7 +8,7 @@ import { MAX_REPLACEMENT_WAIT_MS, onlyShrinks, PRICES, type PresentTerms } from 
 import type { BrokenRule, OtherQuotes, UnquotedValue } from '../../domain/trading-rules';
 import { withNamedParameters } from '../named-parameters';
 import { firstRow, type PoolClient, type Queryable } from '../pool';
-import { isSale } from './close-link';
+import { isOrderOfClose } from './close-link';
 import { findCountedExit } from './counted-exit';
 import { explainRefusal, withClosedHours } from './explain-refusal';
 import type { LockedOrder } from './order-updates';
@@ -105,7 +105,7 @@ async function plannerRefusalOf(
   { quantity }: ReplaceRequest,
 ): Promise<string | undefined> {
   const { role, closeOut } = order;
-  if (await isSale(connection, order)) return 'its close decides the terms of this order';
+  if (await isOrderOfClose(connection, order)) return 'its close decides the terms of this order';
   if (closeOut) return 'the close-out decides the terms of this order';
   return role === null || quantity === undefined ? undefined : 'its group decides the quantity of this order';
 }

@@ -148,7 +148,7 @@ function findFailure(
   if (!isLate) return null;
   const slow = orders.find(isUnfinished);
   return slow === undefined
-    ? 'the time was over before other orders had made room and the sale could be sent'
+    ? 'the time was over before other orders had made room and the closing order could be sent'
     : `the venue has not finished ${slow.clientOrderId} in time`;
 }
 

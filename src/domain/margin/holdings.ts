@@ -49,7 +49,7 @@ export interface WatchedOrder extends Pick<
   /** `immediate` orders don't rest. */
   readonly kind: 'closing' | 'stop' | 'immediate' | 'resting';
   /** True for the order of a close. It counts as closed, but is `immediate`: a client must not be able to make a close-out wait. */
-  readonly isSale?: boolean;
+  readonly isOfClose?: boolean;
   /** Includes the announced fills, and an unanswered replacement. */
   readonly unfilledQuantity: string;
   readonly hasFills: boolean;
@@ -129,7 +129,7 @@ export function closableOf(holding: Holding, orders: readonly WatchedOrder[]): D
 
 export type Closed = Pick<WatchedOrder, 'symbol' | 'price'> & { readonly quantity: string };
 
-/** The parts of positions that count as closed: announced fills, and the rest of unfinished closing orders and sales. */
+/** The parts of positions that count as closed: announced fills, and the rest of the unfinished orders of close-outs and closes. */
 export function countedAsClosed({ holdings, orders }: Holdings): Closed[] {
   const left = new Map(holdings.map(({ symbol, netQuantity }) => [symbol, decimal(netQuantity)]));
   return orders.flatMap((order) => {
@@ -142,8 +142,8 @@ export function countedAsClosed({ holdings, orders }: Holdings): Closed[] {
   });
 }
 
-export function countsWhole({ kind, isSale }: WatchedOrder): boolean {
-  return kind === 'closing' || isSale === true;
+export function countsWhole({ kind, isOfClose }: WatchedOrder): boolean {
+  return kind === 'closing' || isOfClose === true;
 }
 
 function fillableOf({

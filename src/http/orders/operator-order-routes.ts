@@ -22,7 +22,7 @@ import { listSetAside } from '../../db/executions/set-aside-events';
 import { findOrderCheck } from '../../db/order-checks/views';
 import { markOrderSeen } from '../../db/orders/attention';
 import { listDuplicates } from '../../db/orders/duplicates';
-import { endOrder, isUnsettledSale } from '../../db/executions/end-order';
+import { endOrder, isUnsettledClosingOrder } from '../../db/executions/end-order';
 import {
   askVenueAsOperator,
   cancelOrderAsOperator,
@@ -121,7 +121,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
       const check = await findOrderCheck(pool, order.id);
       const unresolved =
         isUnresolved({ status: order.status, attention: order.reasons }) ||
-        (await isUnsettledSale(pool, order));
+        (await isUnsettledClosingOrder(pool, order));
       const actions = [...ownActions, ...closeActions];
       const attention = order.reasons.map(sentenceOf);
       const life = { events, duplicates, setAside, actions, attention, unresolved, ...(check && { check }) };
