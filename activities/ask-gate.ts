@@ -1,5 +1,5 @@
 import type { GateVerdict } from '../src/domain/quote-gate';
-import { substep } from '../src/platform/tracing';
+import { KIND, substep } from '../src/platform/tracing';
 import type { ActivityDependencies } from './dependencies';
 import { runNamed } from './failures';
 
@@ -8,7 +8,8 @@ export async function askGate(deps: ActivityDependencies, symbol: string): Promi
   const stopTimer = deps.metrics.gateRequestSeconds.startTimer();
   const verdict = await runNamed(`asking the quote gate about ${symbol}`, async () => {
     try {
-      return await substep('ask quote gate', () => deps.askGate(symbol));
+      const attributes = { ...KIND.client, 'peer.service': 'tekil-quote-health' };
+      return await substep('ask quote gate', () => deps.askGate(symbol), attributes);
     } catch (error) {
       deps.metrics.gateRequests.inc({ verdict: 'none', code: 'UNAVAILABLE' });
       throw error;

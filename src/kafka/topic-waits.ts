@@ -3,7 +3,7 @@
  * get the blame for a broker that stood still.
  */
 import type { Consumer } from 'kafkajs';
-import { recordWait, type Attributes } from '../platform/tracing';
+import { KIND, recordWait, type Attributes } from '../platform/tracing';
 
 /** A broker is silent if its answer to a fetch is this much later than the fetch's own wait allows. */
 const SILENT_AFTER_MS = 500;
@@ -56,5 +56,6 @@ export function recordTopicWait(
     recordWait(order, 'wait for Kafka', { startMs, endMs: silence.untilMs }, attributes);
     startMs = silence.untilMs;
   }
-  recordWait(order, `wait in ${topic}`, { startMs, endMs: readMs }, attributes);
+  const received = { ...KIND.consumer, 'messaging.system': 'kafka', ...attributes };
+  recordWait(order, `wait in ${topic}`, { startMs, endMs: readMs }, received);
 }

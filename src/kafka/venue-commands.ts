@@ -13,7 +13,7 @@ import { orderWorkflowId } from '../domain/order';
 import { headerFieldsOf } from '../domain/request-fields';
 import { venueOf, type Route, type Routed } from '../domain/venue';
 import type { Metrics } from '../platform/metrics';
-import { step } from '../platform/tracing';
+import { KIND, step } from '../platform/tracing';
 import { rememberFailures, sendError } from './producers';
 import { TopicWriter } from './topic-writer';
 
@@ -99,7 +99,12 @@ export function createVenueCommandProducer(
         writer.send(message, () => options.onAcknowledged?.(command)).catch(failures.rethrow);
       // Checks go on while nothing happens to an order, so they are no steps of it.
       if (command.command === 'CHECK') return send();
-      const attributes = { 'messaging.destination.name': topic, 'tekil.attempt': command.attempt };
+      const attributes = {
+        ...KIND.producer,
+        'messaging.system': 'kafka',
+        'messaging.destination.name': topic,
+        'tekil.attempt': command.attempt,
+      };
       await step(orderWorkflowId(command), `publish ${command.command}`, send, attributes);
       metrics.venueCommands.inc({ command: command.command });
     },

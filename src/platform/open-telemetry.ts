@@ -1,8 +1,10 @@
-/** The only file that imports OpenTelemetry. It registers nothing globally, so a program that embeds the adapter kit keeps its own SDK. */
+/** The only file that imports OpenTelemetry. For a program that embeds the adapter kit, it registers nothing globally. */
 import { hostname } from 'node:os';
 import * as api from '@opentelemetry/api';
 import {
+  diagLogLevelFromString,
   ExportResultCode,
+  getNumberFromEnv,
   getStringFromEnv,
   parseKeyPairsIntoRecord,
   parseTraceParent,
@@ -12,6 +14,7 @@ import {
   detectResources,
   envDetector,
   resourceFromAttributes,
+  type Resource,
 } from '@opentelemetry/resources';
 import {
   AlwaysOnSampler,
@@ -34,6 +37,8 @@ export interface TracerOptions {
   readonly namespace: string;
   readonly headers: string;
   readonly logger: Logger;
+  /** True in Tekil's own processes, which have no other SDK. */
+  readonly logsDiagnostics: boolean;
   readonly count: (stage: 'ended' | 'exported', spans: number) => void;
 }
 
@@ -43,6 +48,15 @@ export interface RunningTracer extends Tracer {
   /** Exports the spans that wait. */
   readonly stop: () => Promise<void>;
 }
+
+/** Twice the spans of the reports that fill-bridge reads at once after a backlog. */
+const MAX_QUEUED_SPANS = 32_768;
+/** Well below the 4 MB that a collector takes over gRPC. */
+const MAX_SPANS_PER_REQUEST = 2_048;
+/** With the queue's last requests at a stop, these stay below the exporter's own limit of 30. */
+const MAX_OPEN_REQUESTS = 12;
+const TAKEN = { code: ExportResultCode.SUCCESS };
+const DIAGNOSTIC_PAUSE_MS = 60_000;
 
 type Headers = Record<string, string>;
 
@@ -61,19 +75,69 @@ const EXPORTERS: Readonly<Record<string, (headers: Headers) => Promise<SpanExpor
 
 /** @throws if one of OpenTelemetry's settings has a value that isn't supported */
 export async function openTracer(options: TracerOptions): Promise<RunningTracer> {
+  if (options.logsDiagnostics) logDiagnostics(options.logger);
   const ratio = sampledRatio();
   const ids = new ChosenIds();
   const service = { 'service.name': options.service, 'service.version': VERSION };
   const provider = new BasicTracerProvider({
     resource: defaultResource()
       .merge(resourceFromAttributes({ ...service, 'host.name': hostname(), 'process.pid': process.pid }))
-      .merge(detectResources({ detectors: [envDetector] })),
+      .merge(resourceOfSettings(options.logger)),
     sampler: new AlwaysOnSampler(),
     idGenerator: ids,
-    spanProcessors: [new BatchSpanProcessor(watched(await createExporter(options.headers), options))],
+    spanProcessors: [batched(watched(await createExporter(options.headers), options))],
   });
   const tracer = orderTracer(provider.getTracer('tekil'), new TraceIdRatioBasedSampler(ratio), ids, options);
   return { ...tracer, ratio, stop: () => provider.shutdown() };
+}
+
+function batched(exporter: SpanExporter): BatchSpanProcessor {
+  const maxQueueSize = getNumberFromEnv('OTEL_BSP_MAX_QUEUE_SIZE') ?? MAX_QUEUED_SPANS;
+  const maxExportBatchSize =
+    getNumberFromEnv('OTEL_BSP_MAX_EXPORT_BATCH_SIZE') ?? Math.min(MAX_SPANS_PER_REQUEST, maxQueueSize);
+  return new BatchSpanProcessor(exporter, { maxQueueSize, maxExportBatchSize });
+}
+
+/** Logs the SDK's own messages, such as that it has dropped spans. Those that differ only in numbers appear once a minute. */
+function logDiagnostics(logger: Logger): void {
+  const logged = new Set<string>();
+  let sinceMs = performance.now();
+  const writer =
+    (level: 'error' | 'warn' | 'info' | 'debug' | 'trace'): api.DiagLogFunction =>
+    (...parts) => {
+      if (performance.now() - sinceMs > DIAGNOSTIC_PAUSE_MS) {
+        logged.clear();
+        sinceMs = performance.now();
+      }
+      // Its objects include the exporter's headers.
+      const text = parts.filter((part) => typeof part === 'string').join(' ');
+      const kind = text.replaceAll(/\d+/g, '');
+      if (!logged.has(kind)) logger[level]({ part: 'opentelemetry' }, text);
+      logged.add(kind);
+    };
+  const logLevel = diagLogLevelFromString(getStringFromEnv('OTEL_LOG_LEVEL')) ?? api.DiagLogLevel.WARN;
+  api.diag.setLogger(
+    {
+      error: writer('error'),
+      warn: writer('warn'),
+      info: writer('info'),
+      debug: writer('debug'),
+      verbose: writer('trace'),
+    },
+    { logLevel, suppressOverrideMessage: true },
+  );
+}
+
+/** The SDK drops all attributes without a warning if one is malformed. */
+function resourceOfSettings(logger: Logger): Resource {
+  const resource = detectResources({ detectors: [envDetector] });
+  const entries = (getStringFromEnv('OTEL_RESOURCE_ATTRIBUTES') ?? '').split(',');
+  const names = entries.map((entry) => entry.replace(/=.*/s, '').trim()).filter((name) => name !== '');
+  if (names.some((name) => !(name in resource.attributes)))
+    logger.warn(
+      'OTEL_RESOURCE_ATTRIBUTES is ignored; it must be pairs such as team=trading, separated by commas',
+    );
+  return resource;
 }
 
 /** The setting for traces replaces that for all signals. */
@@ -98,11 +162,11 @@ function createExporter(headers: string): Promise<SpanExporter> {
   });
 }
 
-/** Checks them first, because the errors of Node.js and gRPC would quote a secret. */
+/** Checks them first, because the errors of Node.js and gRPC would quote a secret. The SDK would cut a value at `;`, and skip one with a stray `%`. */
 function parseHeaders(text = ''): Headers {
   const headers = parseKeyPairsIntoRecord(text);
   const areValid =
-    text.split(',').every((pair) => /^\s*([\w.-]+\s*=.*)?$/s.test(pair)) &&
+    text.split(',').every((pair) => /^\s*([\w.-]+\s*=([^;%]|%[0-7][\da-f])*)?$/i.test(pair)) &&
     Object.values(headers).every((value) => /^[ -~]*$/.test(value));
   if (areValid) return headers;
   throw new Error(
@@ -128,20 +192,28 @@ function sampledRatio(): number {
   }
 }
 
-/** Counts the exported spans, and logs when the collector stops and starts taking them. */
+/**
+ * Counts the exported spans, and logs when the collector stops and starts taking them. The SDK would wait for each answer before
+ * its next request, which is slower than fill-bridge reads a backlog.
+ */
 function watched(exporter: SpanExporter, { logger, count }: TracerOptions): SpanExporter {
   let isFailing = false;
+  let openRequests = 0;
   return {
     export: (spans, done) => {
+      openRequests += 1;
+      const waits = openRequests >= MAX_OPEN_REQUESTS;
       exporter.export(spans, (result) => {
+        openRequests -= 1;
         const hasFailed = result.code !== ExportResultCode.SUCCESS;
         if (!hasFailed) count('exported', spans.length);
         if (hasFailed && !isFailing)
           logger.warn({ cause: String(result.error) }, 'spans could not be exported, and are dropped');
         if (!hasFailed && isFailing) logger.info('spans are exported again');
         isFailing = hasFailed;
-        done(result);
+        if (waits) done(TAKEN);
       });
+      if (!waits) done(TAKEN);
     },
     shutdown: () => exporter.shutdown(),
   };
@@ -183,7 +255,7 @@ function orderTracer(tracer: api.Tracer, sampler: Sampler, ids: ChosenIds, optio
     order,
     isOpen: () => span.isRecording(),
     child: (name, attributes = {}) =>
-      spanOf(order, tracer.startSpan(name, { attributes }, below(span.spanContext()))),
+      spanOf(order, tracer.startSpan(name, withKind(attributes), below(span.spanContext()))),
     describe: (attributes) => {
       for (const each of [span, ...twins]) each.setAttributes(attributes);
     },
@@ -224,9 +296,13 @@ function orderTracer(tracer: api.Tracer, sampler: Sampler, ids: ChosenIds, optio
   };
 }
 
+function withKind({ 'span.kind': kind = 'INTERNAL', ...attributes }: Attributes): api.SpanOptions {
+  return { attributes, kind: api.SpanKind[kind as keyof typeof api.SpanKind] };
+}
+
 function optionsOf(order: string, attributes?: Attributes, startMs?: number): api.SpanOptions {
   return {
-    attributes: { 'tekil.order': order, ...attributes },
+    ...withKind({ 'tekil.order': order, ...attributes }),
     ...(startMs !== undefined && { startTime: new Date(startMs) }),
   };
 }

@@ -1,7 +1,7 @@
 import type { Client, ClientConfig } from 'pg';
 import { noteConnectionAttempt, noteStatementFailure } from './connection-failures';
 import { DatabaseClient } from './database-client';
-import { openSpans, substep } from './tracing';
+import { KIND, openSpans, substep } from './tracing';
 
 /**
  * A connection whose `query_timeout` counts from the previous answer. pg counts from the sending, so the statements of a pipeline
@@ -69,7 +69,7 @@ export class PipelinedClient extends DatabaseClient {
   }
 }
 
-const STATEMENT = { 'db.system.name': 'postgresql' };
+const STATEMENT = { ...KIND.client, 'db.system.name': 'postgresql' };
 
 /** Shows a statement in the steps that wait for it: by its name or its first word, and never with its values. */
 export function traceStatement<T>(statement: unknown, run: () => Promise<T>): Promise<T> {

@@ -12,6 +12,8 @@ export interface TracingOptions {
   /** Default: OTEL_EXPORTER_OTLP_HEADERS. Tekil's own processes may have it from a file. */
   readonly headers?: string | undefined;
   readonly logger: Logger;
+  /** Sends the warnings of OpenTelemetry's SDK to the logger. That is global, so the adapter kit leaves it to its program. */
+  readonly logsDiagnostics?: boolean;
   readonly metrics?: Pick<Metrics, 'orderStepSeconds' | 'traceSpans'>;
 }
 
@@ -28,7 +30,7 @@ const setting = (name: string): string => process.env[name]?.trim() ?? '';
  */
 export async function startTracing(options: TracingOptions): Promise<() => Promise<void>> {
   if (hasStepSinks()) return () => Promise.resolve();
-  const tracer = hasCollector() ? await loadTracer(options) : undefined;
+  const tracer = hasCollector(options.logger) ? await loadTracer(options) : undefined;
   const undo = sendStepsTo({
     observe: (step, seconds) => options.metrics?.orderStepSeconds.observe({ step }, seconds),
     tracer,
@@ -41,9 +43,12 @@ export async function startTracing(options: TracingOptions): Promise<() => Promi
   };
 }
 
-function hasCollector(): boolean {
+function hasCollector(logger: Logger): boolean {
   const exporters = (setting('OTEL_TRACES_EXPORTER') || 'otlp').toLowerCase().split(/\s*,\s*/);
-  if (setting('OTEL_SDK_DISABLED').toLowerCase() === 'true' || !exporters.includes('otlp')) return false;
+  if (setting('OTEL_SDK_DISABLED').toLowerCase() === 'true') return false;
+  const unknown = exporters.filter((name) => name !== 'otlp' && name !== 'none');
+  if (unknown.length > 0) logger.warn({ ignored: unknown }, 'OTEL_TRACES_EXPORTER must be otlp or none');
+  if (!exporters.includes('otlp')) return false;
   return (
     setting('OTEL_EXPORTER_OTLP_TRACES_ENDPOINT') !== '' || setting('OTEL_EXPORTER_OTLP_ENDPOINT') !== ''
   );
@@ -51,11 +56,11 @@ function hasCollector(): boolean {
 
 async function loadTracer(options: TracingOptions): Promise<RunningTracer | undefined> {
   const { service, namespace = setting('TEMPORAL_NAMESPACE') || 'default', logger, metrics } = options;
-  const { headers = setting('OTEL_EXPORTER_OTLP_HEADERS') } = options;
+  const { headers = setting('OTEL_EXPORTER_OTLP_HEADERS'), logsDiagnostics = false } = options;
   const count = (stage: string, spans: number): void => metrics?.traceSpans.inc({ stage }, spans);
   try {
     const { openTracer } = await import('./open-telemetry.js');
-    const tracer = await openTracer({ service, namespace, headers, logger, count });
+    const tracer = await openTracer({ service, namespace, headers, logger, logsDiagnostics, count });
     logger.info({ namespace, ratio: tracer.ratio }, 'orders are traced');
     return tracer;
   } catch (error) {

@@ -6,6 +6,14 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 
 export type Attributes = Readonly<Record<string, string | number | boolean | undefined>>;
 
+/** Spread into a step's attributes, these give its span a kind. Any other span is internal. */
+export const KIND = {
+  client: { 'span.kind': 'CLIENT' },
+  server: { 'span.kind': 'SERVER' },
+  producer: { 'span.kind': 'PRODUCER' },
+  consumer: { 'span.kind': 'CONSUMER' },
+} as const;
+
 export interface Span {
   readonly order: string;
   readonly isOpen: () => boolean;
@@ -43,6 +51,8 @@ interface Scope {
 
 const NO_SINKS: StepSinks = { observe: () => undefined };
 const NO_SPANS: readonly Span[] = [];
+/** A larger batch is a backlog, and a copy of each statement for each order would slow it down. */
+const MAX_ORDERS_WITH_SUBSTEPS = 100;
 
 const scopes = new AsyncLocalStorage<Scope>();
 let sinks = NO_SINKS;
@@ -103,7 +113,7 @@ export function requestStep<T>(order: string, name: string, work: () => Promise<
 }
 
 /**
- * Runs a part of the present steps, such as a statement. It has no metric, and outside a step no span.
+ * Runs a part of the present steps, such as a statement. It has no metric, and no span outside a step or in a large batch.
  * @param isExpected true for an error that is an answer rather than a failure
  */
 export function substep<T>(
@@ -112,8 +122,10 @@ export function substep<T>(
   attributes?: Attributes,
   isExpected?: (error: unknown) => boolean,
 ): Promise<T> {
-  const spans = openSpans().map((parent) => parent.child(name, attributes));
-  return spans.length === 0 ? work() : inSpans(spans, work, isExpected);
+  const parents = openSpans();
+  if (parents.length === 0 || parents.length > MAX_ORDERS_WITH_SUBSTEPS) return work();
+  const spans = parents.map((parent) => parent.child(name, attributes));
+  return inSpans(spans, work, isExpected);
 }
 
 /** Adds attributes to the present steps. */

@@ -15,7 +15,7 @@ import { SERVER_WAIT_MS } from '../platform/lifecycle';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import { pollUntil } from '../platform/repeat';
-import { substep } from '../platform/tracing';
+import { KIND, substep } from '../platform/tracing';
 import { TemporalUnavailableError } from './interfaces';
 
 const RETRY_INTERVAL_MS = 500;
@@ -196,7 +196,12 @@ export async function callTemporal<T>(
 ): Promise<T> {
   try {
     const inTime = (): Promise<T> => client.withDeadline(Date.now() + timeoutMs, call);
-    return await substep('call Temporal', inTime, { 'temporal.request': request }, isAnswer);
+    return await substep(
+      'call Temporal',
+      inTime,
+      { ...KIND.client, 'peer.service': 'temporal', 'temporal.request': request },
+      isAnswer,
+    );
   } catch (error) {
     const status = unavailableStatus(error);
     if (status === undefined) throw error;

@@ -1,6 +1,6 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { orderWorkflowId, parseLateExecutionsWorkflowId, parseOrderWorkflowId } from '../domain/order';
-import { step } from '../platform/tracing';
+import { KIND, step } from '../platform/tracing';
 
 /**
  * Makes each attempt of an order's activity a step of that order. The gaps between them are Temporal's time. Workflows have no
@@ -11,6 +11,7 @@ export const traceActivities: ActivityInterceptorsFactory = ({ info }) => {
   const key = parseOrderWorkflowId(workflowId) ?? parseLateExecutionsWorkflowId(workflowId);
   if (key === undefined) return {};
   const attributes = {
+    ...KIND.server,
     'temporal.run_id': info.workflowExecution?.runId,
     'temporal.attempt': info.attempt,
     'temporal.is_local': info.isLocal,

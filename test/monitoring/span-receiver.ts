@@ -6,6 +6,8 @@ import { text } from 'node:stream/consumers';
 export interface ReceivedSpan {
   readonly service: string;
   readonly name: string;
+  /** As OTLP counts: 1 is internal, 2 server, 3 client, 4 producer and 5 consumer. */
+  readonly kind: number;
   readonly traceId: string;
   readonly spanId: string;
   readonly parentSpanId?: string;
@@ -39,9 +41,9 @@ export function spansOf({ resourceSpans }: OtlpTraces): ReceivedSpan[] {
   return resourceSpans.flatMap(({ resource, scopeSpans }) =>
     scopeSpans
       .flatMap(({ spans }) => spans)
-      .map(({ name, traceId, spanId, parentSpanId, links = [], ...span }) => ({
+      .map(({ name, kind, traceId, spanId, parentSpanId, links = [], ...span }) => ({
         service: String(valuesOf(resource.attributes)['service.name']),
-        ...{ name, traceId, spanId, links },
+        ...{ name, kind, traceId, spanId, links },
         ...(parentSpanId !== undefined && parentSpanId !== '' && { parentSpanId }),
         startMs: Number(span.startTimeUnixNano) / 1e6,
         endMs: Number(span.endTimeUnixNano) / 1e6,
@@ -58,6 +60,7 @@ export async function startSpanReceiver() {
     spans: [] as ReceivedSpan[],
     requests: [] as { body: string; headers: Record<string, unknown> }[],
     hangs: false,
+    answer: {},
   };
   const server = createServer((request, response) => {
     void text(request).then(
@@ -65,7 +68,7 @@ export async function startSpanReceiver() {
         state.requests.push({ body, headers: request.headers });
         if (state.hangs) return;
         state.spans.push(...spansOf(JSON.parse(body) as OtlpTraces));
-        response.setHeader('content-type', 'application/json').end('{}');
+        response.setHeader('content-type', 'application/json').end(JSON.stringify(state.answer));
       },
       () => undefined,
     );

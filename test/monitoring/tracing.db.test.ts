@@ -1,10 +1,11 @@
 import { pino } from 'pino';
 import { setSavepoint, inTransaction, whenCommitted } from '../../src/db/transaction';
+import { recordTopicWait } from '../../src/kafka/topic-waits';
 import { createMetrics } from '../../src/platform/metrics';
 import { startTracing } from '../../src/platform/start-tracing';
 import { rootIdsOf } from '../../src/platform/trace-ids';
 import * as tracing from '../../src/platform/tracing';
-import { startSpanReceiver } from './span-receiver';
+import { spansOf, startSpanReceiver, type OtlpTraces } from './span-receiver';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 
@@ -36,7 +37,13 @@ async function setup(settings: Record<string, string> = {}) {
   );
   const metrics = createMetrics();
   Object.assign(process.env, env);
-  const stop = await startTracing({ service: 'test', namespace: 'live', logger, metrics });
+  const stop = await startTracing({
+    service: 'test',
+    namespace: 'live',
+    logger,
+    metrics,
+    logsDiagnostics: true,
+  });
   for (const name of Object.keys(env)) Reflect.deleteProperty(process.env, name);
   cleanups.push(receiver.close, stop);
   /** Stops the tracing, and returns each span as `order: parent > name`. */
@@ -210,6 +217,8 @@ test.each([
   ],
   [{ OTEL_EXPORTER_OTLP_HEADERS: 'Authorization: Basic U0VDUkVU==' }, WRONG_HEADERS],
   [{ OTEL_EXPORTER_OTLP_TRACES_HEADERS: 'authorization=SECRET%0A' }, WRONG_HEADERS],
+  [{ OTEL_EXPORTER_OTLP_HEADERS: 'authorization=a;b' }, WRONG_HEADERS],
+  [{ OTEL_EXPORTER_OTLP_HEADERS: 'authorization=100%' }, WRONG_HEADERS],
   [{ OTEL_TRACES_SAMPLER: 'xray' }, 'OTEL_TRACES_SAMPLER must be always_on, always_off or traceidratio'],
   [
     { OTEL_TRACES_SAMPLER: 'traceidratio', OTEL_TRACES_SAMPLER_ARG: '10%' },
@@ -231,11 +240,70 @@ test('while the collector hangs, steps go on and only a bounded number of spans 
   for (let index = 0; index < 5_000; index += 1) await step(A, 'accept', nothing);
   await waitFor('the failure', () => lines.some(({ msg }) => msg.includes('could not be exported')));
   receiver.hangs = false;
+  await step(A, 'accept', nothing);
   await waitFor('the recovery', () => lines.some(({ msg }) => msg === 'spans are exported again'));
   await stop();
 
-  expect(receiver.spans.length).toBeLessThanOrEqual(100);
-  expect(await metrics.registry.metrics()).toContain('tekil_trace_spans_total{stage="ended"} 5000');
+  const sent = receiver.requests.flatMap(({ body }) => spansOf(JSON.parse(body) as OtlpTraces));
+  // The queue, twelve open requests, and the last step.
+  expect(sent.length).toBeLessThanOrEqual(100 + 12 * 10 + 1);
+  expect(await metrics.registry.metrics()).toContain('tekil_trace_spans_total{stage="ended"} 5001');
+});
+
+test("a healthy collector gets every span of a backlog, and those of a large batch's statements aren't made", async () => {
+  const { receiver, stop } = await setup();
+  const read = async (partition: number): Promise<void> => {
+    for (let slice = 0; slice < 6; slice += 1) {
+      const orders = Array.from({ length: 1_000 }, (_, index) => `order:acme:${partition}-${slice}-${index}`);
+      await batchStep(orders, 'process reports', async () => {
+        await database.pool.query('select 1');
+        await database.pool.query('select 2');
+      });
+      for (const order of orders) recordWait(order, 'wait', { startMs: Date.now() - 5, endMs: Date.now() });
+    }
+  };
+  await Promise.all([0, 1, 2, 3].map(read));
+  await waitFor('all spans', () => receiver.spans.length >= 48_000, 30_000);
+  await stop();
+
+  expect(receiver.spans.length).toBe(48_000);
+  expect(new Set(receiver.spans.map(({ name }) => name))).toEqual(new Set(['process reports', 'wait']));
+});
+
+test('spans that are dropped or rejected are logged, once for each cause', async () => {
+  const { receiver, lines, stop } = await setup({ OTEL_BSP_MAX_QUEUE_SIZE: '10' });
+  receiver.answer = { partialSuccess: { rejectedSpans: 10, errorMessage: 'over the quota' } };
+  for (let round = 1; round <= 3; round += 1) {
+    for (let index = 0; index < 50; index += 1) recordRoot(A, Date.now(), {});
+    await waitFor('two exports', () => receiver.requests.length >= 2 * round);
+  }
+  await stop();
+
+  const countOf = (pattern: RegExp): number => lines.filter(({ msg }) => pattern.test(msg)).length;
+  expect([countOf(/^Dropped \d+ spans/), countOf(/over the quota/)]).toEqual([1, 1]);
+});
+
+test.each([
+  [{ OTEL_RESOURCE_ATTRIBUTES: 'team=trading,live' }, [/^OTEL_RESOURCE_ATTRIBUTES is ignored/]],
+  [{ OTEL_RESOURCE_ATTRIBUTES: 'team=trading, stage=live,' }, []],
+  [{ OTEL_TRACES_EXPORTER: 'zipkin' }, [/^OTEL_TRACES_EXPORTER must be/]],
+  [{ OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE: 'missing.pem' }, [/client certificate/]],
+  [{ OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE: 'missing.pem', OTEL_LOG_LEVEL: 'none' }, []],
+])('the settings %j give the warnings %p', async (settings, patterns) => {
+  const { lines } = await setup(settings);
+  const warnings = lines.map(({ msg }) => msg).filter((msg) => msg !== 'orders are traced');
+  expect(warnings).toEqual(patterns.map((pattern) => expect.stringMatching(pattern) as unknown));
+});
+
+test('a statement is a call, and a wait in a topic a delivery', async () => {
+  const { receiver, stop } = await setup();
+  await step(A, 'store', () => database.pool.query('select 1'));
+  recordTopicWait(A, 'executions', { stampMs: Date.now() - 5, readMs: Date.now() }, {});
+  await stop();
+
+  const kinds = Object.fromEntries(receiver.spans.map(({ name, kind }) => [name, kind]));
+  expect(kinds).toMatchObject({ store: 1, select: 3, 'wait in executions': 5 });
+  expect(JSON.stringify(receiver.requests)).not.toContain('span.kind');
 });
 
 test('only what is committed is announced', async () => {

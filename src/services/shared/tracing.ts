@@ -17,6 +17,6 @@ export async function traceOrders(
   program: string,
 ): Promise<void> {
   const { TEMPORAL_NAMESPACE: namespace, OTEL_EXPORTER_OTLP_HEADERS: headers } = config;
-  const options = { service: `tekil-${program}`, namespace, headers, logger, metrics };
+  const options = { service: `tekil-${program}`, namespace, headers, logger, metrics, logsDiagnostics: true };
   lifecycle.started('tracing', await startTracing(options));
 }

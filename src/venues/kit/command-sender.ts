@@ -6,7 +6,7 @@ import { withDeadline } from '../../platform/deadline';
 import { doubling } from '../../platform/doubling';
 import { createLimiter, type Limiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
-import { step } from '../../platform/tracing';
+import { KIND, step } from '../../platform/tracing';
 import {
   unsupportedTerms,
   type Declarations,
@@ -319,6 +319,7 @@ export function isLate({ sendBy }: Pick<IdentifiedCommand, 'sendBy'>): boolean {
 function asStep(command: IdentifiedCommand, call: () => Promise<void>): Promise<void> {
   if (command.isCheck === true) return call();
   return step(orderWorkflowId(command), `send ${command.command} to venue`, call, {
+    ...KIND.client,
     'tekil.attempt': command.attempt,
   });
 }

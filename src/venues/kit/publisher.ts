@@ -7,7 +7,7 @@ import { MessageTooLargeError, type AcknowledgedProducer } from '../../kafka/pro
 import { doubling } from '../../platform/doubling';
 import type { Logger } from '../../platform/logger';
 import { repeat, type HurriedRepetition } from '../../platform/repeat';
-import { batchStep } from '../../platform/tracing';
+import { KIND, batchStep } from '../../platform/tracing';
 import { deleteOutgoing, readOutgoing, type Outgoing, type Queue } from './journal';
 
 const MAX_BATCH_MESSAGES = 500;
@@ -40,7 +40,13 @@ export function startPublisher(
       value: JSON.stringify(event),
       ...(isDated === null ? {} : { headers: { [DATED_HEADER]: String(isDated) } }),
     }));
-    await batchStep(outgoing.flatMap(reportedOrder), 'publish reports', () => producer.send(topic, messages));
+    const attributes = { ...KIND.producer, 'messaging.system': 'kafka', 'messaging.destination.name': topic };
+    await batchStep(
+      outgoing.flatMap(reportedOrder),
+      'publish reports',
+      () => producer.send(topic, messages),
+      attributes,
+    );
     const numbers = outgoing.map(({ number }) => number);
     await deleteOutgoing(pool, queue, numbers);
     const isFull = outgoing.length === batchSize;
