@@ -13,7 +13,8 @@ receivers:
 
 route:
   receiver: page
-  group_by: [installation]
+  # A pager makes one incident of each group, and wakes nobody again while that is open. So independent causes need groups of their own.
+  group_by: [installation, alertname, job, venue, source, feed, topic]
   group_wait: 10s
   group_interval: 1m
   # The pager reminds and escalates. This is as long as Alertmanager remembers a notification.
@@ -22,6 +23,10 @@ route:
     - matchers: ['alertname="Watchdog"']
       receiver: watchdog
       repeat_interval: 1m
+
+    # Each kind of process reports this one cause.
+    - matchers: ['alertname="GateUnreachable"']
+      group_by: [installation, alertname]
 
     - matchers: ['severity="ticket"']
       receiver: ticket
@@ -40,7 +45,6 @@ route:
     - matchers:
         - alertname=~"PositionsUnprotected|GroupsNeedAttention|GroupsLate|ParkedFillOfPosition|MarginUnresolved|PriceJumped|AccountFailing"
       receiver: money
-      group_by: [installation, alertname]
       repeat_interval: 1h
     - matchers:
         [
@@ -48,18 +52,15 @@ route:
           'sample=~"protection|margin_levels|close_outs|cancels|mass_cancels|expiries|cancel_follow_ups"',
         ]
       receiver: money
-      group_by: [installation, alertname]
       repeat_interval: 1h
     # Lost data, and books that may be wrong:
     - matchers:
         - alertname=~"DataLost|PositionsDiffer|OrdersUnresolved|OrderOverfilled|OrderAtTwoVenues|OrdersWithOldReports|ConflictingExecutions|FillsCopied|FixTotalsDiffer|FixNumbersLost"
       receiver: money
-      group_by: [installation, alertname]
       repeat_interval: 1h
     # Orders that may be live. A late answer of the venue often settles them within a minute.
     - matchers: ['alertname=~"OrdersUnacknowledged|CancelUnanswered|OrdersOverdue"']
       receiver: money
-      group_by: [installation, alertname]
       group_wait: 1m
       repeat_interval: 1h
 

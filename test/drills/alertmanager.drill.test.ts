@@ -16,6 +16,8 @@ import { startProgram, type Program } from '../torture/program';
 /** The real Alertmanager with the shipped file. Each case is an installation of its own, so they can't inhibit each other. */
 
 const SHIPPED = readFileSync(join(packageRoot(), 'deploy/alertmanager/alertmanager.yml'), 'utf8');
+/** Its events go to the test's own pager. */
+const PAGER_DUTY = `{ url: 'http://127.0.0.1:5001/pagerduty', routing_key: drill, description: '{{ .CommonLabels.installation }}' }`;
 const HOUR_MS = 3_600_000;
 
 const valuesOf = (label: string, matchers: readonly string[]): string[] =>
@@ -33,8 +35,15 @@ const SOURCES = (parse(SHIPPED) as { inhibit_rules: { source_matchers: string[] 
 
 describeWith('alertmanager')('Alertmanager', () => {
   const received: { receiver: string; labels: Labels }[] = [];
+  const incidents: { key: string; summary: string }[] = [];
   const pager = createServer((request, response) => {
     void json(request).then((body) => {
+      if (request.url === '/pagerduty') {
+        const { dedup_key: key, payload } = body as { dedup_key: string; payload: { summary: string } };
+        incidents.push({ key, summary: payload.summary });
+        response.end();
+        return;
+      }
       const { receiver, alerts } = body as { receiver: string; alerts: { labels: Labels }[] };
       received.push(...alerts.map(({ labels }) => ({ receiver, labels })));
       response.end();
@@ -48,7 +57,14 @@ describeWith('alertmanager')('Alertmanager', () => {
     folder = mkdtempSync(join(tmpdir(), 'tekil-alertmanager-'));
     await once(pager.listen(0, '127.0.0.1'), 'listening');
     const file = join(folder, 'alertmanager.yml');
-    const routes = SHIPPED.replaceAll('127.0.0.1:5001', `127.0.0.1:${(pager.address() as AddressInfo).port}`);
+    const withPagerDuty = SHIPPED.replaceAll(
+      /^ {2}- name: (page|money)$/gm,
+      (line) => `${line}\n    pagerduty_configs: [${PAGER_DUTY}]`,
+    );
+    const routes = withPagerDuty.replaceAll(
+      '127.0.0.1:5001',
+      `127.0.0.1:${(pager.address() as AddressInfo).port}`,
+    );
     // Otherwise each case would wait for a minute for the second alert of a group.
     writeFileSync(file, routes.replace('group_interval: 1m', 'group_interval: 1s'));
     const address = `127.0.0.1:${await freeTestPort()}`;
@@ -107,6 +123,8 @@ describeWith('alertmanager')('Alertmanager', () => {
     return {
       fire,
       findHeldBack,
+      /** The keys of the events that PagerDuty has got. */
+      keys: () => incidents.filter(({ summary }) => summary === installation).map(({ key }) => key),
       mute: (alert: string) => {
         const matchers = Object.entries(labelled(alert)).map(([name, value]) => ({
           name,
@@ -154,6 +172,24 @@ describeWith('alertmanager')('Alertmanager', () => {
     await expectAt('ticket', ROUTED_AS_TICKETS);
     await expectAt('page', ['OrdersFail']);
     await expectAt('money', MONEY);
+  });
+
+  test.each([
+    ['VenueDown venue=b', 'DatabaseUnusable', 2],
+    ['VenueDown venue=b', 'VenueDown venue=main', 2],
+    ['FixLineDown source=A', 'FixLineDown source=B', 2],
+    ['FixNumbersLost source=A', 'FixNumbersLost source=B', 2],
+    ['QuoteFeedSilent feed=a', 'QuoteFeedSilent feed=b', 2],
+    ['ProcessMissing job=console', 'ProcessMissing job=order-api', 2],
+    ['ClockWrong process=order-api', 'ClockWrong process=fill-bridge', 1],
+    ['GateUnreachable job=order-api', 'GateUnreachable job=order-worker', 1],
+  ])('%s and then %s reach PagerDuty with %i keys', async (first, second, count) => {
+    const { fire, keys } = setup();
+    await fire([first]);
+    await waitFor('the first event', () => keys().length === 1);
+    await fire([second]);
+    await waitFor('the second event', () => keys().length > 1);
+    expect(new Set(keys()).size).toBe(count);
   });
 
   test('a cause still inhibits its other consequences', async () => {
