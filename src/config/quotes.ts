@@ -44,11 +44,14 @@ export const quoteHealthSettings = {
   QUOTE_MAX_CLOCK_DRIFT_MS: positiveInt.default(100),
   /** The multicast group of the feed; not needed for unicast. */
   QUOTE_FEED_GROUP: z.ipv4().optional(),
-  /** The addresses that may send the feed, separated by commas; for multicast, only their packets are requested. Unset allows all. */
+  /** The addresses that may send the feed, separated by commas, or `any`; for multicast, only their packets are requested. Required unless the feed arrives on a loopback address. */
   QUOTE_FEED_SENDERS: z
     .string()
-    .transform((text) => text.split(','))
-    .pipe(z.array(z.ipv4()))
+    .transform((text) => (text === 'any' ? text : text.split(',')))
+    .refine(
+      (senders) => senders === 'any' || senders.every((sender) => z.ipv4().safeParse(sender).success),
+      'must be IPv4 addresses separated by commas, or any',
+    )
     .optional(),
   /** The port of a second line that carries the same messages; unset means that there is only one line. */
   QUOTE_FEED_B_PORT: port.optional(),

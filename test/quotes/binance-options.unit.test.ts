@@ -1,6 +1,6 @@
 import { ConfigError, loadConfig } from '../../src/config/config';
 import { streamUrl } from '../../src/quotes/binance/feed';
-import { binanceFeedOptions } from '../../src/services/shared/quote-feed-options';
+import { binanceFeedOptions, udpFeedOptions } from '../../src/services/shared/quote-feed-options';
 
 const NEEDED = {
   DATABASE_URL: 'postgres://localhost/tekil',
@@ -60,5 +60,29 @@ describe('the configuration of the Binance feed', () => {
     ['QUOTE_SOURCE', 'tcp', 'udp'],
   ])('explains what is wrong if %s is %s', (variable, value, expected) => {
     expect(() => loadConfig({ ...NEEDED, [variable]: value })).toThrow(expected);
+  });
+});
+
+describe('the senders of the UDP feed', () => {
+  const sendersOf = (variables: Readonly<Record<string, string>>) =>
+    udpFeedOptions(loadConfig({ ...NEEDED, ...variables })).lines.map(({ senders }) => senders);
+
+  test.each([{ QUOTE_FEED_HOST: '0.0.0.0' }, { QUOTE_FEED_B_HOST: '10.0.0.2', QUOTE_FEED_B_PORT: '9101' }])(
+    'must be named with %j',
+    (variables) => {
+      expect(() => sendersOf(variables)).toThrow('QUOTE_FEED_SENDERS: must list');
+    },
+  );
+
+  test.each([
+    [{}, undefined],
+    [{ QUOTE_FEED_HOST: '0.0.0.0', QUOTE_FEED_SENDERS: 'any' }, undefined],
+    [{ QUOTE_FEED_HOST: '0.0.0.0', QUOTE_FEED_SENDERS: '10.0.0.7,10.0.0.8' }, ['10.0.0.7', '10.0.0.8']],
+  ])('with %j are %j', (variables, senders) => {
+    expect(sendersOf(variables)).toEqual([senders]);
+  });
+
+  test.each(['', 'all', 'any,10.0.0.7'])('cannot be "%s"', (QUOTE_FEED_SENDERS) => {
+    expect(() => sendersOf({ QUOTE_FEED_SENDERS })).toThrow('QUOTE_FEED_SENDERS: must be IPv4 addresses');
   });
 });

@@ -23,8 +23,12 @@ const LOCAL_HOST = /^(localhost|127(\.\d+){3}|::1|\[::1\]|\/.*)$/i;
 /** Earlier releases ignore `priorityKey` by default. */
 const MIN_TEMPORAL = { major: 1, minor: 31 } as const;
 
+export function isLocalHost(host: string): boolean {
+  return LOCAL_HOST.test(host);
+}
+
 export function judgeLink({ setting, hosts, tls, remedy }: Link): Finding[] {
-  if (hosts.every((host) => LOCAL_HOST.test(host))) return [];
+  if (hosts.every(isLocalHost)) return [];
   return [
     ...unsafeIf(
       tls === 'undecided',

@@ -1,4 +1,5 @@
 import { ConfigError, type StandaloneConfig } from '../../config/config';
+import { isLocalHost } from '../../domain/safety/deployment';
 import type { GateThresholds } from '../../domain/quote-gate';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
@@ -41,7 +42,7 @@ export function udpFeedOptions(config: StandaloneConfig): UdpFeedOptions {
         host,
         port: config.QUOTE_FEED_PORT,
         ...multicastGroup(config.QUOTE_FEED_GROUP),
-        ...allowedSenders(config),
+        ...allowedSenders(config, host),
       },
       ...secondLine(config),
     ],
@@ -53,17 +54,28 @@ function secondLine(config: StandaloneConfig): UdpFeedOptions['lines'] {
   const port = config.QUOTE_FEED_B_PORT;
   if (port === undefined) return [];
   const host = config.QUOTE_FEED_B_HOST ?? config.QUOTE_FEED_HOST;
-  return [{ line: 'B', host, port, ...multicastGroup(config.QUOTE_FEED_B_GROUP), ...allowedSenders(config) }];
+  return [
+    { line: 'B', host, port, ...multicastGroup(config.QUOTE_FEED_B_GROUP), ...allowedSenders(config, host) },
+  ];
 }
 
 function multicastGroup(group: string | undefined): { readonly group?: string } {
   return group === undefined ? {} : { group };
 }
 
-function allowedSenders({ QUOTE_FEED_SENDERS: senders }: StandaloneConfig): {
+/** UDP has no login, so whoever can reach the port sets the prices. @throws {ConfigError} */
+function allowedSenders(
+  { QUOTE_FEED_SENDERS: senders }: StandaloneConfig,
+  host: string,
+): {
   readonly senders?: readonly string[];
 } {
-  return senders === undefined ? {} : { senders };
+  if (senders === undefined && !isLocalHost(host)) {
+    throw new ConfigError(
+      `Invalid configuration:\n  QUOTE_FEED_SENDERS: must list the addresses of your provider, because the feed arrives on ${host}; any lets every machine send quotes`,
+    );
+  }
+  return senders === undefined || senders === 'any' ? {} : { senders };
 }
 
 function recovery(config: StandaloneConfig): Pick<UdpFeedOptions, 'recovery'> {
