@@ -32,7 +32,10 @@ export async function compareRelay(rig: Rig, orders: number, rounds: number): Pr
     requestTimeoutMs: REQUEST_TIMEOUT_MS,
   };
   const executionTopics = [topicNames(PREFIX).executions, TOPIC];
-  await ensureTopics({ ...servers, prefix: PREFIX, executionTopics, partitions: PARTITIONS }, silentLogger());
+  await ensureTopics(
+    { ...servers, prefix: PREFIX, executionTopics, partitions: PARTITIONS, replicationFactor: 1 },
+    silentLogger(),
+  );
   const kafka = createKafka(servers, silentLogger());
   await publishTrades(kafka, orders);
   const cases = [

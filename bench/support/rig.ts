@@ -183,6 +183,7 @@ async function settingsOf(servers: Servers, id: string) {
     TEMPORAL_ADDRESS: servers.temporalAddress,
     TEMPORAL_NAMESPACE: id,
     KAFKA_BROKERS: servers.kafkaBrokers,
+    KAFKA_REPLICATION_FACTOR: process.env['KAFKA_REPLICATION_FACTOR'] ?? '1',
     KAFKA_TOPIC_PREFIX: `${id}-`,
     KAFKA_EXECUTIONS_GROUP_ID: `${id}-fill-bridge`,
     VENUE_GROUP_ID: `${id}-venue`,

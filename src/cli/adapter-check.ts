@@ -1,10 +1,12 @@
 import { InvalidArgumentError, type Command } from 'commander';
-import { findDatabaseUrl, loadKafkaConfig } from '../config/config';
+import { loadKafkaConfig } from '../config/config';
 import { canonicalDecimal, isDecimalText } from '../domain/decimal';
 import { TIMES_IN_FORCE, type TimeInForce } from '../domain/order';
-import { addressOf, explainPin, PinError, refusalOf, type Servers } from '../platform/pin';
-import { findPin, withDatabase } from '../platform/stored-pin';
-import { kafkaServers } from '../services/shared/kafka-settings';
+import { MAIN_VENUE } from '../domain/venue';
+import { venuePrefix } from '../kafka/topics';
+import { guardCommand } from '../services/shared/installation-pin';
+import { commandTopics, kafkaServers } from '../services/shared/kafka-settings';
+import { refuseHalted, refuseRealTrades } from '../services/shared/test-orders';
 import { checkAdapter, type AdapterCheckOptions, type DutyResult } from '../venues/kit';
 import { jsonOption, printOne, printProgress, type OutputOptions } from './output';
 import { accountOption } from './shared';
@@ -13,7 +15,8 @@ type TimesInForce = NonNullable<AdapterCheckOptions['timesInForce']>;
 
 interface CheckOptions extends OutputOptions {
   readonly brokers?: string;
-  readonly topicPrefix: string;
+  readonly venue: string;
+  readonly tradeForReal?: boolean;
   readonly executionTopic?: string;
   readonly account?: string;
   readonly symbol: string;
@@ -29,7 +32,8 @@ export function registerAdapterCheck(program: Command): void {
   program
     .command('adapter-check')
     .option('--brokers <addresses>', 'Kafka brokers, as host:port,host:port (default: KAFKA_BROKERS)')
-    .option('--topic-prefix <prefix>', 'KAFKA_TOPIC_PREFIX of the installation', '')
+    .option('--venue <name>', 'venue of the adapter', MAIN_VENUE)
+    .option('--trade-for-real', 'send the test orders although the installation is pinned')
     .option('--execution-topic <topic>', 'topic of the adapter, if EXECUTION_SOURCES gives it one of its own')
     .addOption(accountOption('account of the test orders').default(undefined, 'a new one'))
     .option('--symbol <symbol>', 'symbol of the test orders', 'EURUSD')
@@ -68,32 +72,25 @@ function isTimeInForce(text: string): text is TimeInForce {
   return text !== 'gtd' && (TIMES_IN_FORCE as readonly string[]).includes(text);
 }
 
-/** `--topic-prefix` doesn't follow KAFKA_TOPIC_PREFIX, so its default can be production's. The check itself needs no database. */
-async function refuseOriginalTopics(servers: Servers): Promise<void> {
-  const url = findDatabaseUrl();
-  if (url === undefined) return;
-  const pin = await withDatabase(url, findPin).catch(() => undefined);
-  if (pin !== undefined && refusalOf(pin, addressOf(url), servers) !== undefined)
-    throw new PinError(explainPin(pin, addressOf(url), 'name its own topics with --topic-prefix'));
-}
-
 function lineOf({ duty, fault }: DutyResult): string {
   return fault === undefined ? `✓ ${duty}` : `✗ ${duty}: ${fault}`;
 }
 
 async function check(options: CheckOptions): Promise<void> {
-  const config = loadKafkaConfig({
-    ...(options.brokers === undefined ? {} : { KAFKA_BROKERS: options.brokers }),
-    KAFKA_TOPIC_PREFIX: options.topicPrefix,
-  });
-  const { KAFKA_TOPIC_PREFIX: topicPrefix } = config;
-  await refuseOriginalTopics({ brokers: config.KAFKA_BROKERS, topicPrefixes: [topicPrefix] });
+  const { brokers, venue, symbol, account: accountId, tradeForReal = false } = options;
+  const config = loadKafkaConfig(brokers === undefined ? {} : { KAFKA_BROKERS: brokers });
+  if (!commandTopics(config).has(venue)) throw new Error('--venue must be main or one of VENUES');
+  const orders = { accountId, symbol, venue };
+  await guardCommand(config, config.DATABASE_URL);
+  await refuseHalted(config, orders);
+  await refuseRealTrades(config, venue, tradeForReal);
+  const topicPrefix = venuePrefix(config.KAFKA_TOPIC_PREFIX, venue);
   const { executionTopic: topic } = options;
   const executionTopic = topic === undefined ? undefined : `${topicPrefix}${topic}`;
   const results = checkAdapter({
     kafka: { ...kafkaServers(config), topicPrefix, executionTopic },
-    accountId: options.account,
-    symbol: options.symbol,
+    accountId,
+    symbol,
     quantity: options.quantity,
     restingPrice: options.restingPrice,
     timesInForce: options.timeInForce,
@@ -110,6 +107,7 @@ async function check(options: CheckOptions): Promise<void> {
     duties.push({ ...result, fault: result.fault ?? null });
     printProgress(options, lineOf(result));
     interrupted.signal.throwIfAborted();
+    await refuseHalted(config, orders);
   }
   const broken = duties.filter(({ fault }) => fault !== null).length;
   const verdict = broken === 0 ? 'the venue adapter fulfils all duties' : `duties broken: ${broken}`;

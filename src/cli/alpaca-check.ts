@@ -1,6 +1,9 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { loadStandaloneConfig } from '../config/config';
+import { MAIN_VENUE } from '../domain/venue';
+import { guardCommand } from '../services/shared/installation-pin';
+import { refuseHalted } from '../services/shared/test-orders';
 import { SelfCheck, type Finding } from '../venues/alpaca/self-check';
 import { readAlpacaSettings } from '../venues/alpaca/settings';
 import { jsonOption, printOne, printProgress, type OutputOptions } from './output';
@@ -18,6 +21,8 @@ async function check(options: OutputOptions & { readonly record?: string }): Pro
   const { record } = options;
   const config = loadStandaloneConfig();
   const settings = readAlpacaSettings(config);
+  await guardCommand(config, config.DATABASE_URL);
+  await refuseHalted(config, { accountId: config.ALPACA_ACCOUNT, symbol: '', venue: MAIN_VENUE });
   if (record !== undefined) writeFileSync(record, '');
   const interruption = new AbortController();
   const { signal } = interruption;

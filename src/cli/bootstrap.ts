@@ -1,12 +1,9 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { loadConfig, loadSettings, type Config } from '../config/config';
-import { hasMigrationsTable } from '../db/migrations';
 import { noteAllWithoutTerms } from '../db/plans/default-plan';
 import type { DedupLayout } from '../db/retention/dedup-layout';
 import { createLogger } from '../platform/logger';
-import { withDatabase } from '../platform/stored-pin';
 import { bootstrap } from '../services/shared/bootstrap';
-import { noteForeignClients } from '../services/shared/foreign-clients';
 import { schemaOf } from '../venues/kit/open-journal';
 import { dedupLayoutOption } from './migrate';
 import { jsonOption, printOne, type OutputOptions } from './output';
@@ -15,6 +12,7 @@ import { printNotes, withPool } from './shared';
 interface Options extends OutputOptions {
   readonly dedupLayout?: DedupLayout;
   readonly journal?: readonly string[];
+  readonly takeOver?: boolean;
 }
 
 /** `tekil bootstrap` */
@@ -23,19 +21,18 @@ export function registerBootstrap(program: Command): void {
     .command('bootstrap')
     .addOption(dedupLayoutOption())
     .addOption(journalOption())
+    .option('--take-over', 'take the topics and the namespace of another installation that is gone for good')
     .addOption(jsonOption())
-    .action(async ({ dedupLayout, journal, json }: Options) => {
+    .action(async ({ dedupLayout, journal, takeOver, json }: Options) => {
       const config = { ...loadConfig(), ...loadSettings('DATABASE_OWNER_URL') };
       const ownerUrl = config.DATABASE_OWNER_URL ?? config.DATABASE_URL;
       if (journal !== undefined && config.VENUE_DATABASE_URL === undefined)
         throw new Error("--journal needs the adapter's user in VENUE_DATABASE_URL");
       const journals = (journal ?? builtInGroups(config)).map(schemaOf);
       const logger = createLogger('bootstrap', config.LOG_LEVEL);
-      const isNew = !(await withDatabase(ownerUrl, hasMigrationsTable));
-      await bootstrap(config, logger, { dedupLayout, journals, onNotes: printNotes });
+      await bootstrap(config, logger, { dedupLayout, journals, takeOver, onNotes: printNotes });
       await withPool('bootstrap', ownerUrl, async (pool) => {
         printNotes(await noteAllWithoutTerms(pool));
-        printNotes(await noteForeignClients({ config, pool, isNew }, logger));
       });
       printOne({ json }, { ready: true }, () => 'the database, Temporal and Kafka are ready');
     });

@@ -1,10 +1,11 @@
 import { Option, type Command } from 'commander';
 import { AclOperationTypes, AclResourceTypes, ResourcePatternTypes, type AclEntry } from 'kafkajs';
-import { loadKafkaConfig } from '../config/config';
+import { loadKafkaConfig, type KafkaConfig } from '../config/config';
 import { MAIN_VENUE } from '../domain/venue';
 import { relayAcls, requiredAcls, type KafkaUsers } from '../kafka/acls';
 import { withAdmin } from '../kafka/connections';
-import { topicNames } from '../kafka/topics';
+import { findGroup, findGroups, groupNames } from '../kafka/group-names';
+import { topicNames, venuePrefix, type ExecutionFeed } from '../kafka/topics';
 import { createLogger } from '../platform/logger';
 import { guardCommand } from '../services/shared/installation-pin';
 import { commandTopics, createKafkaClient, executionFeeds } from '../services/shared/kafka-settings';
@@ -34,42 +35,47 @@ export function registerKafkaAcls(program: Command): void {
     )
     .option('--venue <name>', 'venue of the venue adapter', MAIN_VENUE)
     .option('--source <source>', 'source of the venue adapter; needed if EXECUTION_SOURCES is set')
-    .option('--group <id>', 'consumer group of the venue adapter (default: VENUE_GROUP_ID)')
+    .option('--group <id>', 'group id of the venue adapter, as in its settings (default: VENUE_GROUP_ID)')
     .addOption(jsonOption())
-    .action(async ({ venue, source, group, fillRelay, json, ...users }: AclOptions) => {
-      const config = loadKafkaConfig({});
-      const feeds = executionFeeds(config);
-      const commands = commandTopics(config);
-      const commandTopic = commands.get(venue);
-      if (commandTopic === undefined) throw new Error('--venue must be main or one of VENUES');
-      const own = feeds
-        .filter((feed) => (feed.venue ?? MAIN_VENUE) === venue)
-        .find(({ sources }) => sources === undefined || sources.includes(source ?? ''));
-      if (own === undefined) throw new Error('--source must be one of the sources in EXECUTION_SOURCES');
-      const topics = { ...topicNames(config.KAFKA_TOPIC_PREFIX), commandTopics: [...commands.values()] };
-      const acls = requiredAcls(topics, feeds, users, {
-        commandTopic,
-        topic: own.topic,
-        groupId: group ?? config.VENUE_GROUP_ID,
-      });
-      if (fillRelay !== undefined) {
-        const topic = config.FILL_TOPIC;
-        if (topic === undefined)
-          throw new Error('--fill-relay needs the topic with your fills in FILL_TOPIC');
-        acls.push(
-          ...relayAcls(fillRelay, { topic, groupId: relayGroupId(config, topic, own.topic) }, own.topic),
-        );
-      }
-      await guardCommand(config);
-      const kafka = createKafkaClient(config, createLogger('kafka-acls', 'warn'), 'tekil-acls');
-      await withAdmin(kafka, (admin) => admin.createAcls({ acl: acls }));
-      printOne({ json }, grantsOf(acls), (grants) => [
-        ...grants.map(
-          ({ principal, resource, operations }) => `${principal}  ${resource}: ${operations.join(', ')}`,
-        ),
-        `the broker has ${acls.length} ACLs for Tekil`,
-      ]);
-    });
+    .action(createAcls);
+}
+
+async function createAcls({ venue, source, group, fillRelay, json, ...users }: AclOptions): Promise<void> {
+  const config = loadKafkaConfig({});
+  const { KAFKA_TOPIC_PREFIX: prefix } = config;
+  const feeds = executionFeeds(config);
+  const commands = commandTopics(config);
+  const commandTopic = commands.get(venue);
+  if (commandTopic === undefined) throw new Error('--venue must be main or one of VENUES');
+  const own = feeds
+    .filter((feed) => (feed.venue ?? MAIN_VENUE) === venue)
+    .find(({ sources }) => sources === undefined || sources.includes(source ?? ''));
+  if (own === undefined) throw new Error('--source must be one of the sources in EXECUTION_SOURCES');
+  const ofRelay =
+    fillRelay === undefined ? [] : relayAcls(fillRelay, relayFeedOf(config, own.topic), own.topic);
+  await guardCommand(config);
+  const kafka = createKafkaClient(config, createLogger('kafka-acls', 'warn'), 'tekil-acls');
+  const acls = await withAdmin(kafka, async (admin) => {
+    const names = groupNames(venuePrefix(prefix, venue), group ?? config.VENUE_GROUP_ID);
+    const { groupId } = await findGroup(admin, { topic: commandTopic, ...names });
+    const topics = { ...topicNames(prefix), commandTopics: [...commands.values()] };
+    const adapter = { commandTopic, topic: own.topic, groupId };
+    const acl = [...requiredAcls(topics, await findGroups(admin, feeds), users, adapter), ...ofRelay];
+    await admin.createAcls({ acl });
+    return acl;
+  });
+  printOne({ json }, grantsOf(acls), (grants) => [
+    ...grants.map(
+      ({ principal, resource, operations }) => `${principal}  ${resource}: ${operations.join(', ')}`,
+    ),
+    `the broker has ${acls.length} ACLs for Tekil`,
+  ]);
+}
+
+function relayFeedOf(config: KafkaConfig, executionTopic: string): ExecutionFeed {
+  const topic = config.FILL_TOPIC;
+  if (topic === undefined) throw new Error('--fill-relay needs the topic with your fills in FILL_TOPIC');
+  return { topic, groupId: relayGroupId(config, topic, executionTopic) };
 }
 
 interface Grant {

@@ -9,6 +9,7 @@ import { BEFORE_START, type Outgoing } from '../fill-relay/translation';
 import { withAdmin } from '../kafka/connections';
 import { fetchOffsetsAt, fetchRanges, readRanges, startAt } from '../kafka/topic-reader';
 import { createLogger } from '../platform/logger';
+import { guardCommand } from '../services/shared/installation-pin';
 import { createKafkaClient } from '../services/shared/kafka-settings';
 import { jsonOption, printList, tableOption, type OutputOptions } from './output';
 import { parseField, printNotes } from './shared';
@@ -65,6 +66,7 @@ export function registerTryDecoder(group: Command): void {
 
 async function tryDecoder(options: TryOptions): Promise<void> {
   const config = loadKafkaConfig({});
+  await guardCommand(config);
   const logger = createLogger('try-decoder', 'error');
   const decoder = new DecoderThread(
     { path: resolve(options.decoder), source: options.source, timeoutMs: config.FILL_DECODER_TIMEOUT_MS },

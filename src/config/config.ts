@@ -203,11 +203,6 @@ export function loadTemporalConfig(): TemporalConfig {
   return loadConfigFor(['TEMPORAL_ADDRESS']);
 }
 
-/** For a program that also works without a database. */
-export function findDatabaseUrl(): string | undefined {
-  return readSecrets(process.env, ['DATABASE_URL'])['DATABASE_URL'];
-}
-
 /** For venue adapters, which need a database for their journal but not Temporal. */
 export type AdapterConfig = ConfigFor<'DATABASE_URL' | 'KAFKA_BROKERS'>;
 

@@ -26,7 +26,7 @@ export const kafkaSettings = {
   KAFKA_SASL_PASSWORD_FILE: secretFile,
   /** For `oauthbearer`: the path of a module whose function `token` returns a promise of a token; each login calls it, so it should cache the token. */
   KAFKA_SASL_TOKEN_MODULE: z.string().min(1).optional(),
-  /** Prefix of all topic names, for several installations on one Kafka cluster. */
+  /** Prefix of all topics and consumer groups, for several installations on one Kafka cluster. */
   KAFKA_TOPIC_PREFIX: idPrefix,
   /** The topic of each venue adapter and the sources it may report, e.g. VENUE-A:executions.a,VENUE-B:executions.b; unset means one topic for all. */
   EXECUTION_SOURCES: z
@@ -42,11 +42,11 @@ export const kafkaSettings = {
       }),
     )
     .optional(),
-  /** The consumer group of fill-bridge; a new group reads the executions topic from its beginning. */
+  /** The consumer group of fill-bridge, after KAFKA_TOPIC_PREFIX; a new group reads the executions topic from its beginning. */
   KAFKA_EXECUTIONS_GROUP_ID: z.string().min(1).default('tekil-fill-bridge'),
   /** Number of partitions of the topics that Tekil creates. */
   KAFKA_PARTITIONS: positiveInt.default(6),
-  /** Replication factor of the topics that Tekil creates; unset means 3, or the number of brokers if there are fewer. */
+  /** Replication factor of the topics that Tekil creates; unset means 3. With fewer brokers, no topic is created. */
   KAFKA_REPLICATION_FACTOR: positiveInt.optional(),
   /** Time limit for one request to a broker. */
   KAFKA_REQUEST_TIMEOUT_MS: positiveInt.default(5_000),

@@ -91,7 +91,7 @@ export const fixAdapterSettings = {
   FIX_TLS_KEY_FILE: textFile.optional(),
   /** The `source` of the executions that fix-adapter reports. */
   FIX_SOURCE: z.string().min(1).default('FIX'),
-  /** The consumer group in which fix-adapter reads venue commands; it also names the schema of its journal. */
+  /** The consumer group in which fix-adapter reads venue commands, after KAFKA_TOPIC_PREFIX; it also names the schema of its journal. */
   FIX_GROUP_ID: z.string().min(1).default('fix-adapter'),
   /** The folder with the FIX engine, which `tekil fix install` prints. Unset, a process finds that folder, or builds it at its start. */
   FIX_ENGINE_FOLDER: z.string().min(1).optional(),
@@ -123,7 +123,7 @@ export const alpacaSettings = {
 
 /** simulated-venue, with its quote feed. */
 export const simulatedVenueSettings = {
-  /** The consumer group in which the simulated venue reads venue commands. */
+  /** The consumer group in which the simulated venue reads venue commands, after KAFKA_TOPIC_PREFIX. */
   VENUE_GROUP_ID: z.string().min(1).default('simulated-venue'),
   /** The `source` of the executions that it reports. */
   VENUE_SOURCE: z.string().min(1).default('SIM'),

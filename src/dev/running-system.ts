@@ -46,7 +46,7 @@ export interface RunningSystem {
   readonly databaseUrl: string;
   readonly temporalAddress: string;
   readonly kafkaBrokers: string;
-  /** The settings about venues, which commands such as `recover` need as well. */
+  /** Its venues, and its names on the servers, which commands such as `recover` need as well. */
   readonly venueSettings?: NodeJS.ProcessEnv;
   /** Its `TRADING_DAY_END`, unless that is the default. */
   readonly tradingDayEnd?: string | undefined;
@@ -81,6 +81,22 @@ export function findRunningSystem(
   return foldersOfProject(from)
     .flatMap((home) => venues.map((venue) => readRunningSystem(dataFolder(venue, home))))
     .find((system) => system !== undefined);
+}
+
+const SHARED_SETTINGS = [
+  'VENUES',
+  'VENUE_HEALTH_URLS',
+  'KAFKA_TOPIC_PREFIX',
+  'KAFKA_EXECUTIONS_GROUP_ID',
+  'KAFKA_REPLICATION_FACTOR',
+  'TEMPORAL_NAMESPACE',
+  'TEMPORAL_TASK_QUEUE',
+  'TEMPORAL_SCHEDULE_PREFIX',
+];
+
+/** Picks the settings that commands share with the processes. */
+export function sharedSettingsOf(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return Object.fromEntries(SHARED_SETTINGS.map((name) => [name, environment[name]]));
 }
 
 /** Gives a command the addresses and settings of the local system, unless it has servers of its own. */

@@ -34,6 +34,7 @@ import {
   ALL_SERVICE_NAMES,
   perService,
   removeRunningSystem,
+  sharedSettingsOf,
   writeRunningSystem,
   type PerService,
   type RunningSystem,
@@ -143,7 +144,7 @@ export class TekilSystem {
       databaseUrl: config.DATABASE_URL,
       temporalAddress: config.TEMPORAL_ADDRESS,
       kafkaBrokers: config.KAFKA_BROKERS.join(','),
-      venueSettings: { VENUES: env['VENUES'], VENUE_HEALTH_URLS: env['VENUE_HEALTH_URLS'] },
+      venueSettings: sharedSettingsOf(env),
       tradingDayEnd: env['TRADING_DAY_END'],
       firmName: config.FIRM_NAME,
       accountId: DEMO_ACCOUNT,
@@ -300,6 +301,7 @@ function environmentOf(
     QUOTE_FEED_PORT: String(ports.feed),
     VENUE_CONTROL_PORT: String(ports.venueControl),
     TEMPORAL_SUBMISSION_ACCOUNTS: DEMO_ACCOUNT,
+    ...(environment['KAFKA_BROKERS'] ? {} : { KAFKA_REPLICATION_FACTOR: '1' }),
     // A user's own Temporal gets no endpoint.
     ...(environment['TEMPORAL_ADDRESS']
       ? {}

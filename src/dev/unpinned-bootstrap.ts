@@ -13,6 +13,6 @@ export async function bootstrapUnpinned(config: Config, ownsServers: boolean): P
       for (const schema of await listPinSchemas(pool, 'update')) await storePin(pool, schema, undefined);
     });
   }
-  await bootstrap(config, silentLogger(), { skipsPin: true });
+  await bootstrap(config, silentLogger(), { isTrial: true, takeOver: ownsServers });
   await withDatabase(config.DATABASE_URL, waivePin);
 }

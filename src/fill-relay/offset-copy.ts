@@ -1,7 +1,7 @@
 import type { Admin, PartitionOffset } from 'kafkajs';
 import type { KeptClient } from '../kafka/connections';
 import { committedOffsets, findCommitted } from '../kafka/consumer-lag';
-import { READER_GROUP_PREFIX } from '../kafka/topic-reader';
+import { copyGroupOf } from '../kafka/topic-reader';
 import type { ExecutionFeed } from '../kafka/topics';
 import { settleWithin } from '../platform/deadline';
 import { coalesced } from '../platform/limiter';
@@ -31,7 +31,7 @@ export class OffsetCopy {
 
   constructor(parts: CopyParts) {
     this.#parts = parts;
-    this.#groupId = `${READER_GROUP_PREFIX}copy.${parts.groupId}`;
+    this.#groupId = copyGroupOf(parts.groupId);
   }
 
   /** Follows a commit. After a failure, fills don't wait for the copy until a renewal has succeeded. */

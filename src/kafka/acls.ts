@@ -5,7 +5,7 @@ import {
   ResourcePatternTypes as Pattern,
   type AclEntry,
 } from 'kafkajs';
-import { READER_GROUP_PREFIX } from './topic-reader';
+import { copyGroupOf, readerGroupsOf } from './topic-reader';
 import { movementFeedOf, movementTopicOf, type ExecutionFeed, type TopicNames } from './topics';
 
 /** The Kafka users of an installation, as the broker's authorizer names them, e.g. `User:tekil-orders`. */
@@ -72,13 +72,9 @@ export function requiredAcls(
     ...[orderEvents, operatorActions].map((name): Grant => {
       return { user: orders, resource: topic, name, operations: [Operation.READ, Operation.WRITE] };
     }),
-    {
-      user: orders,
-      resource: Resource.GROUP,
-      name: READER_GROUP_PREFIX,
-      isPrefix: true,
-      operations: READ_AND_DELETE,
-    },
+    ...[...movements.map((feed) => feed.topic), orderEvents, operatorActions].map((name) =>
+      readersOf(orders, name),
+    ),
     { user: fillBridge, resource: topic, name: deadLetters, operations: [Operation.WRITE] },
     { user: venueAdapter, resource: topic, name: adapter.commandTopic, operations: [Operation.READ] },
     { user: venueAdapter, resource: topic, name: adapter.topic, operations: [Operation.WRITE] },
@@ -105,14 +101,15 @@ export function relayAcls(
     { user, resource: Resource.GROUP, name: groupId, operations: [Operation.READ] },
     { user, resource: Resource.TOPIC, name: executionTopic, operations: [Operation.WRITE] },
     { user, resource: Resource.TOPIC, name: movementTopicOf(executionTopic), operations: [Operation.WRITE] },
-    {
-      user,
-      resource: Resource.GROUP,
-      name: READER_GROUP_PREFIX,
-      isPrefix: true,
-      operations: READ_AND_DELETE,
-    },
+    { user, resource: Resource.GROUP, name: copyGroupOf(groupId), operations: [Operation.READ] },
+    readersOf(user, topic),
   ]);
+}
+
+/** The temporary groups in which a user reads a part of a topic. */
+function readersOf(user: string, topic: string): Grant {
+  const name = readerGroupsOf(topic);
+  return { user, resource: Resource.GROUP, name, isPrefix: true, operations: READ_AND_DELETE };
 }
 
 function entriesOf(grants: readonly Grant[]): AclEntry[] {

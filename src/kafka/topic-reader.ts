@@ -8,6 +8,17 @@ import { protocolErrorType } from './errors';
 
 /** Consumer groups of readers begin with this text, so that they can get their own rights. */
 export const READER_GROUP_PREFIX = 'tekil-reader-';
+
+/** The group in which fill-relay keeps a copy of its offsets. */
+export function copyGroupOf(groupId: string): string {
+  return `${READER_GROUP_PREFIX}copy.${groupId}`;
+}
+
+/** The beginning of the groups in which a topic is read. It has the topic's prefix, so no ACL for it covers another installation. */
+export function readerGroupsOf(topic: string): string {
+  return `${READER_GROUP_PREFIX}${topic}-`;
+}
+
 const MAX_FETCH_WAIT_MS = 100;
 /** Longer than the work on one slice can take. */
 const SESSION_TIMEOUT_MS = 120_000;
@@ -149,7 +160,7 @@ export async function readRanges(
   onMessages: OnMessages,
 ): Promise<void> {
   if (!ranges.some(hasOffsets)) return;
-  const groupId = `${READER_GROUP_PREFIX}${randomUUID()}`;
+  const groupId = `${readerGroupsOf(topic)}${randomUUID()}`;
   const config = {
     ...{ groupId, sessionTimeout: SESSION_TIMEOUT_MS, maxWaitTimeInMs: MAX_FETCH_WAIT_MS },
     retry: { restartOnFailure: () => Promise.resolve(false) },

@@ -1,6 +1,7 @@
 import type { Admin, ITopicConfig, Kafka } from 'kafkajs';
 import type { TopicRetention } from '../domain/dedup-window';
 import { MAIN_VENUE } from '../domain/venue';
+import { failureText } from '../platform/failure-text';
 import type { Logger } from '../platform/logger';
 import { pollUntil } from '../platform/repeat';
 import { createKafka, type KafkaServers } from './client';
@@ -52,6 +53,8 @@ export function venueTopics(prefix: string, venue: string): Pick<TopicNames, 'ex
 export interface ExecutionFeed {
   readonly topic: string;
   readonly groupId: string;
+  /** Set until `findGroup` has decided between `groupId` and this name without the prefix. */
+  readonly bareGroupId?: string | undefined;
   /** The sources that its executions may name; undefined allows all. */
   readonly sources?: readonly string[];
   /** The venue that reports on it; undefined if there is only one. */
@@ -65,6 +68,7 @@ export function movementTopicOf(executionTopic: string): string {
     : `${executionTopic}.movements`;
 }
 
+/** @param feed a result of `findGroup`, if the group matters */
 export function movementFeedOf(feed: ExecutionFeed): ExecutionFeed {
   return { ...feed, topic: movementTopicOf(feed.topic), groupId: `${feed.groupId}.movements` };
 }
@@ -81,7 +85,7 @@ export interface EnsureTopicsOptions extends KafkaServers {
   /** The topics with commands, if there are several venues. */
   readonly commandTopics?: readonly string[];
   readonly partitions: number;
-  /** Default: three, or the number of brokers if there are fewer. */
+  /** Default: three. */
   readonly replicationFactor?: number | undefined;
 }
 
@@ -124,7 +128,8 @@ export async function ensureTopics(options: EnsureTopicsOptions, logger: Logger)
   };
   const limits = { timeoutMs: ENSURE_TIMEOUT_MS, intervalMs: RETRY_INTERVAL_MS };
   if ((await pollUntil(tryOnce, limits)) === undefined) {
-    throw new Error(`the topics could not be created within ${ENSURE_TIMEOUT_MS} ms`, { cause });
+    const reason = failureText(cause);
+    throw new Error(`the topics could not be created within ${ENSURE_TIMEOUT_MS} ms: ${reason}`, { cause });
   }
 }
 
@@ -134,12 +139,17 @@ export async function createMissingTopics(
   logger: Logger,
 ): Promise<void> {
   const { brokers } = await admin.describeCluster();
-  const { replicationFactor = Math.min(brokers.length, SAFE_REPLICAS) } = options;
-  const wanted = topicConfigs({ ...options, replicationFactor });
+  const { replicationFactor = SAFE_REPLICAS } = options;
+  const wanted = topicConfigs(options);
   const existing = new Set(await admin.listTopics());
   const ensure = async (configs: readonly ITopicConfig[]): Promise<TopicFacts[]> => {
     // One call per topic: if another process creates one of them first, the call returns false and nothing is lost.
     for (const config of configs.filter(({ topic }) => !existing.has(topic))) {
+      if (brokers.length < replicationFactor)
+        throw new Error(
+          `the topic ${config.topic} needs ${replicationFactor} replicas, but the number of brokers is ${brokers.length}. ` +
+            `Start the others, or set KAFKA_REPLICATION_FACTOR=${brokers.length} if there are no more`,
+        );
       await createTopic(admin, config, logger);
     }
     return describeTopics(
@@ -164,19 +174,36 @@ export async function createMissingTopics(
   if (brokers.length > 1) warnAboutDurability(topics, logger);
 }
 
-/** A hosted cluster may not allow the size of dead letters. The topic then gets the broker's limit, and larger letters are truncated. */
+/**
+ * What a hosted cluster may not let a topic set, in the order in which it is left out. The topic then gets the broker's value: larger
+ * dead letters are truncated, and `replicationRisk` judges the replicas that must acknowledge.
+ */
+const DISPENSABLE_SETTINGS: readonly (readonly string[])[] = [
+  [],
+  ['max.message.bytes'],
+  ['min.insync.replicas'],
+  ['max.message.bytes', 'min.insync.replicas'],
+];
+
 async function createTopic(admin: Admin, config: ITopicConfig, logger: Logger): Promise<void> {
-  const { topic, configEntries = [] } = config;
-  try {
-    await admin.createTopics({ topics: [config], timeout: REQUEST_TIMEOUT_MS, waitForLeaders: true });
-  } catch (cause) {
-    const answer = protocolErrorType(cause);
-    if (answer === undefined) throw cause;
-    const essential = configEntries.filter(({ name }) => name !== 'max.message.bytes');
-    if (!REFUSED_SETTINGS.has(answer) || essential.length === configEntries.length)
+  const { topic, configEntries: all = [] } = config;
+  const ways = DISPENSABLE_SETTINGS.filter((names) =>
+    names.every((name) => all.some((each) => each.name === name)),
+  );
+  for (const leftOut of ways) {
+    const configEntries = all.filter(({ name }) => !leftOut.includes(name));
+    try {
+      const topics = [{ ...config, configEntries }];
+      await admin.createTopics({ topics, timeout: REQUEST_TIMEOUT_MS, waitForLeaders: true });
+    } catch (cause) {
+      const answer = protocolErrorType(cause);
+      if (answer === undefined) throw cause;
+      if (REFUSED_SETTINGS.has(answer) && leftOut !== ways.at(-1)) continue;
       throw new Error(`Kafka has answered ${answer} to the creation of the topic ${topic}`, { cause });
-    await createTopic(admin, { ...config, configEntries: essential }, logger);
-    logger.warn({ topic }, "the broker has refused max.message.bytes; the topic has the broker's default");
+    }
+    for (const name of leftOut)
+      logger.warn({ topic }, `the broker has refused ${name}; the topic has the broker's default`);
+    return;
   }
 }
 

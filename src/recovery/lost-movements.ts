@@ -4,6 +4,7 @@ import { findMovementOffsets, recordMovementOffsets } from '../db/money/movement
 import { claimSources, findSourceVenues } from '../db/venues/venue-sources';
 import { withAdmin } from '../kafka/connections';
 import { findCommitted } from '../kafka/consumer-lag';
+import { findGroups } from '../kafka/group-names';
 import { readMovements } from '../kafka/parse-movement';
 import { fetchRanges, hasOffsets, readRanges, startAt, type Range } from '../kafka/topic-reader';
 import { movementFeedOf, type ExecutionFeed } from '../kafka/topics';
@@ -96,7 +97,8 @@ function replay(
 
 async function findVisibleFeeds({ executionFeeds }: MovementStores, admin: Admin): Promise<ExecutionFeed[]> {
   const visible = await admin.listTopics();
-  return executionFeeds.map(movementFeedOf).filter(({ topic }) => visible.includes(topic));
+  const feeds = await findGroups(admin, executionFeeds);
+  return feeds.map(movementFeedOf).filter(({ topic }) => visible.includes(topic));
 }
 
 /** Finds the topics that have ever had a movement. */

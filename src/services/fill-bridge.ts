@@ -12,8 +12,10 @@ import type { Pool } from '../db/pool';
 import { readOffsetsOf } from '../db/recovery/read-offsets';
 import { claimSources } from '../db/venues/venue-sources';
 import type { HashedExecution } from '../domain/content-hash';
+import { withAdmin } from '../kafka/connections';
+import { findGroups } from '../kafka/group-names';
 import { KafkaUnavailableError } from '../kafka/producers';
-import { topicNames } from '../kafka/topics';
+import { movementFeedOf, topicNames } from '../kafka/topics';
 import { createDeadLetterProducer, type DeadLetterProducer } from '../fill-bridge/dead-letter';
 import { ExecutionConsumer } from '../fill-bridge/execution-consumer';
 import type { ExecutionPorts, Server } from '../fill-bridge/execution-slice';
@@ -27,7 +29,7 @@ import { connectClient } from '../temporal/connection';
 import { TemporalUnavailableError } from '../temporal/interfaces';
 import { awaitInstallation } from './shared/await-installation';
 import { awaitServers } from './shared/await-servers';
-import { awaitTopics, createKafkaClient, executionFeeds, movementFeeds } from './shared/kafka-settings';
+import { awaitTopics, createKafkaClient, executionFeeds } from './shared/kafka-settings';
 import { connectExecutionDelivery } from './shared/order-workflows';
 import { databaseCheck, openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
 import { temporalCheck, temporalWorkCheck } from './shared/temporal-client';
@@ -81,19 +83,22 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
       mark,
       timings,
     };
-    const feeds = executionFeeds(config).map((feed) => ({
-      ...feed,
-      consumer: new ExecutionConsumer(kafka, ports, { ...options, ...feed }, metrics, logger),
-    }));
-    const consumers = feeds.map(({ consumer }) => consumer);
+    const consumers: ExecutionConsumer[] = [];
     const checkTemporal = temporalCheck(temporal.client, config);
     const startReading = async (): Promise<void> => {
       await awaitTopics(config, logger);
-      startLagSampling(own, kafka);
+      const find = () => withAdmin(kafka, (admin) => findGroups(admin, executionFeeds(config)));
+      const groups = await awaitServers(find, logger);
+      const feeds = groups.map((feed) => ({
+        ...feed,
+        consumer: new ExecutionConsumer(kafka, ports, { ...options, ...feed }, metrics, logger),
+      }));
+      consumers.push(...feeds.map(({ consumer }) => consumer));
+      startLagSampling(own, kafka, groups);
       const movementPorts = connectMovementPorts(pool);
-      const movements = movementFeeds(config).map((feed) =>
-        startMovementConsumer(kafka, movementPorts, { ...options, ...feed }, metrics, logger),
-      );
+      const movements = groups
+        .map(movementFeedOf)
+        .map((feed) => startMovementConsumer(kafka, movementPorts, { ...options, ...feed }, metrics, logger));
       lifecycle.started('execution consumers', async () => {
         await Promise.all([...consumers, ...movements].map((consumer) => consumer.stop()));
       });
@@ -103,6 +108,8 @@ export async function runFillBridge({ wrapPorts, timings = {} }: FillBridgeOverr
     const starting = startReading();
     await settleWithin(starting, QUIET_START_MS, () => undefined);
     const checkConsumers = async (): Promise<void> => {
+      if (consumers.length === 0)
+        throw new Error('it waits for Kafka, and is not an active member of its group');
       await Promise.all(consumers.map((consumer) => consumer.check()));
     };
     const checks = { database: databaseCheck(pool), executions: checkConsumers };

@@ -11,6 +11,7 @@ import { createLogger } from '../platform/logger';
 import { createMetrics, type Metrics } from '../platform/metrics';
 import { startSampler, type Sample } from '../platform/sampler';
 import { awaitServers } from './shared/await-servers';
+import { guardCommand } from './shared/installation-pin';
 import { createKafkaClient } from './shared/kafka-settings';
 import { openAdminServer } from './shared/process-resources';
 import { readRelaySettings } from './shared/relay-settings';
@@ -22,6 +23,7 @@ export async function runFillRelay(): Promise<void> {
   const logger = createLogger('fill-relay', config.LOG_LEVEL);
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, onFatal) => {
+    await guardCommand(config);
     if (settings.startMs > Date.now())
       logger.warn({ start: config.FILL_START }, 'FILL_START is in the future; fills are skipped until then');
     const decoder = new DecoderThread(settings.decoder, logger);

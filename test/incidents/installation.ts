@@ -65,6 +65,7 @@ export async function install(place: Place, lifecycle: Lifecycle) {
     DATABASE_URL: postgres.urlOf('tekil'),
     VENUE_DATABASE_URL: postgres.urlOf('tekil_venue'),
     KAFKA_BROKERS: kafka.brokers,
+    KAFKA_REPLICATION_FACTOR: '1',
     TEMPORAL_ADDRESS: temporal.address,
     VENUE_HEALTH_URLS: `main=http://127.0.0.1:${adapterPort}/readyz`,
     API_PORT: await aPort(),

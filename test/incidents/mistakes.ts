@@ -125,12 +125,14 @@ export const MISTAKES: Incidents = {
 
   'shared-consumer-group': {
     cause: async (stage) => {
-      const other = { ...(await createDatabase(stage, 'staging')), KAFKA_TOPIC_PREFIX: 'staging.' };
+      // The group's id begins with this prefix already, so it is that of the installation without one.
+      const other = { ...(await createDatabase(stage, 'staging')), KAFKA_TOPIC_PREFIX: 'tekil-' };
       const { output } = await stage.tekil('bootstrap', other);
       stage.expectText('its bootstrap', output, /tekil-fill-bridge/);
+      await stage.tekil('bootstrap --take-over', other);
       await startOther(stage, 'fill-bridge', other);
     },
-    pages: /staging/,
+    pages: /tekil-executions/,
   },
 
   'shared-task-queue': {
@@ -139,6 +141,7 @@ export const MISTAKES: Incidents = {
       const own = await createDatabase(stage, 'rehearsal');
       const other = { ...own, KAFKA_TOPIC_PREFIX: 'rehearsal.', TEMPORAL_TASK_QUEUE: 'tekil-orders' };
       expectText('its bootstrap', (await tekil('bootstrap', other)).output, /task queue/);
+      await tekil('bootstrap --take-over', other);
       // The runbook asks for this, because the other worker may have taken executions.
       undo(() => tekil('recover', { DATABASE_URL: postgres.urlOf('tekil_owner') }));
       await startOther(stage, 'order-worker', other);

@@ -16,7 +16,7 @@ import type { KafkaServer } from '../../src/dev/kafka';
 import { startPostgres, type PostgresServer } from '../../src/dev/postgres';
 import { createKafka } from '../../src/kafka/client';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
-import { READER_GROUP_PREFIX, readLast } from '../../src/kafka/topic-reader';
+import { readerGroupsOf, readLast } from '../../src/kafka/topic-reader';
 import { packageRoot } from '../../src/platform/package-root';
 import { silentLogger } from '../../src/platform/logger';
 import { withTemporal } from '../../src/services/shared/temporal-client';
@@ -157,7 +157,7 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
     expect(tekil('kafka-acls', '--group', 'secured-venue').split('\n')).toEqual(
       expect.arrayContaining([
         `User:tekil-orders  topic ${names.operatorActions}: describe, describe configs, read, write`,
-        `User:tekil-orders  group ${READER_GROUP_PREFIX}*: read, delete`,
+        `User:tekil-orders  group ${readerGroupsOf(names.operatorActions)}*: read, delete`,
       ]),
     );
     await removeMovements();
@@ -289,10 +289,17 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
         'adapter-check',
         '--silence',
         '300',
-        '--topic-prefix',
-        system.topics.prefix,
+        '--trade-for-real',
       ],
-      { env: { ...process.env, ...env, ...kafkaUser('admin') } },
+      {
+        env: {
+          ...process.env,
+          ...system.env,
+          ...env,
+          ...kafkaUser('admin'),
+          DATABASE_URL: system.database.url,
+        },
+      },
     );
     expect(stdout).toContain('the venue adapter fulfils all duties');
   });

@@ -167,7 +167,7 @@ describe.each([
       return (answer) => void answer.writeInt16BE(code, answer.indexOf(topic) + topic.length);
     });
     const create = (admin: Admin) =>
-      createMissingTopics(admin, { brokers: [], prefix, partitions: 1 }, logger);
+      createMissingTopics(admin, { brokers: [], prefix, partitions: 1, replicationFactor: 1 }, logger);
     // A broker may not know a topic at once that it has just created.
     const outcome = waitFor('the topics', () =>
       withAdmin(kafka, create).then(

@@ -11,12 +11,20 @@ import { createMissingTopics } from '../../src/kafka/topics';
 import { silentLogger, type Logger } from '../../src/platform/logger';
 
 /** Creates the topics on a pretended cluster, because the test broker is alone. */
-async function createOn(brokers: number, replicationFactor: number | undefined) {
+async function createOn(
+  brokers: number,
+  replicationFactor: number | undefined,
+  refused: readonly string[] = [],
+) {
   const created: ITopicConfig[] = [];
   const admin = {
     describeCluster: () => ({ brokers: Array(brokers) }),
     listTopics: () => [],
-    createTopics: ({ topics }: { topics: ITopicConfig[] }) => created.push(...topics),
+    createTopics: ({ topics }: { topics: ITopicConfig[] }) => {
+      if (topics[0]!.configEntries!.some(({ name }) => refused.includes(name)))
+        throw Object.assign(new Error('refused'), { type: 'INVALID_CONFIG' });
+      created.push(...topics);
+    },
     fetchTopicMetadata: ({ topics }: { topics: string[] }) => ({
       topics: created
         .filter(({ topic }) => topics.includes(topic))
@@ -52,8 +60,8 @@ function aTopic(settings: TopicFacts['settings'], replicas = 3): TopicFacts {
 
 describe('a topic', () => {
   test.each([
-    { brokers: 1, asked: undefined, replicas: 1, inSync: undefined, warns: false },
-    { brokers: 2, asked: undefined, replicas: 2, inSync: undefined, warns: true },
+    { brokers: 1, asked: 1, replicas: 1, inSync: undefined, warns: false },
+    { brokers: 2, asked: 2, replicas: 2, inSync: undefined, warns: true },
     { brokers: 3, asked: undefined, replicas: 3, inSync: '2', warns: false },
     { brokers: 5, asked: undefined, replicas: 3, inSync: '2', warns: false },
     { brokers: 5, asked: 5, replicas: 5, inSync: '2', warns: false },
@@ -66,6 +74,24 @@ describe('a topic', () => {
       expect(configEntries?.find(({ name }) => name === 'min.insync.replicas')?.value).toBe(row.inSync);
     }
     expect(warn).toHaveBeenCalledTimes(row.warns ? created.length : 0);
+  });
+
+  test.each([1, 2])(
+    'is not created on %i brokers unless the setting allows so few replicas',
+    async (brokers) => {
+      await expect(createOn(brokers, undefined)).rejects.toThrow(`KAFKA_REPLICATION_FACTOR=${brokers}`);
+    },
+  );
+
+  test.each([
+    [['min.insync.replicas'], ['max.message.bytes', 'retention.ms']],
+    [['max.message.bytes'], ['min.insync.replicas', 'retention.ms']],
+    [['min.insync.replicas', 'max.message.bytes'], ['retention.ms']],
+  ])('on a service that refuses %j keeps its other settings', async (refused, kept) => {
+    const { created } = await createOn(3, undefined, refused);
+    expect(created).toHaveLength(6);
+    const deadLetters = created.find(({ topic }) => topic === 'executions.dlq');
+    expect(deadLetters?.configEntries?.map(({ name }) => name)).toEqual(kept);
   });
 
   test.each([

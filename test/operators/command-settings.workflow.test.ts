@@ -64,8 +64,8 @@ const OWN_TRIALS = [
   ...trials('kafka-acls', { needs: [KAFKA], given: () => ({ venue: 'other' }), endsWith: '--venue' }),
   ...trials('adapter-check', {
     needs: [KAFKA],
-    given: () => ({ topicPrefix: '?' }),
-    endsWith: 'KAFKA_TOPIC_PREFIX',
+    given: () => ({ venue: 'other' }),
+    endsWith: '--venue',
   }),
   ...trials('executions try-decoder', {
     needs: [KAFKA],

@@ -1,16 +1,15 @@
+import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { registerBootstrap } from '../../src/cli/bootstrap';
 import { loadConfig } from '../../src/config/config';
+import { hasMigrationsTable } from '../../src/db/migrations';
+import { findGroups } from '../../src/kafka/group-names';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
-import {
-  findForeignConsumers,
-  findForeignWorkers,
-  noteForeignClients,
-} from '../../src/services/shared/foreign-clients';
+import { findForeignConsumers, findForeignWorkers } from '../../src/services/shared/foreign-clients';
+import { executionFeeds } from '../../src/services/shared/kafka-settings';
 import { connectClient, type TemporalClient } from '../../src/temporal/connection';
 import { listAllPollers } from '../../src/temporal/pollers';
-import { readSchedules } from '../../src/temporal/schedules';
 import { createTestTopics, type TestTopics } from '../support/kafka-topics';
 import { runTekil } from '../support/run-tekil';
 import type { ServiceProcess } from '../support/service-process';
@@ -77,31 +76,28 @@ test('processes of 0.8.0, and those that reach the database under a second addre
   expect(await findForeignConsumers(system.topics.admin, search)).toEqual([]);
 });
 
-test('the first bootstrap of a second installation names what it shares', async () => {
-  const { prefix } = second.topics;
+test('the first bootstrap of a second installation is refused, and names what it shares', async () => {
   const env = jest.replaceProperty(process, 'env', {
     ...system.env,
     DATABASE_URL: second.database.url,
-    KAFKA_TOPIC_PREFIX: prefix,
-    TEMPORAL_SCHEDULE_PREFIX: prefix,
+    TEMPORAL_SCHEDULE_PREFIX: second.topics.prefix,
     LOG_LEVEL: 'error',
   });
-  const { err } = await runTekil(registerBootstrap, ['bootstrap']).finally(() => {
-    env.restore();
-  });
-  for (const { id } of await readSchedules(temporal.client, prefix))
-    await temporal.client.schedule.getHandle(id).delete();
-  expect(err).toContain(
-    `(${system.topics.names.executions} on 127.0.0.1) uses the consumer group ${groupOf('bridge')};`,
-  );
-  expect(err).toContain(`(${ownName()} on ${hostname()}) uses the task queue ${system.taskQueue};`);
+  const err = await runTekil(registerBootstrap, ['bootstrap']).then(() => 'no refusal', String);
+  env.restore();
+  expect(await hasMigrationsTable(second.database.pool)).toBe(false);
+  expect(err).toContain(`(${ownName()} on 127.0.0.1) uses the consumer group ${groupOf('bridge')}`);
+  expect(err).toContain(`(${ownName()} on ${hostname()}) uses the task queue ${system.taskQueue}`);
   expect(err).toContain('(a process on old) uses the task queue');
 });
 
 test('another database with the same topics is foreign, and so is a copy with another prefix', async () => {
-  expect(await noteForeignClients({ config: configOf(), pool: second.database.pool }, logger)).toContainEqual(
-    expect.stringContaining(`(${ownName()} on 127.0.0.1) uses the consumer group ${groupOf('bridge')};`),
-  );
+  const other = { config: configOf(), pool: second.database.pool };
+  expect(await findForeignConsumers(system.topics.admin, other)).toContainEqual({
+    kind: 'consumer_group',
+    name: groupOf('bridge'),
+    other: `${ownName()} on 127.0.0.1`,
+  });
   const copy = { config: configOf({ KAFKA_TOPIC_PREFIX: 'staging.' }), pool: system.database.pool };
   expect(await findForeignWorkers(temporal.client, copy)).toMatchObject([
     { other: `${ownName()} on ${hostname()}` },
@@ -119,4 +115,28 @@ test("the metric names another installation's adapter only while it shares a gro
   await waitFor('its name', async () => (await worker.metric('tekil_foreign_clients', labels)) === 1);
   await foreign.disconnect();
   await waitFor('no foreign client', async () => (await worker.metric('tekil_foreign_clients')) === 0);
+});
+
+test('fill-bridge keeps a group without the prefix that has read the topic, and a new group gets the prefix', async () => {
+  const { admin, names, prefix } = system.topics;
+  const [earlier, fresh] = [`earlier-${randomUUID()}`, `fresh-${randomUUID()}`];
+  const partitions = [{ partition: 0, offset: '0' }];
+  await admin.setOffsets({ groupId: earlier, topic: names.executions, partitions });
+  // Another installation's.
+  await admin.setOffsets({ groupId: fresh, topic: second.topics.names.executions, partitions });
+  for (const [id, expected] of [
+    [earlier, earlier],
+    [fresh, `${prefix}${fresh}`],
+  ] as const) {
+    const settings = { KAFKA_EXECUTIONS_GROUP_ID: id };
+    const bridge = await system.start('fill-bridge', settings);
+    await waitFor('both groups', async () => {
+      const { groups } = await admin.describeGroups([expected, `${expected}.movements`]);
+      return groups.every(({ members }) => members.length === 1);
+    });
+    expect(await findGroups(admin, executionFeeds(configOf(settings)))).toMatchObject([
+      { groupId: expected },
+    ]);
+    await bridge.stop();
+  }
 });

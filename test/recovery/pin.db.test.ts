@@ -28,6 +28,8 @@ let database: TestDatabase;
 let relay: TcpRelay;
 /** Stands in for Kafka and Temporal, and counts the attempts to reach them. */
 let servers: TcpRelay;
+/** Nothing listens on it. */
+let gatePort: number;
 let lifecycle: Lifecycle;
 
 beforeAll(async () => {
@@ -36,6 +38,7 @@ beforeAll(async () => {
   relay = await startTcpRelay(Number(new URL(database.url).port));
   servers = await startTcpRelay(relay.port);
   servers.turn('off');
+  gatePort = await freeTestPort();
 });
 beforeEach(async () => {
   lifecycle = new Lifecycle(logger);
@@ -58,7 +61,7 @@ function settings(change: NodeJS.ProcessEnv = {}) {
     DATABASE_CONNECT_TIMEOUT_MS: '20000',
     KAFKA_BROKERS: address,
     TEMPORAL_ADDRESS: address,
-    QUOTE_GATE_URL: `http://${address}`,
+    QUOTE_GATE_URL: `http://127.0.0.1:${gatePort}`,
     ...change,
   };
 }
@@ -92,6 +95,8 @@ describe('a command', () => {
     'order verify --mend',
     'schedules apply',
     'kafka-acls',
+    'adapter-check --trade-for-real',
+    'executions try-decoder --topic fills --decoder decoder.mjs',
     'installation pin',
   ])('"%s" on a copy reaches neither Kafka nor Temporal', async (line) => {
     await expect(tekil(line, onCopy())).rejects.toThrow(REFUSAL);
@@ -109,10 +114,21 @@ describe('a command', () => {
     await expect(tekil(`order repair --database-url ${copyOf(database.url)}`)).rejects.toThrow(REFUSAL);
   });
 
-  test("sends no test order from a staging copy to production's adapter, whose prefix is the default", async () => {
-    const staging = { ...onCopy(), KAFKA_TOPIC_PREFIX: 'staging.', TEMPORAL_NAMESPACE: 'staging' };
-    await expect(tekil('adapter-check', staging)).rejects.toThrow(/is pinned to .* --topic-prefix/);
+  test('sends no test order to a pinned installation unless it is told to', async () => {
+    await expect(tekil('adapter-check')).rejects.toThrow('add --trade-for-real');
     expect(servers.connections()).toBe(0);
+  });
+
+  test.each([
+    ['trading set', 'HALTED'],
+    ['trading set', 'REDUCE_ONLY'],
+    ['trading set --symbol EURUSD', 'HALTED'],
+    ['venues set main', 'HALTED'],
+  ])('sends no test order after "%s --state %s", even if it is told to', async (command, state) => {
+    await tekil(`${command} --state ${state} --reason outage`);
+    await expect(tekil('adapter-check --trade-for-real')).rejects.toThrow(`trading is ${state} (outage)`);
+    expect(servers.connections()).toBe(0);
+    await tekil(`${command} --state ACTIVE --reason over`);
   });
 
   test('can halt trading under any address', async () => {

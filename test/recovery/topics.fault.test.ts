@@ -63,6 +63,7 @@ async function deleteBefore(topic: string, offset: number): Promise<void> {
 const configWith = (change: Readonly<Record<string, string>> = {}) =>
   loadConfig({
     TEMPORAL_TASK_QUEUE: parts.taskQueue,
+    KAFKA_REPLICATION_FACTOR: '1',
     ...{ DATABASE_URL: database.url, TEMPORAL_ADDRESS: serverAddress('TEMPORAL_ADDRESS') },
     ...{ KAFKA_BROKERS: topics.brokers.join(), KAFKA_TOPIC_PREFIX: topics.prefix, ...change },
   });

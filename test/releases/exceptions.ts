@@ -65,4 +65,9 @@ export const EXCEPTIONS: readonly Exception[] = [
     what: 'it is gone',
     reason: 'Whatever raises what an account can spend or withdraw always needs --funds.',
   },
+  {
+    place: 'commands tekil adapter-check --topic-prefix',
+    what: 'it is gone',
+    reason: "The check follows KAFKA_TOPIC_PREFIX, so staging's test orders don't reach production's venue.",
+  },
 ];

@@ -48,6 +48,7 @@ export async function startService(
     env: {
       PATH: process.env['PATH'],
       LOG_LEVEL: 'info',
+      KAFKA_REPLICATION_FACTOR: '1',
       NODE_COMPILE_CACHE,
       ...env,
       ADMIN_PORT: String(adminPort),

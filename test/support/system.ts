@@ -97,6 +97,7 @@ export async function startSystem(options: SystemOptions): Promise<TestSystem> {
     KAFKA_TOPIC_PREFIX: topics.prefix,
     KAFKA_EXECUTIONS_GROUP_ID: `${topics.prefix}bridge`,
     KAFKA_PARTITIONS: '3',
+    KAFKA_REPLICATION_FACTOR: String(topics.brokers.length),
     API_PORT: String(apiPort),
     ...PATIENT_LIMITS,
     GATE_PORT: String(gatePort),

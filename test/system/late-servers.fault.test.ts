@@ -101,7 +101,7 @@ async function launchWithoutDatabase(
 ) {
   const relay = await startTcpRelay(Number(PORT.exec(databaseUrl)?.[0]));
   relay.turn(mode);
-  const place = `late-${relay.port}-${system.taskQueue.slice(-8)}`;
+  const place = `${system.topics.prefix}late-${relay.port}-${system.taskQueue.slice(-8)}`;
   const service = await launch(name, {
     DATABASE_URL: databaseUrl.replace(PORT, String(relay.port)),
     API_PORT: String(await freeTestPort()),

@@ -2,6 +2,8 @@ import { randomUUID } from 'node:crypto';
 import pino from 'pino';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import { orderWorkflowId } from '../../src/domain/order';
+import { committedOffsets } from '../../src/kafka/consumer-lag';
+import { findGroup, groupNames } from '../../src/kafka/group-names';
 import { createAcknowledgedProducer } from '../../src/kafka/producers';
 import {
   startVenueAdapter,
@@ -83,8 +85,8 @@ export async function createAdapterStage(): Promise<AdapterStage> {
     awaitCommit: (groupId) =>
       waitFor(`the commit of ${groupId}`, async () => {
         const [end] = await topics.admin.fetchTopicOffsets(topic);
-        const [committed] = await topics.admin.fetchOffsets({ groupId, topics: [topic] });
-        return committed?.partitions[0]?.offset === end?.high;
+        const feed = await findGroup(topics.admin, { topic, ...groupNames(topics.prefix, groupId) });
+        return (await committedOffsets(topics.admin, topic, feed.groupId)).get(0) === end?.high;
       }),
     atEnd: (cleanUp) => {
       cleanUps.push(cleanUp);

@@ -254,7 +254,7 @@ test('a pruned order is not acted on again, and a later report about it reaches 
   await stage.awaitPublished({ clientOrderId });
   await waitFor('the pruning', async () => (await first.historyOf(id)).commands.length === 0);
   await first.stop();
-  await stage.topics.admin.deleteGroups([groupId]);
+  await stage.topics.admin.deleteGroups([`${stage.topics.prefix}${groupId}`]);
   const second = await stage.start({ groupId, send: timedOut });
   await second.catchUp();
   expect(stage.published({ clientOrderId })).toHaveLength(1);

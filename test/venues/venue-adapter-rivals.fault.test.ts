@@ -54,7 +54,7 @@ describe('an exclusive adapter', () => {
     const first = await stage.start();
     const options = { exclusive, groupId: aGroupId(), databaseUrl: await anotherDatabase() };
     await expect(stage.start(options)).rejects.toThrow(
-      `another venue adapter (consumer group ${first.groupId}) takes the commands`,
+      `another venue adapter (consumer group ${stage.topics.prefix}${first.groupId}) takes the commands`,
     );
     await stage.publish(order);
     await first.catchUp();
@@ -145,6 +145,26 @@ test('adapters that divide the orders both get every command, also after a resta
   ]);
 });
 
+test('an adapter keeps the group without a prefix in which it has read, and another installation stays out of it', async () => {
+  const groupId = aGroupId();
+  const earlier = await startReader(groupId, groupId);
+  await stage.publish(order);
+  await stage.awaitCommit(groupId);
+  await earlier.disconnect();
+  const staging = await createAdapterStage();
+  stage.atEnd(staging.close);
+  const adapters = [await stage.start({ groupId, exclusive }), await staging.start({ groupId, exclusive })];
+  for (const adapter of adapters) await adapter.catchUp();
+  expect(adapters).toMatchObject([{ schema: groupId, sent: [] }, { schema: groupId }]);
+  const { groups } = await stage.topics.admin.listGroups();
+  expect(
+    groups
+      .map((group) => group.groupId)
+      .filter((name) => name.endsWith(groupId))
+      .toSorted(),
+  ).toEqual([groupId, `${staging.topics.prefix}${groupId}`].toSorted());
+});
+
 describe('a new adapter', () => {
   test('sends the orders that came before it if only a reader has seen them', async () => {
     const reader = aGroupId();
@@ -166,7 +186,7 @@ describe('a new adapter', () => {
       await first.catchUp();
       await first.stop();
       const { admin, names } = stage.topics;
-      if (how !== 'by its offsets') await admin.deleteGroups([first.groupId]);
+      if (how !== 'by its offsets') await admin.deleteGroups([`${stage.topics.prefix}${first.groupId}`]);
       if (how.startsWith('after'))
         await admin.deleteTopicRecords({
           topic: names.venueCommands,

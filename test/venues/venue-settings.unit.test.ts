@@ -31,9 +31,9 @@ test.each<readonly [NodeJS.ProcessEnv, string]>([
 test('a further venue has three topics, and its adapter may use no others', () => {
   const config = loadConfig({ ...SERVERS, KAFKA_TOPIC_PREFIX: 'p.', VENUES: 'b', EXECUTION_SOURCES: 'A:a' });
   const feeds = executionFeeds(config);
-  expect(feeds).toEqual([
-    { venue: 'main', topic: 'p.a', groupId: 'tekil-fill-bridge.a', sources: ['A'] },
-    { venue: 'b', topic: 'p.b.executions', groupId: 'tekil-fill-bridge.b.executions' },
+  expect(feeds).toMatchObject([
+    { venue: 'main', topic: 'p.a', groupId: 'p.tekil-fill-bridge.a', sources: ['A'] },
+    { venue: 'b', topic: 'p.b.executions', groupId: 'p.tekil-fill-bridge.b.executions' },
   ]);
   const created = topicConfigs(topicOptions(config)).map(({ topic }) => topic);
   expect(created.filter((topic) => topic.startsWith('p.b.'))).toEqual([
@@ -55,6 +55,9 @@ test('a further venue has three topics, and its adapter may use no others', () =
     ['p.b.venue-commands', 'own'],
     ['p.b.executions', 'p.b.movements'],
   ]);
+  expect(
+    acls.map(({ resourceName }) => resourceName).filter((name) => !/^(own$|(tekil-reader-)?p\.)/.test(name)),
+  ).toEqual([]);
   expect(allowed('orders', 'WRITE')).toContain('p.b.venue-commands');
   expect(allowed('bridge', 'READ')).toContain('p.b.executions');
 });

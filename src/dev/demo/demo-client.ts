@@ -152,7 +152,8 @@ export class DemoClient {
     clientOrderIds: readonly string[],
   ): Promise<string[]> {
     const found: string[] = [];
-    await readTail(this.#kafka, topicNames('')[topic], Infinity, (messages) => {
+    const topics = topicNames(this.system.venueSettings?.['KAFKA_TOPIC_PREFIX'] ?? '');
+    await readTail(this.#kafka, topics[topic], Infinity, (messages) => {
       for (const { key, value } of messages) {
         if (clientOrderIds.some((id) => String(key).endsWith(`:${id}`))) found.push(String(value));
       }

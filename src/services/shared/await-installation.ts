@@ -5,7 +5,6 @@
 import type { Config, StandaloneConfig } from '../../config/config';
 import { databaseFault } from '../../db/errors';
 import { findInstallation } from '../../db/installation';
-import { hasMigrationsTable } from '../../db/migrations';
 import { markOf } from '../../domain/installation-mark';
 import { failureText } from '../../platform/failure-text';
 import { Lifecycle, SERVER_WAIT_MS } from '../../platform/lifecycle';
@@ -52,7 +51,7 @@ export function awaitInstallation(
     const own = await withDatabase(databaseUrl, async (pool) => {
       const refusal = await findRefusal(pool, config);
       if (refusal !== undefined) throw new PinError(refusal);
-      return (await hasMigrationsTable(pool)) ? findInstallation(pool, config.KAFKA_TOPIC_PREFIX) : undefined;
+      return findInstallation(pool, config.KAFKA_TOPIC_PREFIX);
     });
     if (own === undefined) throw new Error('the database has no schema; run "tekil bootstrap"');
     return markOf(own);

@@ -11,12 +11,15 @@ import { applySchedules, maintenanceTaskQueue, type AppliedSchedule } from '../.
 import { ensureSearchAttributes } from '../../temporal/search-attributes';
 import { guardCommand, pinInstallation } from './installation-pin';
 import { topicOptions } from './kafka-settings';
+import { markServers, refuseOtherOwners } from './server-owners';
 import { temporalServer } from './temporal-server';
 import { withTemporal } from './temporal-client';
 
 export interface BootstrapOptions extends DatabaseOptions {
-  /** Leaves the pin to the caller. */
-  readonly skipsPin?: boolean;
+  /** A trial gets no pin, and doesn't mark its topics and namespace as its own. */
+  readonly isTrial?: boolean;
+  /** Doesn't ask whether another installation has the topics or the namespace. */
+  readonly takeOver?: boolean | undefined;
 }
 
 /** Creates everything that the processes need in PostgreSQL, Temporal and Kafka. Repeated and concurrent calls are safe. */
@@ -25,21 +28,24 @@ export async function bootstrap(
   logger: Logger,
   options: BootstrapOptions = {},
 ): Promise<void> {
-  const { skipsPin = false } = options;
+  const { isTrial = false, takeOver = false } = options;
   const ownerUrl = config.DATABASE_OWNER_URL ?? config.DATABASE_URL;
   // These read files that the settings name, so a wrong path changes nothing.
   const temporal = temporalServer(config);
   const topics = topicOptions(config);
   await guardCommand(config, ownerUrl);
-  await prepareDatabase(config, options, logger);
   await ensureSearchAttributes(temporal);
+  if (!takeOver) await refuseOtherOwners(config, ownerUrl, logger);
+  await prepareDatabase(config, options, logger);
   await ensureTopics(topics, logger);
   await ensureVenues({ ...config, DATABASE_URL: ownerUrl }, logger);
   await withDatabase(ownerUrl, alignHeartbeats);
   // Late, because a scheduled cleanup can start at once and needs the tables and topics.
-  await ensureSchedules(config, logger);
+  await ensureSchedules({ ...config, DATABASE_URL: ownerUrl }, logger);
+  if (isTrial) return;
+  await markServers(config, ownerUrl, logger);
   // Last, so that settings which don't work are not pinned, and no process starts on half an installation.
-  if (!skipsPin) await pinInstallation(config, ownerUrl);
+  await pinInstallation(config, ownerUrl);
 }
 
 /** Adding the second venue reads the acknowledgements of all open orders. */

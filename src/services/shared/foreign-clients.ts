@@ -5,15 +5,14 @@ import type { Config } from '../../config/config';
 import { findInstallation } from '../../db/installation';
 import type { Pool } from '../../db/pool';
 import { parseMark } from '../../domain/installation-mark';
-import { withAdmin } from '../../kafka/connections';
+import { findGroups } from '../../kafka/group-names';
 import { subscriptionOf } from '../../kafka/member-marks';
-import type { Logger } from '../../platform/logger';
+import { movementFeedOf } from '../../kafka/topics';
 import { callTemporal } from '../../temporal/connection';
 import { listAllPollers } from '../../temporal/pollers';
-import { schemaOf } from '../../venues/kit/open-journal';
+import { adapterNameOf } from '../../venues/kit/consumer-groups';
 import { listJournals } from '../../venues/kit/stored-messages';
-import { commandTopics, createKafkaClient, executionFeeds, movementFeeds } from './kafka-settings';
-import { withTemporal } from './temporal-client';
+import { commandTopics, executionFeeds } from './kafka-settings';
 
 export interface ForeignClient {
   readonly kind: 'consumer_group' | 'task_queue';
@@ -58,19 +57,21 @@ export async function findForeignWorkers(temporal: Client, search: Search): Prom
 }
 
 export async function findForeignConsumers(admin: Admin, search: Search): Promise<ForeignClient[]> {
-  const { config, pool, isNew = false } = search;
+  const { config, pool } = search;
   const nameOther = await compareMarks(search);
-  const feeds = [...executionFeeds(config), ...movementFeeds(config)];
-  const ownTopics = new Set([...feeds.map(({ topic }) => topic), ...commandTopics(config).values()]);
+  const executions = await findGroups(admin, executionFeeds(config));
+  const feeds = [...executions, ...executions.map(movementFeedOf)];
+  const commands = [...commandTopics(config).values()];
+  const ownTopics = new Set([...feeds.map(({ topic }) => topic), ...commands]);
   const isOfFeed = (group: string): boolean => feeds.some(({ groupId }) => groupId === group);
-  const journals = new Set([
-    ...[config.VENUE_GROUP_ID, config.FIX_GROUP_ID].map(schemaOf),
-    ...(await listJournals(pool)).map(({ schema }) => schema),
-  ]);
-  const groups = await readGroups(admin, (group) => isOfFeed(group) || journals.has(schemaOf(group)));
+  const journals = (await listJournals(pool)).map(({ schema }) => schema);
+  const adapters = [config.VENUE_GROUP_ID, config.FIX_GROUP_ID, ...journals];
+  const isOfAdapter = (group: string): boolean =>
+    commands.some((topic) => adapters.some((id) => adapterNameOf(id, topic) === adapterNameOf(group, topic)));
+  const groups = await readGroups(admin, (group) => isOfFeed(group) || isOfAdapter(group));
   return groups.flatMap(({ name, members }) => {
     // An adapter's group is only this installation's while its adapter is a member.
-    if (!isNew && !isOfFeed(name) && !members.some(({ topic }) => ownTopics.has(topic))) return [];
+    if (!isOfFeed(name) && !members.some(({ topic }) => ownTopics.has(topic))) return [];
     return members.flatMap(({ topic, mark, host }) => {
       const marked = isOfFeed(name) ? nameOther(mark) : undefined;
       const other = ownTopics.has(topic) ? marked : topic;
@@ -98,18 +99,5 @@ async function readGroups(admin: Admin, isWanted: (group: string) => boolean): P
 }
 
 export function describeForeignClient({ kind, name, other }: ForeignClient): string {
-  const [place, setting] =
-    kind === 'task_queue' ? ['task queue', 'TEMPORAL_NAMESPACE'] : ['consumer group', 'group ids'];
-  return `another installation (${other}) uses the ${place} ${name}; each needs its own ${setting}: see docs/staging.md#a-second-installation`;
-}
-
-/** Returns the warnings of `tekil bootstrap`. A server that doesn't answer gives none. */
-export async function noteForeignClients(search: Search, logger: Logger): Promise<string[]> {
-  const kafka = createKafkaClient(search.config, logger, 'tekil-checks');
-  const searches = await Promise.allSettled([
-    withAdmin(kafka, (admin) => findForeignConsumers(admin, search), { retry: { retries: 1 } }),
-    withTemporal(search.config, logger, (temporal) => findForeignWorkers(temporal, search)),
-  ]);
-  const found = searches.flatMap((each) => (each.status === 'fulfilled' ? each.value : []));
-  return [...new Set(found.map(describeForeignClient))];
+  return `another installation (${other}) uses the ${kind.replace('_', ' ')} ${name}`;
 }

@@ -33,7 +33,7 @@ const CONNECTION_REJECTED = '08004';
 type Databases = Pick<Config, 'DATABASE_URL' | 'VENUE_DATABASE_URL'>;
 
 /** A server without an address matches no pin. */
-function serversOf(config: StandaloneConfig): Required<Servers> {
+export function serversOf(config: StandaloneConfig): Required<Servers> {
   const { KAFKA_TOPIC_PREFIX: prefix, VENUES = [] } = config;
   return {
     brokers: config.KAFKA_BROKERS ?? [],

@@ -4,6 +4,7 @@ import type { Kafka, OauthbearerProviderResponse, SASLOptions } from 'kafkajs';
 import { ConfigError, type KafkaConfig } from '../../config/config';
 import { MAIN_VENUE } from '../../domain/venue';
 import { createKafka, type KafkaServers } from '../../kafka/client';
+import { groupNames } from '../../kafka/group-names';
 import {
   ensureTopics,
   movementFeedOf,
@@ -46,7 +47,7 @@ export function commandTopics({
   return new Map([MAIN_VENUE, ...VENUES].map((venue) => [venue, venueTopics(prefix, venue).venueCommands]));
 }
 
-/** The topics with the executions of all venues. */
+/** The topics with the executions of all venues. Pass them through `findGroups` before you use their groups. */
 export function executionFeeds(config: KafkaConfig): ExecutionFeed[] {
   const { KAFKA_TOPIC_PREFIX: prefix, KAFKA_EXECUTIONS_GROUP_ID: groupId, VENUES: further } = config;
   if (further === undefined) return mainFeeds(config);
@@ -54,7 +55,7 @@ export function executionFeeds(config: KafkaConfig): ExecutionFeed[] {
     ...mainFeeds(config).map((feed) => ({ ...feed, venue: MAIN_VENUE })),
     ...further.map((venue) => ({
       topic: venueTopics(prefix, venue).executions,
-      groupId: `${groupId}.${venue}.executions`,
+      ...groupNames(prefix, `${groupId}.${venue}.executions`),
       venue,
     })),
   ];
@@ -68,10 +69,10 @@ export function movementFeeds(config: KafkaConfig): ExecutionFeed[] {
 /** One topic for all adapters of `main`, or those in EXECUTION_SOURCES. */
 function mainFeeds(config: KafkaConfig): ExecutionFeed[] {
   const { KAFKA_TOPIC_PREFIX: prefix, KAFKA_EXECUTIONS_GROUP_ID: groupId, EXECUTION_SOURCES: pairs } = config;
-  if (pairs === undefined) return [{ topic: topicNames(prefix).executions, groupId }];
+  if (pairs === undefined) return [{ topic: topicNames(prefix).executions, ...groupNames(prefix, groupId) }];
   return [...new Set(pairs.map(({ topic }) => topic))].map((topic) => ({
     topic: `${prefix}${topic}`,
-    groupId: `${groupId}.${topic}`,
+    ...groupNames(prefix, `${groupId}.${topic}`),
     sources: pairs.filter((pair) => pair.topic === topic).map(({ source }) => source),
   }));
 }

@@ -13,6 +13,7 @@ import { HELD_REASONS } from '../../domain/repair';
 import { MAIN_VENUE } from '../../domain/venue';
 import { withAdmin } from '../../kafka/connections';
 import { readConsumerLag, readMovementLag } from '../../kafka/consumer-lag';
+import { findGroups } from '../../kafka/group-names';
 import { okIf, type CheckResult, type NamedResult } from '../../platform/check-result';
 import type { Logger } from '../../platform/logger';
 import { settleWithin } from '../../platform/deadline';
@@ -82,14 +83,15 @@ export function answerInTime<T>(check: Promise<T>): Promise<T> {
 }
 
 async function checkLag(config: Config, logger: Logger): Promise<CheckResult> {
-  const feeds = executionFeeds(config);
   const partitions = await withAdmin(
     createKafkaClient(config, logger, 'tekil-checks'),
-    (admin) =>
-      Promise.all([
+    async (admin) => {
+      const feeds = await findGroups(admin, executionFeeds(config));
+      return Promise.all([
         ...feeds.map(({ topic, groupId }) => readConsumerLag(admin, topic, groupId)),
         readMovementLag(admin, feeds),
-      ]),
+      ]);
+    },
     { retry: { retries: 0 } },
   );
   const lag = partitions.flat().reduce((sum, partition) => sum + partition.lag, 0n);

@@ -3,6 +3,7 @@ import { unreadLooks, type TopicLook } from '../../domain/backlog';
 import { MAIN_VENUE } from '../../domain/venue';
 import { keepAdmin } from '../../kafka/connections';
 import { readConsumerLag } from '../../kafka/consumer-lag';
+import { findGroup } from '../../kafka/group-names';
 import { createKafkaClient, executionFeeds } from '../shared/kafka-settings';
 import { defineTask } from './task';
 
@@ -22,7 +23,7 @@ export const venueBacklogs = defineTask({
     return async () => {
       const waitedMs = new Map<string, number>();
       for (const feed of feeds) {
-        const { topic, groupId, venue = MAIN_VENUE } = feed;
+        const { topic, groupId, venue = MAIN_VENUE } = await kafka.use((admin) => findGroup(admin, feed));
         const partitions = await kafka.use((admin) => readConsumerLag(admin, topic, groupId));
         const atMs = performance.now();
         feed.unread = unreadLooks(feed.unread, { atMs, partitions });

@@ -16,7 +16,7 @@ export type Report = (reports: readonly VenueReport[], position?: string) => Pro
 export interface VenueAdapterOptions {
   /** The `source` of the executions. */
   readonly source: string;
-  /** The consumer group that reads the commands. It also names the schema of the journal, so never change it. */
+  /** The consumer group that reads the commands, after `kafka.topicPrefix`. It also names the schema of the journal, so never change it. */
   readonly groupId: string;
   /** The database of the journal. With `?password_file=PATH`, each new connection reads its password from that file. */
   readonly databaseUrl: string;

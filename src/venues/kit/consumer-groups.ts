@@ -2,8 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Admin, Kafka, MemberDescription } from 'kafkajs';
 import { withAdmin } from '../../kafka/connections';
 import { protocolErrorType } from '../../kafka/errors';
+import { findGroup, groupNames } from '../../kafka/group-names';
 import { markingAssigner, subscriptionOf } from '../../kafka/member-marks';
 import { READER_GROUP_PREFIX } from '../../kafka/topic-reader';
+import { topicNames } from '../../kafka/topics';
 import { forEachLimited } from '../../platform/limiter';
 import { schemaOf } from './open-journal';
 
@@ -11,8 +13,8 @@ import { schemaOf } from './open-journal';
 
 export interface ConsumerGroup {
   readonly groupId: string;
-  /** The schema that its journal has, if it is an adapter on the kit. */
-  readonly schema: string;
+  /** The result of `adapterNameOf`. */
+  readonly name: string;
   /**
    * - adapter: a member reads the commands and is certainly an adapter.
    * - possible adapter: a member looks like an adapter of 0.3.0 or earlier, as any other program can.
@@ -41,6 +43,24 @@ export async function readStreamName(kafka: Kafka, topic: string): Promise<strin
   return `${clusterId}/${topic}`;
 }
 
+function prefixOf(commandTopic: string): string {
+  return commandTopic.slice(0, -topicNames('').venueCommands.length);
+}
+
+/** Returns the consumer group of the adapter whose settings call it `id`. */
+export async function findAdapterGroup(kafka: Kafka, topic: string, id: string): Promise<string> {
+  const feed = { topic, ...groupNames(prefixOf(topic), id) };
+  if (feed.bareGroupId === undefined) return id;
+  const found = await withAdmin(kafka, (admin) => askAboutGroups(() => findGroup(admin, feed)));
+  return (found ?? feed).groupId;
+}
+
+/** Names an adapter of this topic by its group or by its journal's schema. Either may have the topic's prefix. */
+export function adapterNameOf(groupOrSchema: string, topic: string): string {
+  const [name, prefix] = [schemaOf(groupOrSchema), schemaOf(prefixOf(topic))];
+  return name.startsWith(prefix) ? name.slice(prefix.length) : name;
+}
+
 /** Lists the consumer groups that the user may see, except that of the journal `ownSchema`. */
 export async function listOtherGroups(
   admin: Admin,
@@ -49,13 +69,19 @@ export async function listOtherGroups(
 ): Promise<ConsumerGroup[]> {
   const listed = (await askAboutGroups(() => admin.listGroups()))?.groups ?? [];
   const others = listed.filter(
-    ({ groupId }) => schemaOf(groupId) !== ownSchema && !groupId.startsWith(READER_GROUP_PREFIX),
+    ({ groupId }) =>
+      adapterNameOf(groupId, topic) !== adapterNameOf(ownSchema, topic) &&
+      !groupId.startsWith(READER_GROUP_PREFIX),
   );
   const groups: ConsumerGroup[] = [];
   await forEachLimited(others, MAX_PARALLEL_REQUESTS, async ({ groupId }) => {
     const group = (await askAboutGroups(() => admin.describeGroups([groupId])))?.groups[0];
     if (group !== undefined)
-      groups.push({ groupId, schema: schemaOf(groupId), kind: kindOf(groupId, group.members, topic) });
+      groups.push({
+        groupId,
+        name: adapterNameOf(groupId, topic),
+        kind: kindOf(groupId, group.members, topic),
+      });
   });
   return groups;
 }

@@ -1,7 +1,7 @@
 import { escapeIdentifier, type Pool } from 'pg';
 import { withAdmin } from '../../kafka/connections';
 import type { ReceivedCommand } from './command-consumer';
-import { listOtherGroups, readCommitted } from './consumer-groups';
+import { adapterNameOf, listOtherGroups, readCommitted } from './consumer-groups';
 import type { Progress } from './journal';
 import type { IdentifiedCommand } from './journal-commands';
 import type { AdapterPlace } from './rival-adapters';
@@ -71,7 +71,11 @@ export class Predecessors {
     const { kafka, topic, schema: own } = this.#place;
     return withAdmin(kafka, async (admin) => {
       const groups = await listOtherGroups(admin, topic, own);
-      const adapters = groups.filter((group) => journals.some(({ schema }) => schema === group.schema));
+      const named = journals.map(({ schema, isReadable }) => ({
+        name: adapterNameOf(schema, topic),
+        isReadable,
+      }));
+      const adapters = groups.filter((group) => named.some(({ name }) => name === group.name));
       return {
         ofAdapters: await readCommitted(admin, adapters, topic),
         ofPossibleAdapters: await readCommitted(
@@ -79,8 +83,8 @@ export class Predecessors {
           groups.filter(({ kind }) => kind !== 'other'),
           topic,
         ),
-        hasHiddenAdapter: journals.some(
-          ({ schema, isReadable }) => !isReadable && !groups.some((group) => group.schema === schema),
+        hasHiddenAdapter: named.some(
+          ({ name, isReadable }) => !isReadable && !groups.some((group) => group.name === name),
         ),
       };
     });

@@ -3,8 +3,9 @@ import type { Admin, Kafka } from 'kafkajs';
 import type { Pool } from 'pg';
 import { withAdmin } from '../../kafka/connections';
 import type { Logger } from '../../platform/logger';
-import { listOtherGroups, readCommitted, type ConsumerGroup } from './consumer-groups';
+import { adapterNameOf, listOtherGroups, readCommitted, type ConsumerGroup } from './consumer-groups';
 import { JOURNAL_LOCK_CLASS, STREAM_LOCK_CLASS } from './journal-lock';
+import { schemaOf } from './open-journal';
 
 /** The servers of an adapter, and its names on them. */
 export interface AdapterPlace {
@@ -19,7 +20,8 @@ export interface AdapterPlace {
 
 /** Another adapter that takes the same commands. */
 interface Rival {
-  readonly schema: string;
+  /** The result of `adapterNameOf`. */
+  readonly name: string;
   readonly description: string;
   /** False if only Kafka shows it, which it also does for some seconds after the process was killed. */
   readonly isAlive: boolean;
@@ -38,8 +40,8 @@ export function refuseRivals(
   stage: 'unannounced' | 'announced',
   logger: Logger,
 ): Promise<void> {
-  const mayLeave = ({ isAlive, schema }: Rival): boolean =>
-    stage === 'announced' ? schema > place.schema : !isAlive;
+  const mayLeave = ({ isAlive, name }: Rival): boolean =>
+    stage === 'announced' ? name > adapterNameOf(place.schema, place.topic) : !isAlive;
   const giveUpAt = performance.now() + MAX_WAIT_MS;
   return withAdmin(place.kafka, async (admin) => {
     for (;;) {
@@ -62,17 +64,18 @@ export function refuseRivals(
 async function findRivals(admin: Admin, place: AdapterPlace): Promise<Rival[]> {
   const groups = await listOtherGroups(admin, place.topic, place.schema);
   const rivals = new Map<string, Rival>();
-  for (const { groupId, schema } of groups.filter(({ kind }) => kind === 'adapter'))
-    rivals.set(schema, { schema, description: `consumer group ${groupId}`, isAlive: false });
+  for (const { groupId, name } of groups.filter(({ kind }) => kind === 'adapter'))
+    rivals.set(name, { name, description: `consumer group ${groupId}`, isAlive: false });
   for (const holder of await readLockHolders(place, groups)) {
     const { schema, database } = holder;
-    const group = groups.find((each) => each.schema === schema);
+    const name = adapterNameOf(schema, place.topic);
+    const group = groups.find((each) => each.name === name);
     if (!(await takesSameCommands(holder, group, admin, place.topic))) continue;
     const description =
       group === undefined
         ? `journal ${schema} in the database ${database}`
         : `consumer group ${group.groupId}`;
-    rivals.set(schema, { schema, description, isAlive: true });
+    rivals.set(name, { name, description, isAlive: true });
   }
   return [...rivals.values()];
 }
@@ -105,6 +108,7 @@ async function readLockHolders(
   { pool, schema, stream }: AdapterPlace,
   groups: readonly ConsumerGroup[],
 ): Promise<LockHolder[]> {
+  const schemas = groups.flatMap(({ groupId, name }) => [schemaOf(groupId), name]);
   const { rows } = await pool.query<LockHolder>({
     text: `
       with locks as materialized (
@@ -120,7 +124,7 @@ async function readLockHolders(
                as "isInSameInstallation"
       from locks l join pg_database d on d.oid = l.database
       where l.classid = $1::oid and not (d.datname = current_database() and l.objid = hashtext($3::text)::oid)`,
-    values: [JOURNAL_LOCK_CLASS, STREAM_LOCK_CLASS, schema, stream, groups.map((group) => group.schema)],
+    values: [JOURNAL_LOCK_CLASS, STREAM_LOCK_CLASS, schema, stream, schemas],
   });
   return rows;
 }

@@ -28,6 +28,7 @@ import type { Queryable } from './journal-lock';
 import { openJournal, refuseCopiedJournal, schemaOf } from './open-journal';
 import { createOrderChecker } from './order-checker';
 import { createOrderReader, type OrderReader } from './order-reader';
+import { findAdapterGroup } from './consumer-groups';
 import { Predecessors } from './predecessors';
 import { startPublisher } from './publisher';
 import { ReportWriter } from './report-writer';
@@ -118,7 +119,7 @@ async function startParts(options: VenueAdapterOptions, stops: Stop[]): Promise<
     {
       source,
       topic,
-      groupId,
+      groupId: await findAdapterGroup(kafka, topic, groupId),
       onFatal,
       store: (received, range) => intake.store(received, range),
       isBusy: () => intake.isBusy,

@@ -82,7 +82,7 @@ export async function expireAfterTimeout({ front, anOrder }: Stage) {
 /** Its trades reach the ledger, but not the books. */
 export async function passAdapterCheck({ front, system }: Stage) {
   await front.ledger.setPrice('SPY', '500.25');
-  const words = `adapter-check --topic-prefix ${system.topics.prefix} --account demo --symbol SPY --timeout 60000 --silence 300`;
+  const words = 'adapter-check --account demo --symbol SPY --timeout 60000 --silence 300';
   const { out, code } = await tekil(front, words, system.env);
   expect(out).toContain('the venue adapter fulfils all duties');
   expect(code).toBe(0);
