@@ -271,6 +271,7 @@ services:
       # quote-health listens on all addresses. simulated-venue sends to it by name, from an address that changes.
       # The port isn't published, so only this project's containers reach it.
       QUOTE_FEED_HOST: 0.0.0.0
+      QUOTE_FEED_SENDERS: any
       QUOTE_FEED_PORT: '9100'
 
   console:
