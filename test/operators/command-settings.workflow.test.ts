@@ -3,95 +3,24 @@ import { listDifferences } from '../../src/db/reconciliation/differences';
 import { importStatementFile } from '../../src/db/reconciliation/import-statement-file';
 import { runSimulatedVenue } from '../../src/services/simulated-venue';
 import { readSchedules } from '../../src/temporal/schedules';
-import { RECOVERY_CASES } from '../recovery/action-cases';
 import { serverAddress } from '../support/environment';
 import { temporalClient } from '../support/temporal-client';
 import { createEmptyDatabase } from '../support/test-database';
-import type { ActionCase } from './action-cases';
-import { aSceneAt, CASES, hashTables } from './all-cases';
+import { aSceneAt, hashTables } from './all-cases';
+import {
+  DATABASE,
+  DAY,
+  KAFKA,
+  NOT_TRIED,
+  SERVERS,
+  TEMPORAL,
+  TRIALS,
+  WITH_ALL_SERVERS,
+  type Server,
+} from './command-trials';
 import { COMMANDS, hasOption, openDesk, type Desk, type Fields } from './desk';
 
-const SERVERS = ['DATABASE_URL', 'TEMPORAL_ADDRESS', 'KAFKA_BROKERS'] as const;
-const [DATABASE, TEMPORAL, KAFKA] = SERVERS;
-
-type Server = (typeof SERVERS)[number];
-
-interface Trial {
-  readonly way: string;
-  /** Default: the database. */
-  readonly needs?: readonly Server[];
-  readonly given?: ActionCase['given'];
-  /** A part of its error, if it gets no further here. */
-  readonly endsWith?: string;
-}
-
-const trials = (ways: string, trial: Omit<Trial, 'way'> = {}): Trial[] =>
-  ways.split(',').map((way) => ({ way: way.trim(), ...trial }));
-const ofAccount = (fields: Fields = {}): Pick<Trial, 'given'> => ({
-  given: ({ accountId }) => ({ accountId, ...fields }),
-});
-
-const DAY = '2026-03-02';
 const NAME = `test-${randomUUID()}`;
-const STATEMENT = 'accountId,symbol,position\nacme,EURUSD,1';
-
-const OWN_TRIALS = [
-  ...trials(`
-    accounts list, api-key list, commission list, dedup status, executions list, firm exposure, group list, holidays list,
-    installation show, installation unpin, instruments list, instruments names list, margin, migrate, night run, night show,
-    order list, plan list, positions adjustments, positions list, positions verify, price list, reconcile list,
-    reconcile statements, samples, swaps list, trading list-cancel-all, trading show, venues show`),
-  ...trials(
-    'balances list, margin history, statement fills, statement positions, statement profits',
-    ofAccount(),
-  ),
-  ...trials('balances entries', ofAccount({ currency: 'USD' })),
-  ...trials('statement day', ofAccount({ day: DAY })),
-  ...trials('statement month', ofAccount({ month: '2026-03' })),
-  ...trials('commission report, firm income', { given: () => ({ from: DAY, to: DAY }) }),
-  ...trials('order show', { given: ({ order }) => ({ id: order.request.clientOrderId }) }),
-  ...trials('executions show, group show', { given: () => ({ id: 'q999' }), endsWith: 'q999' }),
-  ...trials('trading explain', { ...ofAccount({ symbol: 'EURUSD', side: 'buy' }), endsWith: 'quote gate' }),
-  ...trials('trading cancel-all', ofAccount({ symbol: 'GOLD' })),
-  ...trials('reconcile preview', { given: () => ({ content: STATEMENT }) }),
-  ...trials('recover', { given: () => ({ list: true }) }),
-  ...trials('recover', {
-    given: async (scene) => ({ dismiss: (await RECOVERY_CASES[1]!.given(scene))['number'] }),
-  }),
-  ...trials('recover', { needs: [DATABASE, TEMPORAL], given: () => ({ apply: 'all' }) }),
-  ...trials('order repair', { needs: [DATABASE, TEMPORAL] }),
-  ...trials('schedules apply, schedules show', { needs: [TEMPORAL] }),
-  ...trials('kafka-acls', { needs: [KAFKA], given: () => ({ venue: 'other' }), endsWith: '--venue' }),
-  ...trials('adapter-check', {
-    needs: [KAFKA],
-    given: () => ({ venue: 'other' }),
-    endsWith: '--venue',
-  }),
-  ...trials('executions try-decoder', {
-    needs: [KAFKA],
-    given: () => ({ topic: NAME, decoder: 'missing.mjs' }),
-    endsWith: 'missing.mjs',
-  }),
-  ...trials('openapi, schemas', { needs: [], given: () => ({ json: true }) }),
-  ...trials('alpaca-check', { needs: [], endsWith: 'ALPACA_KEY_ID' }),
-  ...trials('fix status', { needs: [], given: () => ({ admin: ownUrl() }), endsWith: 'fix-adapter' }),
-];
-
-const ACTIONS_WITH_TEMPORAL = ['order verify', 'executions replay', 'executions adopt'];
-const WITH_ALL_SERVERS = ['bootstrap', 'installation pin', 'recover', 'status'];
-/** These start programs or download them. */
-const NOT_TRIED = ['start', 'demo', 'run', 'fix install'];
-
-const TRIALS: readonly Trial[] = [
-  ...OWN_TRIALS,
-  ...CASES.filter(({ way }) => COMMANDS.has(way) && !OWN_TRIALS.some((own) => own.way === way)).map(
-    ({ way, given }) => ({
-      way,
-      given,
-      needs: ACTIONS_WITH_TEMPORAL.includes(way) ? [DATABASE, TEMPORAL] : [DATABASE],
-    }),
-  ),
-];
 
 let desk: Desk;
 beforeAll(async () => {
