@@ -10,15 +10,14 @@ import type {
   UnsentOrder,
 } from '../src/contracts/order-messages';
 import type { VenueCommand } from '../src/contracts/venue-command';
-import { followsCommand, isBeyondReplacing, markPublishedByWorkflow } from '../src/db/orders/cancels';
 import { findOrder } from '../src/db/orders/orders';
+import { claimForWorkflow, isCancelWaiting, settleForWorkflow } from '../src/db/orders/outbox';
 import { storeReplacement } from '../src/db/orders/replacements';
 import {
   endUnsentOrder as storeEnd,
   recordCancelRequest,
   recordGivenUp,
 } from '../src/db/orders/venue-commands';
-import { isPlanned, type Linked } from '../src/domain/order-groups/group';
 import { quoteOf } from '../src/domain/quote-gate';
 import type { Routed } from '../src/domain/venue';
 import { MAY_BE_PUBLISHED, type Publication } from '../src/domain/venue-command';
@@ -39,14 +38,15 @@ export async function sendToVenue(
   command: Routed<VenueCommand>,
 ): Promise<Publication> {
   if (Date.now() > Date.parse(command.sendBy)) return 'OVERDUE';
-  const isPointless =
-    command.command === 'REPLACE' &&
-    (await runNamed('looking for a cancel', () => isBeyondReplacing(deps.pool, command)));
-  if (isPointless) return 'OVERDUE';
-  await holdBackCancel(deps, command);
   const outgoing = await runNamed('looking for the names and terms of the symbol', () =>
     outgoingCommand(deps, command),
   );
+  if (!(await runNamed('looking for other commands', () => takeTurn(deps, command)))) return 'OVERDUE';
+  // Without this record, the outbox only publishes the command a second time.
+  const settle = async (outcome: Parameters<typeof settleForWorkflow>[2]): Promise<void> => {
+    if (command.command === 'CANCEL' || command.command === 'REPLACE')
+      await settleForWorkflow(deps.pool, command, outcome).catch(() => undefined);
+  };
   try {
     await deps.publishCommand(
       outgoing.command,
@@ -57,20 +57,19 @@ export async function sendToVenue(
     );
   } catch (error) {
     const failure = activityFailure(error, `publishing ${command.command} to the venue`);
+    await settle(isCertainlyUnpublished(error) ? 'unpublished' : 'in doubt');
     if (isCertainlyUnpublished(error)) throw failure;
     throw ApplicationFailure.create({ type: MAY_BE_PUBLISHED, message: failure.message, cause: failure });
   }
-  // Without this mark, the cancel is only published a second time. So the activity neither waits for it nor fails.
-  if (command.command === 'CANCEL') void markPublishedByWorkflow(deps.pool, command).catch(() => undefined);
+  void settle('published');
   return 'PUBLISHED';
 }
 
-/** Fails while a cancel could overtake a planned command, whatever has told the workflow about that cancel. */
-async function holdBackCancel({ pool }: ActivityDependencies, command: Linked<VenueCommand>): Promise<void> {
-  if (command.command !== 'CANCEL' || !isPlanned(command)) return;
-  await runNamed('looking for earlier commands', async () => {
-    if (await followsCommand(pool, command)) throw new Error('one is still being published');
-  });
+/** Keeps a cancel behind its order's other commands. Fails while it has to wait, and returns false for a withdrawn replacement. */
+async function takeTurn({ pool }: ActivityDependencies, command: VenueCommand): Promise<boolean> {
+  if (command.command === 'CANCEL' && (await isCancelWaiting(pool, command)))
+    throw new Error('one is still being published');
+  return command.command !== 'REPLACE' || claimForWorkflow(pool, command);
 }
 
 /** Records that a cancel was requested. The order is cancelled only when the venue reports it. */

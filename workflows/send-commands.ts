@@ -121,14 +121,14 @@ async function giveUp(run: OrderRun, step: Extract<CommandStep, { readonly do: '
   showStatus(run, result.status);
 }
 
-/** Only a client's request has a sender. Tekil cancels an order by itself when it expires. */
+/** Only the latest request's sender is known. */
 function cancelRequest({ cancel }: OrderRun, attempt: number): NonNullable<OrderRun['cancel']> {
   return cancel?.attempt === attempt ? cancel : { attempt };
 }
 
 /** True if a step that waits or publishes must make way. */
 function isInterrupted(run: OrderRun, step: CommandStep): boolean {
-  return !sendsCommands(run) || isObsolete(step, run.ledger, run.rules, Date.now());
+  return !sendsCommands(run) || isObsolete(step, run.ledger, Date.now());
 }
 
 /**

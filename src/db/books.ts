@@ -151,7 +151,7 @@ export async function beginRecovery(queryable: Queryable): Promise<string> {
   const row = await firstRow<{ since: string }>(queryable, {
     text: `
       with doubted as (
-        delete from group_commands
+        delete from venue_commands where lane = 'plans'
       )
       update event_publication set recovery_from = ${RECOVERY_START}
       returning ${rfc3339('recovery_from')} as "since"`,

@@ -31,7 +31,7 @@ export interface CommandLedger {
   readonly cancelRequested: number;
   /** An open question about the order's status; absent if there is none. */
   readonly question?: Reminder;
-  /** When a live order must end; absent if it has no expiry. */
+  /** When the venue is asked about a day order that is still open; absent for any other order. */
   readonly expiry?: Reminder;
 }
 
@@ -89,23 +89,18 @@ export function planStep(
   rules: CommandRules,
   nowMs: number,
 ): Plan {
-  return numbered(planAt(expectEnd(ledger, status, rules), rules, nowMs), rules, nowMs);
+  return numbered(planAt(expectEnd(ledger, status, rules), nowMs), rules, nowMs);
 }
 
 /** True if something has happened that changes what is to be done next. */
-export function isObsolete(
-  step: CommandStep,
-  ledger: CommandLedger,
-  rules: CommandRules,
-  nowMs: number,
-): boolean {
-  return JSON.stringify(planAt(ledger, rules, nowMs).step) !== JSON.stringify(step);
+export function isObsolete(step: CommandStep, ledger: CommandLedger, nowMs: number): boolean {
+  return JSON.stringify(planAt(ledger, nowMs).step) !== JSON.stringify(step);
 }
 
 /** Applies the time that has passed, and returns the next step. */
-function planAt(before: CommandLedger, rules: CommandRules, nowMs: number): Plan {
-  const ledger = askIfDue(withOverdue(before, nowMs), rules, nowMs);
-  return { ledger, step: nextStep(ledger, rules, nowMs) };
+function planAt(before: CommandLedger, nowMs: number): Plan {
+  const ledger = askIfDue(withOverdue(before, nowMs), nowMs);
+  return { ledger, step: nextStep(ledger) };
 }
 
 /** Plans a question about an order that should end at once, but is acknowledged and open. */
@@ -144,39 +139,31 @@ function withOverdue(before: CommandLedger, nowMs: number): CommandLedger {
 }
 
 /** Begins the next status request if there is an open question and no status request is in flight. */
-function askIfDue(before: CommandLedger, { atExpiry }: CommandRules, nowMs: number): CommandLedger {
-  const ledger =
-    atExpiry === 'STATUS_REQUEST' && isDue(before.expiry, nowMs)
-      ? { ...withQuestion(before, nowMs), expiry: nextTry(before.expiry, nowMs) }
-      : before;
+function askIfDue(before: CommandLedger, nowMs: number): CommandLedger {
+  const ledger = isDue(before.expiry, nowMs)
+    ? { ...withQuestion(before, nowMs), expiry: nextTry(before.expiry, nowMs) }
+    : before;
   const { attempt, state } = ledger.attempts.STATUS_REQUEST;
   if (!isDue(ledger.question, nowMs) || state !== 'closed') return ledger;
   const next = { attempt: attempt + 1, state: 'wanted', dueMs: nowMs + PATIENT_WINDOW_MS } as const;
   return { ...withAttempt(ledger, 'STATUS_REQUEST', next), question: nextTry(ledger.question, nowMs) };
 }
 
-function nextStep(ledger: CommandLedger, rules: CommandRules, nowMs: number): CommandStep {
-  const { attempts, cancelRequested, expiry } = ledger;
-  const { CANCEL } = attempts;
-  const isRequested = cancelRequested > CANCEL.attempt;
-  const isExpired = rules.atExpiry === 'CANCEL' && isDue(expiry, nowMs);
-  const end = endOfUnsentOrder(attempts.NEW_ORDER, isRequested, isExpired) ?? nextGivenUp(attempts);
+function nextStep(ledger: CommandLedger): CommandStep {
+  const { attempts, cancelRequested } = ledger;
+  const isRequested = cancelRequested > attempts.CANCEL.attempt;
+  const end = endOfUnsentOrder(attempts.NEW_ORDER, isRequested) ?? nextGivenUp(attempts);
   if (end !== undefined) return end;
-  if ((isRequested || isExpired) && CANCEL.state === 'closed') {
-    return { do: 'request cancel', attempt: isRequested ? cancelRequested : CANCEL.attempt + 1 };
-  }
+  if (isRequested && attempts.CANCEL.state === 'closed')
+    return { do: 'request cancel', attempt: cancelRequested };
   return nextPublication(attempts) ?? { do: 'wait', untilMs: nextDue(ledger) };
 }
 
-function endOfUnsentOrder(
-  { state }: CommandAttempt,
-  isCancelled: boolean,
-  isExpired: boolean,
-): CommandStep | undefined {
+function endOfUnsentOrder({ state }: CommandAttempt, isCancelled: boolean): CommandStep | undefined {
   if (state === 'wanted' && isCancelled) {
     return { do: 'end', status: 'CANCELLED', reason: 'cancelled before it was sent to the venue' };
   }
-  return state === 'unsent' || (state === 'wanted' && isExpired)
+  return state === 'unsent'
     ? { do: 'end', status: 'EXPIRED', reason: 'could not be sent to the venue in time' }
     : undefined;
 }
@@ -190,11 +177,14 @@ function nextGivenUp(attempts: CommandLedger['attempts']): CommandStep | undefin
 
 const OVERDUE_STATES: ReadonlySet<CommandState> = new Set(['unsent', 'unanswered']);
 
-/** A cancel goes first. It makes it pointless to send the order again, if that is still in doubt. */
+/**
+ * A cancel goes first, with the same exception as in the outbox. If the order is in doubt, that isn't sent again, and the cancel waits
+ * until it is acknowledged or its time is over: a frozen process may still publish it.
+ */
 function nextPublication(attempts: CommandLedger['attempts']): CommandStep | undefined {
-  const isCancelled = isInFlight(attempts.CANCEL);
-  const command = (['CANCEL', 'NEW_ORDER', 'REPLACE', 'STATUS_REQUEST'] as const).find(
-    (name) => isUnpublished(attempts[name]) && !(name === 'NEW_ORDER' && isCancelled),
+  if (isInFlight(attempts.CANCEL) && isUnpublished(attempts.NEW_ORDER)) return undefined;
+  const command = (['CANCEL', 'NEW_ORDER', 'REPLACE', 'STATUS_REQUEST'] as const).find((name) =>
+    isUnpublished(attempts[name]),
   );
   if (command === undefined) return undefined;
   const { attempt, state, dueMs } = attempts[command];
@@ -206,7 +196,7 @@ function nextDue({ attempts, question, expiry }: CommandLedger): number | undefi
     .filter(isInFlight)
     .map(({ dueMs }) => dueMs);
   if (question !== undefined && !isInFlight(attempts.STATUS_REQUEST)) times.push(question.atMs);
-  if (expiry !== undefined && !isInFlight(attempts.CANCEL)) times.push(expiry.atMs);
+  if (expiry !== undefined) times.push(expiry.atMs);
   return times.length === 0 ? undefined : Math.min(...times);
 }
 
@@ -242,8 +232,7 @@ export function withRecordedCancel(
     answerBy !== undefined
       ? { attempt, state: 'sent', dueMs: Date.parse(answerBy) }
       : { attempt, state: isPending ? 'wanted' : 'closed', dueMs: nowMs + PATIENT_WINDOW_MS };
-  const next = withAttempt(ledger, 'CANCEL', cancel);
-  return isDue(ledger.expiry, nowMs) ? { ...next, expiry: nextTry(ledger.expiry, nowMs) } : next;
+  return withAttempt(ledger, 'CANCEL', cancel);
 }
 
 /** A client requests a replacement that the database has recorded. */

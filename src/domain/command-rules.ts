@@ -8,19 +8,13 @@ export interface CommandRules {
   readonly answerTimeoutMs: number;
   /** When the API received the order. */
   readonly receivedMs: number;
-  /** What Tekil does when a live order expires: a good-till-date order is cancelled, a day order is asked about. */
-  readonly atExpiry: 'CANCEL' | 'STATUS_REQUEST';
   /** True if a venue doesn't let the order rest. */
   readonly endsAtOnce: boolean;
 }
 
-export function commandRules(
-  request: OrderRequest,
-  others: Omit<CommandRules, 'atExpiry' | 'endsAtOnce'>,
-): CommandRules {
+export function commandRules(request: OrderRequest, others: Omit<CommandRules, 'endsAtOnce'>): CommandRules {
   return {
     ...others,
-    atExpiry: request.timeInForce === 'gtd' ? 'CANCEL' : 'STATUS_REQUEST',
     endsAtOnce: endsAtOnce(request),
   };
 }

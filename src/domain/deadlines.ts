@@ -1,6 +1,5 @@
 import type { OrderRequest } from './order';
 import { offsetMs } from './time-zone';
-import { LAST_INSTANT_MS } from './timestamp';
 
 /** The deadlines of one order, RFC 3339. They are computed once, from the database's clock. */
 export interface OrderDeadlines {
@@ -8,7 +7,7 @@ export interface OrderDeadlines {
   readonly acceptBy: string;
   /** After it, the order is not sent to the venue. */
   readonly sendBy: string;
-  /** When the order must have ended, or its workflow steps in; absent if it is good till cancelled. */
+  /** When a day order must have ended, or its workflow asks the venue. The task `expiries` cancels a good-till-date order. */
   readonly expiresAt?: string;
 }
 
@@ -33,19 +32,15 @@ export function deadlinesOf(
   const sendByMs = acceptByMs + rules.sendWindowMs;
   const expiryMs = expireAt === undefined ? Infinity : Date.parse(expireAt);
   const dayEndMs = timeInForce === 'day' ? nextDayEnd(nowMs, rules.tradingDayEnd) : undefined;
-  // A good-till-date order is cancelled without its workflow, which only steps in when the answer is overdue.
-  const endMs =
-    dayEndMs === undefined ? expiryMs + rules.answerTimeoutMs : dayEndMs + rules.tradingDayMarginMs;
   return {
     acceptBy: timestamp(acceptByMs),
     sendBy: timestamp(Math.min(sendByMs, expiryMs)),
-    ...(endMs === Infinity ? {} : { expiresAt: timestamp(endMs) }),
+    ...(dayEndMs === undefined ? {} : { expiresAt: timestamp(dayEndMs + rules.tradingDayMarginMs) }),
   };
 }
 
-/** Many clients write "never" as the end of the year 9999, and RFC 3339 has no later time. */
 function timestamp(ms: number): string {
-  return new Date(Math.min(ms, LAST_INSTANT_MS)).toISOString();
+  return new Date(ms).toISOString();
 }
 
 /** The local time at which a trading day ends. */

@@ -15,7 +15,7 @@ import { isFarAhead } from './trading-day';
  * arrived before the order, it stays parked. Otherwise it is booked, because the venue's clock may be wrong. But the order was sent, and
  * the venue may work it whatever its status.
  *
- * Its status request, and a cancel of the ended order, leave through the outboxes, because the workflow has ended. So no timer
+ * Its status request, and a cancel of the ended order, leave through the outbox, because the workflow has ended. So no timer
  * repeats them.
  */
 

@@ -10,7 +10,7 @@ const SURELY_VALID_UTC =
 
 const MINUTE_MS = 60_000;
 const FIRST_INSTANT_MS = Date.UTC(1970, 0, 1);
-export const LAST_INSTANT_MS = Date.UTC(9999, 11, 31, 23, 59, 59, 999);
+const LAST_INSTANT_MS = Date.UTC(9999, 11, 31, 23, 59, 59, 999);
 
 /**
  * Converts an RFC 3339 timestamp to UTC without trailing zeros, so equal instants give equal texts. Returns undefined

@@ -21,8 +21,7 @@ import { storesOf } from './shared/stores';
 import { startSubmissions } from './shared/submissions';
 import { traceOrders } from './shared/tracing';
 import { startVenueCommands } from './shared/venue-commands';
-import { cancelPublisherOf } from './tasks/cancels';
-import { commandPublisherOf } from './tasks/group-commands';
+import { cancelPublisherOf, commandPublisherOf } from './tasks/outbox';
 import { startTasks } from './tasks/start-task';
 
 /** An order on a quiet system finds an open connection, also while a check uses one. */

@@ -135,7 +135,7 @@ async function openAccounts(at: Installation, accountIds: readonly string[]): Pr
 function untilQuiet(at: Installation): Promise<void> {
   return until(
     at,
-    `not exists (select from group_wakes) and not exists (select from group_commands) and not exists (select from margin_marks)
+    `not exists (select from group_wakes) and not exists (select from venue_commands where lane = 'plans') and not exists (select from margin_marks)
      and not exists (select from order_events where number is null) and not exists (select from money_entries where number = 0)
      and not exists (select from audit_log where not is_published)
      and (select max(number) from order_events) = (select last_number from event_publication)`,

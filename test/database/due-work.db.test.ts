@@ -53,10 +53,12 @@ test('a resting order is no work until it expires or is cancelled', async () => 
   await cancel(order);
   expect(await remainingTasks()).toEqual(['cancels', 'cancel_follow_ups']);
   // The cancel came before the acknowledgement, so it may have to be repeated.
-  await pool.query('delete from pending_cancels');
+  await pool.query('delete from venue_commands');
   await storeOperatorsCancel(pool, {}, SENDER);
   expect(await remainingTasks()).toEqual(['mass_cancels', 'cancel_follow_ups']);
-  await pool.query('insert into cancelled_orders select id from orders');
+  await pool.query(
+    `insert into venue_commands (order_id, command, attempt, hand_over_at) select id, 'ENDED', 1, now() from orders`,
+  );
   expect(await remainingTasks()).toContain('cancelled_orders');
 });
 
@@ -71,12 +73,12 @@ test('a stop loss and a close-out are work for their tasks', async () => {
     { ...key, symbol: 'EURUSD', side: 'buy', quantity: '200000', stopLoss: { stopPrice: '1.06' } },
   );
   await pool.query('delete from group_wakes');
-  const watching = ['group_workflows', 'group_markets', 'protection'];
+  const watching = ['group_markets', 'protection'];
   expect(await remainingTasks()).toEqual(['group_commands', ...watching]);
-  await pool.query('delete from group_commands');
+  await pool.query('delete from venue_commands');
   await wakeGroups(pool, [key]);
   await market.hold({ EURUSD: '1.07' });
-  expect(await remainingTasks()).toEqual(['group_wakes', ...watching, 'close_outs']);
+  expect(await remainingTasks()).toEqual(['group_wakes', 'group_workflows', ...watching, 'close_outs']);
   // The check of stops doesn't trust a group's status.
   await pool.query(`update order_groups set status = 'DONE'`);
   expect(await remainingTasks()).toContain('protection');

@@ -3,22 +3,16 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CLOSES, takeDueCloses } from '../../src/db/closes/closes';
 import { findDueWork } from '../../src/db/due-work';
-import { CANCELLED_ORDERS, takeCancelledOrders } from '../../src/db/executions/cancel-confirmations';
+import { HAND_OVERS, takeHandOvers } from '../../src/db/hand-overs';
 import { CLOSE_OUTS, takeDueCloseOuts } from '../../src/db/margin/rounds';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
-import { COMMAND_HAND_OVERS, takeHandOvers } from '../../src/db/order-groups/hand-overs';
 import { GROUP_PAGES, GROUP_PLANS, takeDueGroups, takeUnshownGroups } from '../../src/db/order-groups/wakes';
-import {
-  CANCEL_HAND_OVERS,
-  CANCEL_OUTBOX,
-  recordCancels,
-  takeCancelsForWorkflows,
-  takeUnpublishedCancels,
-} from '../../src/db/orders/cancels';
+import { recordCancels } from '../../src/db/orders/cancels';
 import { INSPECTIONS, takeRunsToInspect } from '../../src/db/orders/failing-runs';
 import { MASS_CANCELS, storeOperatorsCancel, takeMassCancels } from '../../src/db/orders/mass-cancels';
 import { findOrder } from '../../src/db/orders/orders';
-import { claimCommands, COMMAND_OUTBOX, storeCommands } from '../../src/db/orders/planned-commands';
+import { claimCommands, hasWorkIn, OUTBOX, type Lane } from '../../src/db/orders/outbox';
+import { storeCommands } from '../../src/db/orders/planned-commands';
 import { REPAIRS, takeOverRepairs } from '../../src/db/orders/repairs';
 import type { Pool, PoolClient, Queryable } from '../../src/db/pool';
 import type { Queue } from '../../src/db/queue';
@@ -83,20 +77,25 @@ type Sample = readonly [
 ];
 
 const LIMITS = { orderMs: 0, replacementMs: 0, executionMs: 0 };
-const SAMPLES: Readonly<Record<string, Sample>> = {
-  CANCEL_OUTBOX: [
-    CANCEL_OUTBOX,
+const claim = (lane: Lane) => (each: Queryable) => claimCommands(each, lane, { sendableMs: 0, timeoutMs: 0 });
+const handOver = (lane: Lane) => (each: Queryable) => takeHandOvers(each, lane, 9, DEADLINE_RULES);
+const inLane = (queue: Queue, lane: Lane): Queue => ({ ...queue, hasWork: hasWorkIn(lane, queue) });
+const anEnd = async () =>
+  pool.query(`insert into venue_commands (order_id, command, attempt) values ($1, 'ENDED', 1)`, [
+    await anOrderId(true),
+  ]);
+const OTHER_LANES: Readonly<Record<string, Sample>> = {
+  'OUTBOX, for cancels': [
+    { ...inLane(OUTBOX, 'cancels'), duringRecovery: 'goes on' },
     aCancel,
-    (each) => takeUnpublishedCancels(each, { sendableMs: 0, timeoutMs: 0 }),
+    claim('cancels'),
   ],
-  COMMAND_OUTBOX: [COMMAND_OUTBOX, aCommand, (each) => claimCommands(each, 0)],
-  CANCEL_HAND_OVERS: [CANCEL_HAND_OVERS, aCancel, (each) => takeCancelsForWorkflows(each, 9, 30_000)],
-  COMMAND_HAND_OVERS: [COMMAND_HAND_OVERS, aCommand, (each) => takeHandOvers(each, 9, DEADLINE_RULES)],
-  CANCELLED_ORDERS: [
-    CANCELLED_ORDERS,
-    async () => pool.query('insert into cancelled_orders values ($1)', [await anOrderId(true)]),
-    (each) => takeCancelledOrders(each, 9),
-  ],
+  'HAND_OVERS, for cancels': [inLane(HAND_OVERS, 'cancels'), aCancel, handOver('cancels')],
+  'HAND_OVERS, for ends': [inLane(HAND_OVERS, 'ends'), anEnd, handOver('ends')],
+};
+const SAMPLES: Readonly<Record<string, Sample>> = {
+  OUTBOX: [inLane(OUTBOX, 'plans'), aCommand, claim('plans')],
+  HAND_OVERS: [inLane(HAND_OVERS, 'plans'), aCommand, handOver('plans')],
   MASS_CANCELS: [
     MASS_CANCELS,
     () => storeOperatorsCancel(pool, { accountId: randomUUID() }, { keyId: 'a-key', requestId: 'a-request' }),
@@ -160,7 +159,7 @@ test('every queue has a sample here, and its row in ARCHITECTURE.md', () => {
 /** The time stands still in a transaction. */
 const atOneTime = <T>(work: (connection: PoolClient) => Promise<T>) => inTransaction(pool, work);
 
-describe.each(Object.entries(SAMPLES))('%s', (_, [queue, add, take]) => {
+describe.each(Object.entries({ ...SAMPLES, ...OTHER_LANES }))('%s', (_, [queue, add, take]) => {
   const { table, time, lease, isStartOfLease } = queue;
   const count = async (queryable: Queryable = pool) => (await take(queryable)).length;
   const shift = (queryable: Queryable, ms: number) =>
@@ -261,10 +260,10 @@ test('the look for wakes reads one row, however many TWAPs wait', async () => {
 });
 
 test("a cancel's lease holds in a process with a lower time limit", async () => {
-  await pool.query('delete from pending_cancels');
+  await pool.query('delete from venue_commands');
   await aCancel();
   const take = async (timeoutMs: number) =>
-    (await takeUnpublishedCancels(pool, { sendableMs: 0, timeoutMs })).length;
+    (await claimCommands(pool, 'cancels', { sendableMs: 0, timeoutMs })).length;
   expect([await take(5_000), await take(1_000)]).toEqual([1, 0]);
 });
 

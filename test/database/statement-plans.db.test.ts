@@ -9,11 +9,7 @@ import { takeDueCloses } from '../../src/db/closes/closes';
 import { findDueWork } from '../../src/db/due-work';
 import { applyAcknowledgements } from '../../src/db/executions/acknowledgements';
 import { recordHeartbeat } from '../../src/db/executions/booking-heartbeats';
-import {
-  applyCancelConfirmations,
-  forgetCancelledOrders,
-  takeCancelledOrders,
-} from '../../src/db/executions/cancel-confirmations';
+import { applyCancelConfirmations } from '../../src/db/executions/cancel-confirmations';
 import { findLateOrders } from '../../src/db/orders/late-orders';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';
@@ -33,13 +29,8 @@ import { takeCheckTurn } from '../../src/db/order-checks/turn';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
 import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
 import { recordPublications } from '../../src/db/orders/order-steps';
-import { claimCommands, markPublished } from '../../src/db/orders/planned-commands';
-import {
-  areGroupsBehind,
-  endHandOvers,
-  forgetSettledCommands,
-  takeHandOvers,
-} from '../../src/db/order-groups/hand-overs';
+import { claimCommands, markPublished } from '../../src/db/orders/outbox';
+import { areGroupsBehind, endHandOvers, forgetSettled, takeHandOvers } from '../../src/db/hand-overs';
 import { checkProtection } from '../../src/db/order-groups/protection';
 import { isStopUnfunded } from '../../src/db/order-groups/unfunded';
 import {
@@ -51,11 +42,7 @@ import {
   wakeByFunds,
   wakeByPositions,
 } from '../../src/db/order-groups/wakes';
-import {
-  forgetSettledCancels,
-  repeatEarlyCancels,
-  takeUnpublishedCancels,
-} from '../../src/db/orders/cancels';
+import { repeatEarlyCancels } from '../../src/db/orders/cancels';
 import { listExpiredOrders } from '../../src/db/orders/expired-orders';
 import { DuplicateLog } from '../../src/db/orders/duplicates';
 import { listAccountsWithNews, numberEvents } from '../../src/db/orders/event-stream';
@@ -118,7 +105,6 @@ const SWEPT: Readonly<Record<string, RegExp>> = {
   'find-copied-movements': /^Index Only Scan on movements$/,
   'find-late-orders': / on waiting_executions\w*$/,
   'find-publication-state': /^Index Scan on order_events$| on recoveries$/,
-  'find-venue-reports': / on cancelled_orders\w*$/,
   'find-unknown-accounts': / on lost_actions$/,
   'find-unsettled-close': /^Index Only Scan on position_closes$| on position_closes_unsettled$/,
   'list-aftermath-changes': /^Index Scan on close_out_watches$/,
@@ -130,7 +116,7 @@ const SWEPT: Readonly<Record<string, RegExp>> = {
   'number-money-entries': /^Index Only Scan on money_entries$| on money_entries_unnumbered$/,
   'read-protected-positions': / on (open_brackets|position_adjustments_splits|adjustments)$/,
   'record-heartbeat': / on waiting_executions$/,
-  'take-cancelled-orders': / on (cancelled_orders|waiting_executions)\w*$/,
+  'take-end-hand-overs': / on waiting_executions\w*$/,
   'take-due-close-outs': / on (margin_levels_\w+|close_out_claims(_pkey)?)$/,
   'wake-by-funds': / on (order_groups_live|group_wakes)$/,
   'wake-by-positions':
@@ -190,8 +176,7 @@ describe('no statement of a hot path scans a table:', () => {
     await countUnfinished(pool);
     await recordHeartbeat(pool, 'main');
     await takeDueCloses(pool, 1);
-    await takeCancelledOrders(pool, 1);
-    await forgetCancelledOrders(pool, [{ orderId: '1', accountId: 'a', clientOrderId: 'o', attempt: 1 }]);
+    await takeHandOvers(pool, 'ends', 1, DEADLINE_RULES);
   };
 
   const runChecks = async (): Promise<void> => {
@@ -247,8 +232,7 @@ describe('no statement of a hot path scans a table:', () => {
     await numberEvents(pool);
     await listExpiredOrders(pool);
     await takeMassCancels(pool);
-    await takeUnpublishedCancels(pool, { sendableMs: 1, timeoutMs: 1 });
-    await forgetSettledCancels(pool, 3_600_000);
+    await takeHandOvers(pool, 'cancels', 1, DEADLINE_RULES);
     await requireWritable(pool);
     await listAccountsWithNews(pool, 0);
     await findPosition(pool, { accountId: order.request.accountId, symbol: order.request.symbol });
@@ -292,12 +276,12 @@ describe('no statement of a hot path scans a table:', () => {
     });
     await takeDueGroups(pool, 1);
     await advanceDueGroup(parts, key);
-    const commands = await claimCommands(pool, 1);
+    const commands = await claimCommands(pool, 'plans', { sendableMs: 1, timeoutMs: 1 });
     await markPublished(pool, commands, 1);
     await recordPublications(pool, []);
     await findResumableOrder(pool, commands[0]!.order);
-    await forgetSettledCommands(pool, DEADLINE_RULES);
-    await takeHandOvers(pool, 1, DEADLINE_RULES);
+    await forgetSettled(pool, 'plans', DEADLINE_RULES);
+    await takeHandOvers(pool, 'plans', 1, DEADLINE_RULES);
     await endHandOvers(pool, commands);
     await takeUnshownGroups(pool, 1);
     await forgetShownChanges(pool, [{ wakeIds: [] }]);

@@ -103,14 +103,16 @@ describeWith('faketime')("when PostgreSQL's clock is put back an hour", () => {
     const cutOff = await system.start('order-worker', { KAFKA_BROKERS: `127.0.0.1:${await freeTestPort()}` });
     await fill(entry);
     await waitFor('a failed try of the stop', () =>
-      isTrue('exists (select from group_commands where tries > 1 and publish_at is not null)'),
+      isTrue(
+        "exists (select from venue_commands where lane = 'plans' and tries > 1 and publish_at is not null)",
+      ),
     );
     await client.request('POST', '/v1/orders/resting/cancel');
     await cutOff.stop();
     setClock('-3600');
     await waitFor('both to be an hour ahead', () =>
-      isTrue(`exists (select from pending_cancels where publish_at > now() + interval '59 min')
-              and exists (select from group_commands where publish_at > now() + interval '59 min')`),
+      isTrue(`exists (select from venue_commands where lane = 'cancels' and publish_at > now() + interval '59 min')
+              and exists (select from venue_commands where lane = 'plans' and publish_at > now() + interval '59 min')`),
     );
     const received = () => [
       venue.commands('resting').includes('CANCEL'),

@@ -76,7 +76,7 @@ async function findUnrest(): Promise<string[]> {
     union all
     select distinct group_id || ' has to plan' from group_wakes where due_at < now()
     union all
-    select order_id || ' has no workflow' from group_commands`);
+    select order_id || ' has no workflow' from venue_commands where lane = 'plans'`);
   return [...rows.map(({ what }) => what), ...(await compareWithLedger())];
 }
 

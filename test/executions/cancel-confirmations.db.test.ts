@@ -1,19 +1,23 @@
 import fc from 'fast-check';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
-import {
-  applyCancelConfirmations,
-  MAX_CANCELLED_ORDERS,
-  takeCancelledOrders,
-} from '../../src/db/executions/cancel-confirmations';
+import { applyCancelConfirmations, MAX_CANCELLED_ORDERS } from '../../src/db/executions/cancel-confirmations';
 import { recordWaitingExecutions } from '../../src/db/executions/waiting-executions';
+import { takeHandOvers } from '../../src/db/hand-overs';
 import { recordCancels } from '../../src/db/orders/cancels';
 import { findOrder } from '../../src/db/orders/orders';
 import { hashExecution } from '../../src/domain/content-hash';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
 import type { OrderKey } from '../../src/domain/order';
-import { endCancelledOrders } from '../../src/services/tasks/cancelled-orders';
+import { endCancelledOrders } from '../../src/services/tasks/hand-overs';
 import { TemporalUnavailableError } from '../../src/temporal/interfaces';
-import { anAcceptedOrder, anExecutionOf, applyTo, keyOf, verdictsOf } from '../support/orders';
+import {
+  anAcceptedOrder,
+  anExecutionOf,
+  applyTo,
+  DEADLINE_RULES,
+  keyOf,
+  verdictsOf,
+} from '../support/orders';
 import { accountRows } from '../support/rows';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
@@ -24,7 +28,7 @@ beforeAll(async () => {
 afterAll(() => database.drop());
 beforeEach(() =>
   database.pool.query(
-    'delete from cancelled_orders; delete from booking_heartbeats; delete from waiting_executions',
+    'delete from venue_commands; delete from booking_heartbeats; delete from waiting_executions',
   ),
 );
 
@@ -159,15 +163,16 @@ describe('a confirmation is left to the workflow', () => {
     ],
     [
       'of a planned order that has no workflow yet',
-      change(`insert into group_commands (order_id, command, attempt, send_by, stored_in)
+      change(`insert into venue_commands (order_id, command, attempt, send_by, stored_in)
               select id, 'NEW_ORDER', 1, now(), '' from orders where account_id = $1`),
     ],
     [
       'while too many workflows wait for their end',
       () =>
-        database.pool.query('insert into cancelled_orders select generate_series(-$1::integer, -1)', [
-          MAX_CANCELLED_ORDERS,
-        ]),
+        database.pool.query(
+          `insert into venue_commands (order_id, command, attempt, hand_over_at) select generate_series(-$1::integer, -1), 'ENDED', 1, now()`,
+          [MAX_CANCELLED_ORDERS],
+        ),
     ],
   ])('%s', async (_, prepare) => {
     const order = await aCancellingOrder();
@@ -185,8 +190,10 @@ describe('the workflow of a cancelled order', () => {
       told.push([key, attempt]);
       return Promise.resolve('requested' as const);
     });
-    const turn = () => endCancelledOrders(database.pool, { requestCancel }, new AbortController().signal);
-    const setTellAt = (time: string) => database.pool.query(`update cancelled_orders set tell_at = ${time}`);
+    const parts = { pool: database.pool, rules: DEADLINE_RULES, orders: { requestCancel } as never };
+    const turn = () => endCancelledOrders(parts, new AbortController().signal);
+    const setTellAt = (time: string) =>
+      database.pool.query(`update venue_commands set hand_over_at = ${time}`);
     return { once: [[keyOf(order), 1]], told, requestCancel, turn, setTellAt };
   }
 
@@ -202,7 +209,7 @@ describe('the workflow of a cancelled order', () => {
     const { once, told, requestCancel, turn, setTellAt } = await setup();
     requestCancel.mockRejectedValueOnce(new TemporalUnavailableError('no answer'));
     await expect(turn()).rejects.toThrow('no answer');
-    expect(await takeCancelledOrders(database.pool, 1)).toEqual([]);
+    expect(await takeHandOvers(database.pool, 'ends', 1, DEADLINE_RULES)).toEqual([]);
     await setTellAt(`now() + interval '1 hour'`);
     await turn();
     expect(told).toEqual(once);

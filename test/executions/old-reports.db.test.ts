@@ -3,14 +3,8 @@ import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';
 import { listKnownOrdersWithParked } from '../../src/db/executions/parked-executions';
 import { listSetAside } from '../../src/db/executions/set-aside-events';
-import { claimCommands } from '../../src/db/orders/planned-commands';
 import { storeOrder } from '../../src/db/orders/accept-order';
 import { markOrderSeen } from '../../src/db/orders/attention';
-import {
-  forgetSettledCancels,
-  markCancelsPublished,
-  takeUnpublishedCancels,
-} from '../../src/db/orders/cancels';
 import {
   findMassCancelProgress,
   storeOperatorsCancel,
@@ -26,6 +20,7 @@ import { api, BRACKET, setup as setupGroup } from '../order-groups/played-venues
 import { findAttention } from '../support/find-attention';
 import { TESTER } from '../support/author';
 import { anExecutionOf, anOrderCommand, applyTo, keyOf, verdictsOf } from '../support/orders';
+import { claimCancels, claimPlans, forgetSettledCancels, markCancelsPublished } from '../support/outbox';
 import { permutations } from '../support/permutations';
 import { secondText } from '../support/report-time';
 
@@ -48,8 +43,8 @@ async function publishCancels(
   answerTimeoutMs = HOUR_MS,
   sendableMs = 0,
 ): Promise<number[]> {
-  await forgetSettledCancels(api.pool, 3_600_000);
-  const cancels = await takeUnpublishedCancels(api.pool, { sendableMs, timeoutMs: HOUR_MS });
+  await forgetSettledCancels(api.pool);
+  const cancels = await claimCancels(api.pool, { sendableMs, timeoutMs: HOUR_MS });
   await markCancelsPublished(api.pool, cancels, answerTimeoutMs);
   return cancels.filter(({ order }) => order.accountId === accountId).map(({ attempt }) => attempt);
 }
@@ -87,7 +82,7 @@ async function setup(...first: Report[]) {
       ...(await findAttention(pool, key)).filter((reason) => reason === OLD || reason === MAY_BE_LIVE),
     ],
     commands: async () =>
-      (await claimCommands(pool, HOUR_MS))
+      (await claimPlans(pool, HOUR_MS))
         .filter(({ order }) => order.accountId === key.accountId)
         .map((each) => each.command),
     cancel: async () => {

@@ -3,7 +3,6 @@ import { countLevels } from '../../src/db/margin/levels';
 import { takeDueCloseOuts } from '../../src/db/margin/rounds';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
 import { advanceDueGroup } from '../../src/db/order-groups/advance-group';
-import { claimCommands } from '../../src/db/orders/planned-commands';
 import { storeClientsCancel, storeOperatorsCancel, sweepMassCancel } from '../../src/db/orders/mass-cancels';
 import { storeReplacement } from '../../src/db/orders/replacements';
 import { findResumableOrder } from '../../src/db/orders/resumable-orders';
@@ -11,6 +10,7 @@ import { importInstruments } from '../../src/db/trading/instruments';
 import { OPERATOR_END } from '../../src/domain/execution';
 import { outgoingCommand } from '../../src/kafka/venue-commands';
 import { TESTER } from '../support/author';
+import { claimPlans } from '../support/outbox';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { INSTRUMENTS, Market, type MarginAccount } from './market';
 
@@ -20,7 +20,7 @@ beforeAll(async () => {
   database = await createTestDatabase();
 });
 beforeEach(async () => {
-  await database.pool.query('delete from group_commands; delete from lost_actions');
+  await database.pool.query('delete from venue_commands; delete from lost_actions');
   market = await Market.open(database.pool);
 });
 afterAll(() => database.drop());
@@ -109,7 +109,7 @@ test('many processes place one order, and wait for a silent venue', async () => 
 test('the closing order leaves like that of a group, and says what it is', async () => {
   const { accountId } = await fallen();
   await market.closeOut();
-  const [claimed] = await claimCommands(market.pool, 1_000);
+  const [claimed] = await claimPlans(market.pool, 1_000);
   const { command, attempt, sendBy, order } = claimed!;
   const finders = { findInstruments: () => Promise.resolve({}), findTerms: () => Promise.resolve(undefined) };
   const outgoing = await outgoingCommand(finders, { command, attempt, sendBy, ...order });
@@ -313,7 +313,7 @@ describe('a stop and a close-out in the same second', () => {
     await account.report(STOP, 'CANCELLED');
     await market.closeOut();
     expect((await round(account))[0]).toEqual([]);
-    const { rows } = await market.pool.query(`select from group_commands where command = 'STATUS_REQUEST'`);
+    const { rows } = await market.pool.query(`select from venue_commands where command = 'STATUS_REQUEST'`);
     expect(rows).toHaveLength(1);
     await account.report(STOP, 'STATUS', { orderStatus: 'CANCELLED' });
     expect((await round(account))[0]).toEqual([WHOLE]);

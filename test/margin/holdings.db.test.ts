@@ -212,9 +212,11 @@ describe('a claim', () => {
   test('outlasts a failure before its cancels, and many processes go on with it', async () => {
     const { account, desk } = await claimed();
     const rounds = () => Promise.all([1, 2, 3].map(() => advanceCloseOut(market.parts, account.accountId)));
-    await market.pool.query('alter table pending_cancels add constraint fails check (false) not valid');
+    await market.pool.query(
+      `alter table venue_commands add constraint fails check (command <> 'CANCEL') not valid`,
+    );
     await expect(desk.round()).rejects.toThrow('fails');
-    await market.pool.query('alter table pending_cancels drop constraint fails');
+    await market.pool.query('alter table venue_commands drop constraint fails');
     expect([await desk.claims(), await account.cancelled()]).toEqual([['EURUSD sell'], []]);
     await rounds();
     expect(await account.cancelled()).toEqual(['profit']);

@@ -2,11 +2,11 @@ import { auditEntry, type AuditEntry } from '../../src/contracts/audit-log';
 import { ENTRY_COLUMNS, listActions } from '../../src/db/audit-log';
 import { askVenueAsOperator, cancelOrderAsOperator } from '../../src/db/orders/order-actions';
 import { findOrder } from '../../src/db/orders/orders';
-import { claimCommands } from '../../src/db/orders/planned-commands';
 import { allRows } from '../../src/db/pool';
 import { inTransaction } from '../../src/db/transaction';
 import { anOrder } from '../support/http-api';
 import { anAcceptedOrder } from '../support/orders';
+import { claimPlans } from '../support/outbox';
 import { aDifference, aTransfer } from './action-cases';
 import { aSceneAt, CASES, hashTables } from './all-cases';
 import { COMMANDS, hasOption, openDesk, OPERATIONS, type Desk, type Fields } from './desk';
@@ -130,7 +130,7 @@ describe('an action of an operator', () => {
     const claim = () =>
       inTransaction(pool, async (connection) => {
         await connection.query('update event_publication set recovery_from = now()');
-        const claimed = await claimCommands(connection, 60_000);
+        const claimed = await claimPlans(connection, 60_000);
         await connection.query('update event_publication set recovery_from = null');
         return claimed.filter(({ orderId }) => orderId === order.id).map(({ command }) => command);
       });

@@ -2,10 +2,10 @@ import type { FillBody } from '../../src/contracts/fill-api';
 import { insertQuarantined } from '../../src/db/executions/quarantine';
 import { countOrders } from '../../src/db/orders/orders';
 import { hashExecution } from '../../src/domain/content-hash';
-import { claimCommands } from '../../src/db/orders/planned-commands';
 import { aFee, deliverMovements } from '../money/movements';
 import { startHttpApi, type HttpAnswer, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
+import { claimPlans } from '../support/outbox';
 import { waitFor } from '../support/wait-for';
 
 const JSON_TYPE = { 'content-type': 'application/json' };
@@ -136,7 +136,7 @@ describe('operators', () => {
       setAside: [],
     });
     expect((await post(`${path}/ask`, { reason: 'nothing heard' })).status).toBe(202);
-    const claimed = await claimCommands(api.pool, 60_000);
+    const claimed = await claimPlans(api.pool, 60_000);
     expect(claimed.filter((each) => each.order.accountId === accountId)).toMatchObject([
       { command: 'STATUS_REQUEST', order: order.request },
     ]);

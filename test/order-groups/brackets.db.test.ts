@@ -1,12 +1,12 @@
 import { findFunds } from '../../src/db/money/balances';
 import { decideTransfer } from '../../src/db/money/transfers';
-import { claimCommands } from '../../src/db/orders/planned-commands';
 import { countLateGroups, wakeByPositions, wakeByQuotes } from '../../src/db/order-groups/wakes';
 import { numberEvents, publishNextEvents } from '../../src/db/orders/event-stream';
 import { findOrder, listOrderEvents } from '../../src/db/orders/orders';
 import { findPosition } from '../../src/db/positions/positions';
 import { changeVenue } from '../../src/db/venues/venues';
 import { REASONS } from '../../src/domain/attention';
+import { claimPlans } from '../support/outbox';
 import { BRACKET, quoteAt, setGate, setup } from './played-venues';
 import { giveSteadyPrice } from './steady-price';
 
@@ -16,7 +16,7 @@ describe('a bracket', () => {
     await submit(BRACKET);
     await report('g:entry:1', 'FILL');
     await Promise.all([advance(), advance(), advance()]);
-    const commands = (await claimCommands(pool, 1_000)).filter(({ order }) => order.accountId === accountId);
+    const commands = (await claimPlans(pool, 1_000)).filter(({ order }) => order.accountId === accountId);
     expect(commands).toMatchObject([
       { command: 'NEW_ORDER', order: { clientOrderId: 'g:sl:1', side: 'sell', stopPrice: '95' } },
     ]);

@@ -2,12 +2,13 @@ import { readVenueLoads } from '../../src/db/closes/admission';
 import { findAnswerTimes, recordAnswerTime } from '../../src/db/closes/answer-times';
 import { recordHeartbeat } from '../../src/db/executions/booking-heartbeats';
 import { takeUnshownGroups } from '../../src/db/order-groups/wakes';
-import { markCancelsPublished, recordCancels } from '../../src/db/orders/cancels';
+import { recordCancels } from '../../src/db/orders/cancels';
 import { findOrder } from '../../src/db/orders/orders';
 import type { PoolClient } from '../../src/db/pool';
 import { inTransaction } from '../../src/db/transaction';
 import { CLOSES_IN_A_RUSH, judgeAdmission, MIN_PLACES } from '../../src/domain/closes/admission';
 import { CloseQueue } from '../../src/http/positions/close-queue';
+import { markCancelsPublished } from '../support/outbox';
 import { Closing } from './closing';
 import { Desk } from './desk';
 import { api, BRACKET } from './played-venues';
@@ -90,7 +91,7 @@ describe('the places of closes', () => {
     const [cancel] = await recordCancels(connection, [(await findOrder(connection, stop))!.id]);
     await markCancelsPublished(connection, [cancel!], 30_000);
     const { rows } = await connection.query<{ ms: number }>(
-      `update pending_cancels set published_at = published_at - $1::interval where order_id = $2
+      `update venue_commands set published_at = published_at - $1::interval where order_id = $2 and command = 'CANCEL'
        returning 1000 * extract(epoch from published_at)::float8 as ms`,
       [`${answerMs + bookingMs} ms`, cancel!.orderId],
     );

@@ -240,10 +240,10 @@ describe('a closing order that ends without a total', () => {
       return (await takeDueCloses(api.pool, 1)).length > 0;
     };
     await desk.markAllSeen();
-    await api.pool.query('delete from group_commands');
+    await api.pool.query('delete from venue_commands');
     expect(await isDue()).toBe(true);
     await closing.round();
-    expect((await api.pool.query('select command from group_commands')).rows).toEqual([
+    expect((await api.pool.query('select command from venue_commands')).rows).toEqual([
       { command: 'STATUS_REQUEST' },
     ]);
     expect(await findAttention(api.pool, keyOf(CLOSING_ORDER))).toEqual([REASONS.close_unfinished]);

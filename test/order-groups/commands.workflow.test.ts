@@ -26,7 +26,7 @@ describe('the first workflow of an order', () => {
   test('waits for the answer from the publication on, and knows its group', async () => {
     const { pool, publish, handOver, rest, sent, keyOf } = await setup();
     await publish();
-    const { rows } = await pool.query<{ at: Date }>('select published_at as at from group_commands');
+    const { rows } = await pool.query<{ at: Date }>('select published_at as at from venue_commands');
     await handOver();
     expect((await rest(ENTRY)).NEW_ORDER).toMatchObject({
       state: 'sent',
@@ -39,7 +39,7 @@ describe('the first workflow of an order', () => {
       role: 'entry',
       request: { groupId: 'g', stopLoss: { stopPrice: '95' } },
     });
-    expect((await pool.query('select from group_commands')).rowCount).toBe(0);
+    expect((await pool.query('select from venue_commands')).rowCount).toBe(0);
   });
 
   test('sends an unpublished order instead of asking about it, exactly as its group does', async () => {
@@ -167,32 +167,22 @@ test('each order of a batch ends by its own outcome', async () => {
 });
 
 describe('a cancel', () => {
-  test('is not sent by a new workflow while its order is being published a second time', async () => {
-    const { post, publish, freeze, tell, handOver, sent } = await setup();
+  test.each([
+    ['its hand-over', true],
+    ['something else', false],
+  ])('waits for its order in a workflow that %s has started just then', async (_, isHandedOver) => {
+    const { post, publish, freeze, handOver, orders, keyOf, rest, cancels, sent } = await setup();
     await publish(fails(true)).catch(() => undefined);
     const thaw = await freeze();
     await post(`/v1/orders/${ENTRY}/cancel`);
-    const resume = jest.fn();
-    await tell({ orders: { resume } })();
-    expect(resume).not.toHaveBeenCalled();
-    await thaw();
-    await handOver();
-    await waitFor('the cancel', () => sent().length > 1);
-    expect(sent()).toEqual([`group: NEW_ORDER ${ENTRY}`, `workflow: CANCEL ${ENTRY}`]);
-  });
-
-  test('waits for its order in a workflow that was started just then', async () => {
-    const { post, freeze, orders, keyOf, handleOf, sent } = await setup();
-    const thaw = await freeze();
-    await post(`/v1/orders/${ENTRY}/cancel`);
-    await orders.resume(keyOf(ENTRY));
-    await waitFor('the first try', async () => {
-      const { pendingActivities } = (await handleOf(ENTRY).describe()).raw;
-      return sent().length > 0 || (pendingActivities?.[0]?.attempt ?? 0) > 1;
+    await (isHandedOver ? handOver() : orders.resume(keyOf(ENTRY)));
+    expect(await rest(ENTRY)).toMatchObject({
+      NEW_ORDER: { state: 'doubtful' },
+      CANCEL: { state: 'doubtful' },
     });
+    expect([sent(), await cancels()]).toEqual([[], []]);
     await thaw();
-    await waitFor('the cancel', () => sent().length > 1);
-    expect(sent().slice(0, 2)).toEqual([`group: NEW_ORDER ${ENTRY}`, `workflow: CANCEL ${ENTRY}`]);
+    expect([sent(), await cancels()]).toEqual([[`group: NEW_ORDER ${ENTRY}`], [ENTRY]]);
   });
 
   test('ends an order that nobody has claimed, which is then never sent', async () => {
@@ -230,8 +220,6 @@ describe('a cancel', () => {
     await advance();
     const thaw = isClaimed ? await freeze() : publish;
     await post('/v1/order-groups/g/cancel');
-    // Any cancel waits a moment for a replacement.
-    await api.pool.query(`update orders set cancel_requested_at = cancel_requested_at - interval '2 s'`);
     expect(await cancels()).toEqual([]);
     await thaw();
     expect(await waitFor('the cancel', async () => (await cancels())[0])).toBe('g:sl:1');

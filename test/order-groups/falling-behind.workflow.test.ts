@@ -1,5 +1,5 @@
-import { MAX_UNPUBLISHED } from '../../src/db/orders/planned-commands';
-import { areGroupsBehind, MAX_WAITING_STARTS } from '../../src/db/order-groups/hand-overs';
+import { MAX_UNPUBLISHED } from '../../src/db/orders/outbox';
+import { areGroupsBehind, MAX_WAITING_STARTS } from '../../src/db/hand-overs';
 import { takeDueGroups } from '../../src/db/order-groups/wakes';
 import { fails, setup } from './played-publishers';
 import { api, BRACKET } from './played-venues';
@@ -10,9 +10,9 @@ describe('while Tekil is behind', () => {
   /** Adds copies of the stored command, as if other groups had planned them. */
   const copyCommand = (copies: number) =>
     api.pool.query(
-      `insert into group_commands (order_id, command, attempt, send_by, stored_in, publish_at, tries, claims, is_topic_down, hand_over_at)
+      `insert into venue_commands (order_id, command, attempt, send_by, stored_in, publish_at, tries, claims, is_topic_down, hand_over_at)
        select order_id, command, 1 + n, send_by, stored_in, publish_at, tries, claims, is_topic_down, hand_over_at
-       from group_commands, generate_series(1, $1::integer) n`,
+       from venue_commands, generate_series(1, $1::integer) n`,
       [copies],
     );
 
@@ -67,11 +67,12 @@ describe('while Tekil is behind', () => {
   });
 
   test('cancelled orders in doubt do not keep new groups out', async () => {
-    const { pool, publish, post } = await setup();
+    const { pool, publish, post, tell } = await setup();
     for (let tries = 0; tries < 2; tries += 1) await publish(fails(true)).catch(() => undefined);
     await copyCommand(MAX_WAITING_STARTS);
     await post(`/v1/orders/${ENTRY}/cancel`);
     await api.pool.query('truncate group_wakes');
+    await tell({ orders: { resume: () => Promise.resolve('started') } })();
     expect(await areGroupsBehind(pool)).toBe(false);
   });
 

@@ -128,7 +128,7 @@ describe('a request for a group', () => {
       const { pool, hold, submit, advance } = await setup();
       await hold(100);
       await submit(body);
-      await pool.query('delete from group_commands');
+      await pool.query('delete from venue_commands');
       const { command } = (await advance()).deliveries[0] as { command: AcceptOrderCommand };
       expect(await findOrder(pool, command.request)).toMatchObject({
         status: 'PENDING_NEW',

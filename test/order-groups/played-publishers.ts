@@ -1,6 +1,5 @@
 import { createActivities } from '../../activities';
 import { loadConfig } from '../../src/config/config';
-import { takeCancelsForWorkflows, takeUnpublishedCancels } from '../../src/db/orders/cancels';
 import { findOrder } from '../../src/db/orders/orders';
 import type { Execution } from '../../src/domain/execution';
 import { orderWorkflowId } from '../../src/domain/order';
@@ -12,11 +11,12 @@ import {
   connectOrderWorkflows,
   orderWorkflowSettings,
 } from '../../src/services/shared/order-workflows';
-import { createCommandPublisher } from '../../src/services/tasks/group-commands';
+import { createCommandPublisher } from '../../src/services/tasks/outbox';
 import { tellWorkflows } from '../../src/services/tasks/group-workflows';
 import { isInQueue } from '../../src/temporal/group-workflows';
 import { orderRunQuery } from '../../workflows/messages';
 import { DEADLINE_RULES } from '../support/orders';
+import { claimCancels, takeCancelsForWorkflows } from '../support/outbox';
 import { secondText } from '../support/report-time';
 import { connectHarness, type TemporalHarness } from '../support/temporal-harness';
 import { waitFor } from '../support/wait-for';
@@ -46,7 +46,7 @@ beforeAll(async () => {
     }),
   );
 });
-beforeEach(() => api.pool.query('truncate group_commands, group_wakes, venue_backlogs'));
+beforeEach(() => api.pool.query('truncate venue_commands, group_wakes, venue_backlogs'));
 afterAll(() => temporal.close());
 
 export const accepts: VenueCommandProducer['publish'] = (command, instruments, route, terms, origin) =>
@@ -78,11 +78,12 @@ export async function setup(body: object = BRACKET) {
   const orders = connectOrderWorkflows(config, temporal.client, pool);
   const keyOf = (clientOrderId: string) => ({ accountId, clientOrderId });
   const handleOf = (id: string) => temporal.client.workflow.getHandle(orderWorkflowId(keyOf(id)));
-  const change = (assignments: string) => api.pool.query(`update group_commands set ${assignments}`);
+  const change = (assignments: string) =>
+    api.pool.query(`update venue_commands set ${assignments} where lane = 'plans'`);
   const publish = async (send = accepts, isTopicDown = true) => {
     await change('publish_at = publish_at - (publish_at - now())');
     const producer = { publish: send, isTopicDown: () => isTopicDown };
-    await createCommandPublisher({ config, pool, ...FINDERS, producer }).publish();
+    await createCommandPublisher({ config, pool, ...FINDERS, producer }, 'plans').publish();
   };
   const tell = (given = {}) =>
     tellWorkflows({
@@ -148,11 +149,10 @@ export async function setup(body: object = BRACKET) {
     /** The cancels that would be published, and those that would go to their workflows. */
     cancels: async () => {
       const rules = { sendableMs: 600_000, timeoutMs: 600_000 };
-      const published = (await takeUnpublishedCancels(pool, rules)).map(({ order }) => order);
-      const told = await takeCancelsForWorkflows(pool, 100, 3_600_000);
-      return [...published, ...told]
-        .filter((each) => each.accountId === accountId)
-        .map((each) => each.clientOrderId);
+      const published = (await claimCancels(pool, rules)).map(({ order }) => order);
+      const told = await takeCancelsForWorkflows(pool, 100);
+      const own = [...published, ...told].filter((each) => each.accountId === accountId);
+      return [...new Set(own.map((each) => each.clientOrderId))];
     },
   };
 }

@@ -129,5 +129,5 @@ test('cancels are booked without a worker, overtake nothing, and leave no workfl
   });
   await waitFor('the late fill', async () => (await lateFill.read())['cumulativeQuantity'] === '4');
   expect(await plain.read()).toMatchObject({ status: 'CANCELLED', cumulativeQuantity: '0', attention: null });
-  await awaitRow('(select where not exists (select from cancelled_orders)) none_left');
+  await awaitRow(`(select where not exists (select from venue_commands where lane = 'ends')) none_left`);
 });

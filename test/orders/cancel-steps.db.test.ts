@@ -1,31 +1,32 @@
 import { beginRecovery } from '../../src/db/books';
-import {
-  findAnswerDeadline,
-  followsCommand,
-  isBeyondReplacing,
-  markCancelsPublished,
-  markPublishedByWorkflow,
-  recordCancels,
-  repeatEarlyCancels,
-  takeCancelsForWorkflows,
-  takeUnpublishedCancels,
-} from '../../src/db/orders/cancels';
+import { findAnswerDeadline, recordCancels, repeatEarlyCancels } from '../../src/db/orders/cancels';
 import { listExpiredOrders } from '../../src/db/orders/expired-orders';
 import { listOrderEvents } from '../../src/db/orders/orders';
+import {
+  claimForWorkflow,
+  isCancelWaiting,
+  markPublished,
+  settleForWorkflow,
+} from '../../src/db/orders/outbox';
 import { recordCancelRequest } from '../../src/db/orders/venue-commands';
 import type { PoolClient } from '../../src/db/pool';
 import { inTransaction } from '../../src/db/transaction';
 import { MAX_CANCEL_ATTEMPTS } from '../../src/domain/order-progress';
+import { claimCancels, claimPlans, markCancelsPublished, takeCancelsForWorkflows } from '../support/outbox';
 import { secondText } from '../support/report-time';
 import { accountRows } from '../support/rows';
+import { waitFor } from '../support/wait-for';
 import { CLIENT, Order, pool } from './neighbours';
 
 const HOUR_MS = 3_600_000;
 
-beforeEach(() => pool.query('delete from pending_cancels; delete from early_cancels'));
+beforeEach(() => pool.query('delete from venue_commands; delete from early_cancels'));
 
-const take = (sendableMs = HOUR_MS) => takeUnpublishedCancels(pool, { sendableMs, timeoutMs: HOUR_MS });
+const take = (sendableMs = HOUR_MS) => claimCancels(pool, { sendableMs, timeoutMs: HOUR_MS });
 const takenIds = async (sendableMs?: number) => (await take(sendableMs)).map(({ orderId }) => orderId);
+
+const replacementOf = ({ key }: Order) =>
+  ({ ...key, command: 'REPLACE', attempt: 1, sendBy: '2100-01-01T00:00:00Z' }) as const;
 
 /** Runs the work in a transaction that is rolled back. `now()` stands still in it. */
 async function tryOut(work: (connection: PoolClient) => Promise<void>): Promise<void> {
@@ -41,7 +42,10 @@ async function tryOut(work: (connection: PoolClient) => Promise<void>): Promise<
 
 /** The rows of an order without what differs between two orders. A time only shows if it is set. */
 async function effectOn({ key, id }: Order): Promise<unknown> {
-  const { rows: pending } = await pool.query('select attempt from pending_cancels where order_id = $1', [id]);
+  const { rows: pending } = await pool.query(
+    'select attempt from venue_commands where order_id = $1 order by attempt',
+    [id],
+  );
   const text = JSON.stringify({ ...(await accountRows(pool, key.accountId)), pending })
     .replaceAll(key.accountId, 'A')
     .replaceAll(key.clientOrderId, 'O');
@@ -96,7 +100,7 @@ describe('a recorded cancel', () => {
     await order.cancel();
     await settle(order);
     expect(await takenIds(0)).toEqual([]);
-    expect(await takeCancelsForWorkflows(pool, 10, 3_600_000)).toEqual([]);
+    expect(await takeCancelsForWorkflows(pool)).toEqual([]);
   });
 
   test('of an ended order that may be live is published, but goes to no workflow afterwards', async () => {
@@ -106,7 +110,7 @@ describe('a recorded cancel', () => {
     const taken = await take(0);
     expect(taken).toMatchObject([{ orderId: order.id }]);
     await markCancelsPublished(pool, taken, 0);
-    expect(await takeCancelsForWorkflows(pool, 10, 3_600_000)).toEqual([]);
+    expect(await takeCancelsForWorkflows(pool)).toEqual([]);
   });
 
   test.each([
@@ -117,7 +121,7 @@ describe('a recorded cancel', () => {
     const order = await Order.acknowledged();
     await order.plan(planned);
     await order.cancel();
-    expect(await followsCommand(pool, order.key)).toBe(waits);
+    expect(await isCancelWaiting(pool, order.key)).toBe(waits);
     expect(await takenIds()).toEqual(waits ? [] : [order.id]);
   });
 
@@ -125,39 +129,54 @@ describe('a recorded cancel', () => {
     const order = await Order.acknowledged();
     for (const other of await order.neighbours()) await other.plan();
     await order.cancel();
-    expect(await followsCommand(pool, order.key)).toBe(false);
+    expect(await isCancelWaiting(pool, order.key)).toBe(false);
     expect(await takenIds()).toEqual([order.id]);
   });
 
-  test('waits for the latest replacement that its own order has sent, until that is given up', async () => {
+  test.each([
+    ['published', []],
+    ['unpublished', []],
+    ['in doubt', ['REPLACE']],
+  ] as const)("waits for a workflow's replacement until that is %s", async (outcome, repeated) => {
     const order = await Order.acknowledged();
-    for (const other of await order.neighbours()) {
-      await other.replace('9');
-      await other.report('REPLACED');
-      await other.replace('8');
-    }
-    await order.report('FILL', { quantity: '2' });
     await order.replace('8');
-    // This one is refused, because more is filled already.
-    await order.replace('1');
+    expect(await claimForWorkflow(pool, replacementOf(order))).toBe(true);
     await order.cancel();
-    // The time stands still in a transaction.
-    const takenAt = (requestedAt: string) =>
-      inTransaction(pool, async (connection) => {
-        await connection.query(`update orders set cancel_requested_at = ${requestedAt} where id = $1`, [
-          order.id,
-        ]);
-        const taken = await takeUnpublishedCancels(connection, { sendableMs: HOUR_MS, timeoutMs: HOUR_MS });
-        await connection.query('update pending_cancels set publish_at = now() where order_id = $1', [
-          order.id,
-        ]);
-        return taken.map(({ orderId }) => orderId);
-      });
-    expect(await takenAt('now()')).toEqual([]);
-    // The clock was put back.
-    expect(await takenAt(`now() + interval '1 hour'`)).toEqual([order.id]);
-    await order.giveUp('REPLACE');
-    expect(await takenAt('now()')).toEqual([order.id]);
+    expect([await isCancelWaiting(pool, order.key), await takenIds()]).toEqual([true, []]);
+    await settleForWorkflow(pool, replacementOf(order), outcome);
+    const claimed = await claimPlans(pool, HOUR_MS);
+    expect(claimed).toMatchObject(repeated.map((command) => ({ command, order: { quantity: '8' } })));
+    await markPublished(pool, claimed, HOUR_MS);
+    expect(await takenIds()).toEqual([order.id]);
+  });
+
+  test('does not wait for a replacement that its workflow has not begun to publish', async () => {
+    const order = await Order.acknowledged();
+    await order.replace('8');
+    await order.cancel();
+    expect(await takenIds()).toEqual([order.id]);
+    expect(await claimForWorkflow(pool, replacementOf(order))).toBe(false);
+  });
+
+  test('withdraws a replacement whose workflow comes while it is being recorded', async () => {
+    const order = await Order.acknowledged();
+    await order.replace('8');
+    const { claiming } = await inTransaction(pool, async (connection) => {
+      await recordCancels(connection, [order.id]);
+      const claiming = claimForWorkflow(pool, replacementOf(order));
+      const waiting = `select from pg_stat_activity where wait_event_type = 'Lock' and datname = current_database()`;
+      await waitFor('the claim', async () => (await pool.query(waiting)).rowCount === 1);
+      return { claiming };
+    });
+    expect(await claiming).toBe(false);
+  });
+
+  test('does not wait for an unacknowledged order from before the clock was put back', async () => {
+    const order = await Order.accepted();
+    await order.cancel();
+    expect(await takenIds(60_000)).toEqual([]);
+    await pool.query(`update orders set accepted_at = now() + interval '1 hour' where id = $1`, [order.id]);
+    expect(await takenIds(60_000)).toEqual([order.id]);
   });
 });
 
@@ -166,10 +185,10 @@ describe('a cancel that a workflow has published', () => {
     const order = await Order.acknowledged();
     const others = await order.neighbours();
     for (const each of [order, ...others]) await each.cancel();
-    await markPublishedByWorkflow(pool, { ...order.key, attempt: 1 });
+    await settleForWorkflow(pool, { ...order.key, command: 'CANCEL', attempt: 1 }, 'published');
     expect((await takenIds()).toSorted()).toEqual(others.map(({ id }) => id).toSorted());
     expect(await findAnswerDeadline(pool, order.key)).toBeDefined();
-    await pool.query('delete from pending_cancels where order_id <> $1', [order.id]);
+    await pool.query('delete from venue_commands where order_id <> $1', [order.id]);
     for (const other of others) expect(await findAnswerDeadline(pool, other.key)).toBeUndefined();
   });
 
@@ -178,7 +197,7 @@ describe('a cancel that a workflow has published', () => {
     await order.cancel();
     await order.report('CANCEL_REJECTED');
     await order.cancel();
-    await markPublishedByWorkflow(pool, { ...order.key, attempt: 1 });
+    await settleForWorkflow(pool, { ...order.key, command: 'CANCEL', attempt: 1 }, 'published');
     expect(await take()).toMatchObject([{ orderId: order.id, attempt: 2 }]);
   });
 
@@ -187,7 +206,7 @@ describe('a cancel that a workflow has published', () => {
     await order.cancel();
     await markCancelsPublished(pool, await take(), HOUR_MS);
     const deadline = await findAnswerDeadline(pool, order.key);
-    await markPublishedByWorkflow(pool, { ...order.key, attempt: 1 });
+    await settleForWorkflow(pool, { ...order.key, command: 'CANCEL', attempt: 1 }, 'published');
     expect(await findAnswerDeadline(pool, order.key)).toBe(deadline);
   });
 });
@@ -202,15 +221,13 @@ test.each<[string, (order: Order) => Promise<void>, string]>([
   await settle(settled);
   await tryOut(async (connection) => {
     await connection.query(
-      `update pending_cancels set publish_at = null, answer_by = now() - interval '1 s', tell_at = now() where attempt = 1`,
+      `update venue_commands set publish_at = null, answer_by = now() - interval '1 s', hand_over_at = now() where attempt = 1`,
     );
     await connection.query('update orders set updated_at = now() + $2::interval where id = $1', [
       settled.id,
       offset,
     ]);
-    expect(await takeCancelsForWorkflows(connection, 10, 3_600_000)).toEqual([
-      { ...overdue.key, attempt: 1 },
-    ]);
+    expect(await takeCancelsForWorkflows(connection, 10)).toEqual([{ ...overdue.key, attempt: 1 }]);
   });
 });
 
@@ -279,20 +296,44 @@ test('a refused early cancel is not repeated after all attempts of a later reque
 test('a replacement is pointless once its order has ended, whatever has become of other orders', async () => {
   const order = await Order.acknowledged();
   for (const other of await order.neighbours()) await other.cancel();
-  expect(await isBeyondReplacing(pool, order.key)).toBe(false);
+  expect(await claimForWorkflow(pool, replacementOf(order))).toBe(true);
   await order.report('EXPIRED');
-  expect(await isBeyondReplacing(pool, order.key)).toBe(true);
+  expect(await claimForWorkflow(pool, replacementOf(order))).toBe(false);
 });
 
-test('an expired order needs no cancel while one is pending, and gets none during a recovery', async () => {
+test('an expired order needs no cancel while one is pending, and gets one during a recovery if it is acknowledged', async () => {
   const [cancelling, resting] = [await Order.acknowledged(), await Order.acknowledged()];
+  const restored = await Order.accepted();
   await cancelling.cancel();
   await tryOut(async (connection) => {
     await connection.query(`update orders set time_in_force = 'gtd', expire_at = now() where id = any ($1)`, [
-      [cancelling.id, resting.id],
+      [cancelling.id, resting.id, restored.id],
     ]);
-    expect(await listExpiredOrders(connection)).toMatchObject([{ id: resting.id }]);
+    const expired = async () => (await listExpiredOrders(connection)).map(({ id }) => id).toSorted();
+    expect(await expired()).toEqual([resting.id, restored.id].toSorted());
     await beginRecovery(connection);
-    expect(await listExpiredOrders(connection)).toEqual([]);
+    expect(await expired()).toEqual([resting.id]);
+  });
+});
+
+test.each([
+  ['0 s', '4 s', 0],
+  ['0 s', '5 s', 1],
+  ['10 min', '9 min', 0],
+  ['10 min', '10 min', 1],
+  ['1 day', '59 min', 0],
+  ['1 day', '1 hour', 1],
+  ['0 s', '-2 hours', 1],
+])('a refused cancel from %s after the expiry and %s ago is repeated %i times', async (after, ago, count) => {
+  const order = await Order.acknowledged();
+  await order.cancel();
+  await order.report('CANCEL_REJECTED');
+  await tryOut(async (connection) => {
+    await connection.query(
+      `with cancel as (update order_events set recorded_at = now() - $2::interval where client_order_id = $3)
+       update orders set time_in_force = 'gtd', expire_at = least(now(), now() - $2::interval - $1::interval) where client_order_id = $3`,
+      [after, ago, order.key.clientOrderId],
+    );
+    expect(await listExpiredOrders(connection)).toHaveLength(count);
   });
 });

@@ -1,13 +1,7 @@
 import { loadConfig } from '../../src/config/config';
 import { venueCommand } from '../../src/contracts/venue-command';
 import { beginRecovery } from '../../src/db/books';
-import {
-  CANCELS_PER_BATCH,
-  forgetSettledCancels,
-  markCancelsPublished,
-  markPublishedByWorkflow,
-  takeCancelsForWorkflows,
-} from '../../src/db/orders/cancels';
+import { CANCELS_PER_BATCH } from '../../src/db/orders/cancels';
 import { listExpiredOrders } from '../../src/db/orders/expired-orders';
 import {
   findMassCancelProgress,
@@ -15,6 +9,7 @@ import {
   sweepMassCancel,
   takeMassCancels,
 } from '../../src/db/orders/mass-cancels';
+import { settleForWorkflow } from '../../src/db/orders/outbox';
 import { recordCancelRequest } from '../../src/db/orders/venue-commands';
 import { verifyOrders } from '../../src/db/orders/verify-orders';
 import { inTransaction } from '../../src/db/transaction';
@@ -25,6 +20,7 @@ import { silentLogger } from '../../src/platform/logger';
 import { createMetrics } from '../../src/platform/metrics';
 import { startTasks } from '../../src/services/tasks/start-task';
 import { keyOf } from '../support/orders';
+import { forgetSettledCancels, markCancelsPublished, takeCancelsForWorkflows } from '../support/outbox';
 import { waitFor } from '../support/wait-for';
 import {
   anOrder,
@@ -93,6 +89,7 @@ describe('a cancel', () => {
     const order = await anOrder({}, false);
     await cancel(order);
     await report(order, 'CANCEL_REJECTED');
+    await take();
     await pool.query(`update orders set updated_at = now() - interval '1 minute'`);
     const [forgetting, blocking] = [await pool.connect(), await pool.connect()];
     try {
@@ -101,18 +98,18 @@ describe('a cancel', () => {
         'create temporary view orders as select o.* from public.orders o, pg_advisory_xact_lock(1)',
       );
       await blocking.query('select pg_advisory_lock(1)');
-      const forgotten = forgetSettledCancels(forgetting, 3_600_000);
+      const forgotten = forgetSettledCancels(forgetting);
       const waiting = `select from pg_stat_activity where wait_event = 'advisory' and datname = current_database()`;
       await waitFor('the statement', async () => (await pool.query(waiting)).rowCount === 1);
       await cancel(order);
       // As if the request had begun first, and committed only now.
-      await pool.query(`update pending_cancels set tell_at = tell_at - interval '1 hour'`);
+      await pool.query(`update venue_commands set hand_over_at = hand_over_at - interval '1 hour'`);
       await blocking.query('select pg_advisory_unlock(1)');
       await forgotten;
     } finally {
       for (const connection of [forgetting, blocking]) connection.release(true);
     }
-    expect(await takeCancelsForWorkflows(pool, 10, 3_600_000)).toEqual([{ ...keyOf(order), attempt: 2 }]);
+    expect(await takeCancelsForWorkflows(pool)).toEqual([{ ...keyOf(order), attempt: 2 }]);
   });
 
   test('of an order that has ended is neither recorded nor published', async () => {
@@ -127,7 +124,7 @@ describe('a cancel', () => {
     const order = await anOrder();
     await cancel(order);
     expect(await take({ ...RULES, timeoutMs: 0 })).toHaveLength(1);
-    await database.pool.query(`update pending_cancels set publish_at = publish_at - interval '1 s'`);
+    await database.pool.query(`update venue_commands set publish_at = publish_at - interval '1 s'`);
     expect((await Promise.all([take(), take(), take()])).flat()).toHaveLength(1);
   });
 
@@ -154,7 +151,7 @@ describe('a cancel', () => {
   test('that its workflow has published is not published again', async () => {
     const order = await anOrder();
     await cancel(order);
-    await markPublishedByWorkflow(database.pool, { ...keyOf(order), attempt: 1 });
+    await settleForWorkflow(database.pool, { ...keyOf(order), command: 'CANCEL', attempt: 1 }, 'published');
     await cancel(order);
     expect(await take()).toEqual([]);
   });
@@ -163,7 +160,7 @@ describe('a cancel', () => {
     const order = await anOrder();
     await recordCancelRequest(database.pool, { ...keyOf(order), attempt: 3 });
     await database.pool.query(
-      `update pending_cancels set publish_at = publish_at - interval '1 s', tell_at = tell_at - interval '10 s'`,
+      `update venue_commands set publish_at = publish_at - interval '1 s', hand_over_at = hand_over_at - interval '10 s'`,
     );
     expect(await take()).toEqual([{ orderId: order.id, attempt: 3 }]);
     expect(await forWorkflows()).toEqual([order.request.clientOrderId]);
@@ -183,18 +180,17 @@ describe('the workflow of an acknowledged order', () => {
     await cancel(order);
     await publish(0);
     const pauses: number[] = [];
-    for (const age of ['0 s', '100 s', '1 day']) {
-      await database.pool.query('update pending_cancels set tell_at = now()');
+    for (let count = 0; count < 5; count += 1) {
+      await database.pool.query('update venue_commands set hand_over_at = now()');
       await inTransaction(database.pool, async (connection) => {
-        await connection.query('update orders set cancel_requested_at = now() - $1::interval', [age]);
-        await takeCancelsForWorkflows(connection, 1, 3_600_000);
+        await takeCancelsForWorkflows(connection, 1);
         const { rows } = await connection.query<{ seconds: number }>(
-          'select extract(epoch from tell_at - now())::integer as seconds from pending_cancels',
+          'select extract(epoch from hand_over_at - now())::integer as seconds from venue_commands',
         );
         pauses.push(rows[0]!.seconds);
       });
     }
-    expect(pauses).toEqual([10, 50, 120]);
+    expect(pauses).toEqual([10, 20, 40, 60, 60]);
   });
 
   test('only gets a cancel whose answer is overdue, and learns that it was published', async () => {
@@ -202,9 +198,9 @@ describe('the workflow of an acknowledged order', () => {
     await cancel(inTime);
     await publish();
     await cancel(overdue);
-    expect(await forgetSettledCancels(database.pool, 3_600_000)).toBe(false);
+    expect(await forgetSettledCancels(database.pool)).toBe(false);
     await publish(0);
-    expect(await forgetSettledCancels(database.pool, 3_600_000)).toBe(true);
+    expect(await forgetSettledCancels(database.pool)).toBe(true);
     expect(await forWorkflows()).toEqual([overdue.request.clientOrderId]);
     const joined = await recordCancelRequest(database.pool, { ...keyOf(overdue), attempt: 1 });
     expect(Date.parse(joined.answerBy!)).toBeLessThanOrEqual(Date.now());
@@ -225,12 +221,12 @@ describe('the workflow of an acknowledged order', () => {
         offset,
       ]);
     await bookedAt('1 hour');
-    await forgetSettledCancels(database.pool, 3_600_000);
+    await forgetSettledCancels(database.pool);
     expect(await forWorkflows()).toEqual([old.request.clientOrderId]);
     await bookedAt('-1 hour');
-    await forgetSettledCancels(database.pool, 3_600_000);
+    await forgetSettledCancels(database.pool);
     expect(await forWorkflows()).toEqual([waiting.request.clientOrderId]);
-    expect((await database.pool.query('select from pending_cancels')).rowCount).toBe(2);
+    expect((await database.pool.query('select from venue_commands')).rowCount).toBe(2);
   });
 });
 
@@ -242,7 +238,7 @@ test('the workflow learns only of the refusal of the latest cancel', async () =>
   expect([unrequested.result.refusedCancel, refusal.result.refusedCancel]).toEqual([undefined, 1]);
 });
 
-test('an expired order gets one cancel, also if an earlier one was refused', async () => {
+test('an expired order gets a cancel at once, also if an earlier one was refused, and the next after a pause', async () => {
   const expireAt = new Date(Date.now() + HOUR_MS).toISOString();
   const [order] = [
     await anOrder({ timeInForce: 'gtd', expireAt }),
@@ -359,6 +355,6 @@ test('a cancel that has certainly not left is due a second earlier, unless its w
   );
   const { rows } = await database.pool.query<{ ms: number }>(`
     select (extract(epoch from max(publish_at) over () - publish_at) * 1000)::integer as ms
-    from pending_cancels order by order_id`);
+    from venue_commands order by order_id`);
   expect(rows.map(({ ms }) => ms)).toEqual([1_000, 0, 0]);
 });

@@ -3,9 +3,11 @@ import {
   planStep,
   withAttempt,
   withCancelRequest,
+  withGivenUp,
   withOrderStatus,
   withPublication,
   withQuestion,
+  withRecordedCancel,
   withReplacement,
   type CommandLedger,
 } from '../../src/domain/command-ledger';
@@ -50,19 +52,22 @@ const after = (ledger: CommandLedger, report: Parameters<typeof withExecutions>[
   withExecutions(ledger, [report], 'NEW', GTC, NOW_MS);
 
 describe('the next step of an order', () => {
-  test.each([
-    ['its time for sending is over', { sendByMs: NOW_MS }],
-    ['its expiry comes first', { sendByMs: SOON_MS, expiresMs: NOW_MS }],
-  ])('is its end if it was never sent and %s', (_, times) => {
-    const { step } = planStep(newLedger(times), 'PENDING_NEW', rulesOf('gtd'), NOW_MS);
+  test('is its end if it was never sent and its time for sending is over', () => {
+    const { step } = planStep(newLedger({ sendByMs: NOW_MS }), 'PENDING_NEW', GTC, NOW_MS);
     expect(step).toMatchObject({ do: 'end', status: 'EXPIRED' });
   });
 
-  test.each(['PUBLISHED', 'ACK_LOST'] as const)('is a cancel if a gtd order expires after %s', (outcome) => {
-    const rules = rulesOf('gtd');
-    const unsent = newLedger({ sendByMs: SOON_MS, expiresMs: NOW_MS });
-    const ledger = withPublication(unsent, 'NEW_ORDER', outcome, rules, NOW_MS);
-    expect(planStep(ledger, 'PENDING_NEW', rules, NOW_MS).step).toEqual({ do: 'request cancel', attempt: 1 });
+  test('is its cancel only when an order in doubt is published, acknowledged or overdue', () => {
+    const doubtful = withPublication(newLedger({ sendByMs: SOON_MS }), 'NEW_ORDER', 'ACK_LOST', GTC, NOW_MS);
+    const ledger = withRecordedCancel(doubtful, { attempt: 1, isPending: true }, NOW_MS);
+    expect(stepOf(ledger)).toEqual({ do: 'wait', untilMs: SOON_MS });
+    const overdue = planStep(ledger, 'PENDING_NEW', GTC, SOON_MS).ledger;
+    for (const next of [
+      withPublication(ledger, 'NEW_ORDER', 'PUBLISHED', GTC, NOW_MS),
+      withOrderStatus(ledger, 'NEW'),
+      withGivenUp(overdue, 'NEW_ORDER', { status: 'UNACKNOWLEDGED' }, SOON_MS),
+    ])
+      expect(stepOf(next)).toMatchObject({ do: 'publish', command: 'CANCEL' });
   });
 
   test.each([

@@ -1,12 +1,13 @@
 import { sendToVenue } from '../../activities/order-lifecycle';
-import { repeatEarlyCancels, takeUnpublishedCancels } from '../../src/db/orders/cancels';
+import { repeatEarlyCancels } from '../../src/db/orders/cancels';
 import { findOrder } from '../../src/db/orders/orders';
 import { storeReplacement } from '../../src/db/orders/replacements';
 import { recordGivenUp } from '../../src/db/orders/venue-commands';
 import { verifyOrders } from '../../src/db/orders/verify-orders';
-import { inTransaction } from '../../src/db/transaction';
+import { timeoutError } from '../../src/kafka/producers';
 import { keyOf } from '../support/orders';
-import { anOrder, cancel, database, report, requestsOf, SENDER, type Order } from './recorded-cancels';
+import { waitFor } from '../support/wait-for';
+import { anOrder, cancel, database, report, requestsOf, SENDER, take, type Order } from './recorded-cancels';
 
 const replace = (order: Order, replaceId = 'r') =>
   storeReplacement(database.pool, { ...keyOf(order), replaceId, quantity: '8', sentBy: SENDER });
@@ -77,16 +78,36 @@ describe('a replacement', () => {
   test('is not overtaken by a later cancel, and is not published after it', async () => {
     const order = await anOrder();
     await replace(order);
-    await cancel(order);
-    // The time stands still in a transaction.
-    const takeAfter = (age: string) =>
-      inTransaction(database.pool, async (connection) => {
-        await connection.query('update orders set cancel_requested_at = now() - $1::interval', [age]);
-        return takeUnpublishedCancels(connection, { sendableMs: 60_000, timeoutMs: 60_000 });
-      });
-    expect(await takeAfter('0 s')).toEqual([]);
-    expect(await takeAfter('2 s')).toHaveLength(1);
-    const publishCommand = jest.fn();
+    const send = (command: 'REPLACE' | 'CANCEL', publishCommand: () => unknown) =>
+      sendToVenue(
+        { pool: database.pool, publishCommand, findInstruments: () => Promise.resolve([]) } as never,
+        {
+          ...{ command, attempt: 1, sendBy: '2099-01-01T00:00:00Z' },
+          ...order.request,
+        },
+      );
+    const late = jest.fn();
+    const meanwhile: unknown[] = [];
+    const publication = await send('REPLACE', async () => {
+      await cancel(order);
+      meanwhile.push(await take(), await send('CANCEL', late).catch(String));
+    });
+    expect([publication, meanwhile]).toEqual([
+      'PUBLISHED',
+      [[], expect.stringContaining('still being published')],
+    ]);
+    await waitFor('the cancel', async () => (await take()).length === 1);
+    expect(await send('REPLACE', late)).toBe('OVERDUE');
+    expect(late).not.toHaveBeenCalled();
+  });
+
+  test.each([
+    [false, 'UNSENT'],
+    [true, 'UNANSWERED'],
+  ])('whose publication fails with a doubt of %s ends as %s', async (mayBePublished, status) => {
+    const order = await anOrder();
+    await replace(order);
+    const publishCommand = () => Promise.reject(timeoutError('commands', 1, mayBePublished));
     const deps = { pool: database.pool, publishCommand, findInstruments: () => Promise.resolve([]) };
     const command = {
       command: 'REPLACE',
@@ -94,8 +115,10 @@ describe('a replacement', () => {
       sendBy: '2099-01-01T00:00:00Z',
       ...order.request,
     } as const;
-    expect(await sendToVenue(deps as never, command)).toBe('OVERDUE');
-    expect(publishCommand).not.toHaveBeenCalled();
+    for (let tries = 0; tries < 2; tries += 1)
+      await expect(sendToVenue(deps as never, command)).rejects.toThrow('publishing REPLACE');
+    await recordGivenUp(database.pool, { ...keyOf(order), command: 'REPLACE', attempt: 1, sent: false });
+    expect(await shown(order)).toBe(status);
   });
 
   test('does not stay PENDING on an order that has ended', async () => {

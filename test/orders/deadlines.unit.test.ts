@@ -20,18 +20,12 @@ describe('the deadlines of an order', () => {
     });
   });
 
-  test('end before a good-till-date order expires, and leave time for its cancel', () => {
+  test('end before a good-till-date order expires, which needs no timer', () => {
     const expireAt = '2026-03-14T09:27:00.5Z';
-    const deadlines = deadlinesOf(requestOf({ timeInForce: 'gtd', expireAt }), now, DEADLINE_RULES);
-    expect(deadlines).toMatchObject({
+    expect(deadlinesOf(requestOf({ timeInForce: 'gtd', expireAt }), now, DEADLINE_RULES)).toEqual({
+      acceptBy: '2026-03-14T09:27:03.000Z',
       sendBy: '2026-03-14T09:27:00.500Z',
-      expiresAt: '2026-03-14T09:27:30.500Z',
     });
-  });
-
-  test('end in the year 9999 at the latest, so that workers of every release accept them', () => {
-    const request = requestOf({ timeInForce: 'gtd', expireAt: '9999-12-31T23:59:59Z' });
-    expect(deadlinesOf(request, now, DEADLINE_RULES).expiresAt).toBe('9999-12-31T23:59:59.999Z');
   });
 
   test.each([

@@ -85,6 +85,8 @@ export class LedgerModel {
   readonly #rules: CommandRules;
   readonly #chance: Chance;
   readonly #expires: boolean;
+  /** When the task `expiries` cancels the order. */
+  #cancelAtMs: number;
   /** True if the venue ends the order by itself. It only says so when it is asked. */
   readonly #endsAtVenue: boolean;
   /** The status that the workflow has last read. */
@@ -105,7 +107,8 @@ export class LedgerModel {
 
   constructor({ type, timeInForce }: OrderKind, chance: Chance) {
     this.#chance = chance;
-    this.#expires = timeInForce === 'gtd' || timeInForce === 'day';
+    this.#expires = timeInForce === 'day';
+    this.#cancelAtMs = timeInForce === 'gtd' ? EXPIRES_MS : Infinity;
     this.#endsAtVenue = type === 'market' || ['day', 'ioc', 'fok'].includes(timeInForce);
     this.#rules = commandRules({ ...REQUEST, quantity: '10', type, timeInForce }, RULES);
     this.ledger = this.#newLedger();
@@ -117,6 +120,10 @@ export class LedgerModel {
 
   /** One step of the workflow, or something that happens while it waits. Returns false if there is nothing to wait for. */
   next(): boolean {
+    if (this.#cancelAtMs <= this.nowMs) {
+      this.#cancelAtMs = Infinity;
+      this.requestCancel();
+    }
     const answerByMs = this.#answerByMs ?? Infinity;
     if (answerByMs <= this.nowMs) this.ledger = withCancelRequest(this.ledger, this.order.cancelAttempt);
     const { ledger, step } = planStep(this.ledger, this.#status, this.#rules, this.nowMs);
@@ -128,7 +135,7 @@ export class LedgerModel {
     else if (this.#topic.length > 0) this.#readCommand();
     else
       return this.#waitUntil(
-        Math.min(step.untilMs ?? Infinity, answerByMs > this.nowMs ? answerByMs : Infinity),
+        Math.min(step.untilMs ?? Infinity, this.#cancelAtMs, answerByMs > this.nowMs ? answerByMs : Infinity),
       );
     return true;
   }
@@ -242,6 +249,8 @@ export class LedgerModel {
         if (step.command === 'NEW_ORDER' && !step.isDoubtful) {
           expect(isAcknowledged(this.order.status)).toBe(false);
         }
+        // A frozen process could publish the order afterwards.
+        if (step.command === 'CANCEL') expect(this.ledger.attempts.NEW_ORDER.state).not.toBe('doubtful');
         this.#publish(step);
         return;
       case 'request cancel': {

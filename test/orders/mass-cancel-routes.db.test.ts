@@ -1,7 +1,7 @@
 import { Tekil } from '../../src/client/tekil';
-import { markCancelsPublished, takeUnpublishedCancels } from '../../src/db/orders/cancels';
 import { TemporalUnavailableError } from '../../src/temporal/interfaces';
 import { anOrder, startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
+import { claimCancels, markCancelsPublished } from '../support/outbox';
 
 let api: HttpApi;
 let client: HttpClient;
@@ -108,7 +108,7 @@ describe('the cancel of an acknowledged order', () => {
   test('does not involve its workflow if only other cancels have failed', async () => {
     const [id, before] = [await submitted(), api.workflows.cancels.length];
     publishCancels.mockImplementationOnce(async () => {
-      const taken = await takeUnpublishedCancels(api.pool, { sendableMs: 0, timeoutMs: 60_000 });
+      const taken = await claimCancels(api.pool, { sendableMs: 0, timeoutMs: 60_000 });
       await markCancelsPublished(api.pool, taken, 60_000);
       throw new Error('another partition has no leader');
     });

@@ -24,7 +24,7 @@ beforeAll(async () => {
 });
 afterAll(() => database.drop());
 
-/** A row of `group_commands`. Times are intervals from now. */
+/** A row of `venue_commands`. Times are intervals from now. */
 export interface PlannedCommand {
   readonly command?: CommandName;
   readonly attempt?: number;
@@ -86,7 +86,7 @@ export class Order {
   async plan(planned: PlannedCommand = {}): Promise<void> {
     const { command = 'REPLACE', attempt = 1, sendBy = '1 hour', publishAt = '0', claims = 1 } = planned;
     await pool.query(
-      `insert into group_commands (order_id, command, attempt, send_by, publish_at, tries, claims, stored_in)
+      `insert into venue_commands (order_id, command, attempt, send_by, publish_at, tries, claims, stored_in)
        values ($1, $2, $3, now() + $4::interval, now() + $5::interval, $6, $6, ${THIS_DATABASE})`,
       [this.id, command, attempt, sendBy, publishAt, claims],
     );

@@ -45,9 +45,6 @@ const continueAsNew = ({ handle, report }: RunningOrder, signals = 1) =>
     for (let signal = 0; signal < signals; signal += 1) await report('NEW', { executionId: 'acknowledged' });
   });
 
-const untilExpired = ({ command }: RunningOrder) =>
-  waitFor('the expiry', () => Date.now() > Date.parse(command.request.expireAt!));
-
 async function resetToFirstTask({ handle }: RunningOrder): Promise<void> {
   const operator = await temporalClient();
   await operator.resetToFirstTask(handle.workflowId);
@@ -102,6 +99,13 @@ describe('cancelling an order', () => {
       });
       await retried();
       await order.cancel(1);
+      // Nothing follows an order in doubt before the venue has it.
+      await waitFor(
+        'the cancel to be recorded',
+        async () => (await order.handle.query(orderRunQuery)).commands.CANCEL.state === 'wanted',
+      );
+      expect(order.recorded.cancelAttempts).toEqual([]);
+      await order.report('NEW');
       await cancelsSent(order, 1);
       await fill(order);
     },
@@ -196,23 +200,19 @@ describe('cancelling an order', () => {
     expect(order.recorded.commands).toEqual(['NEW_ORDER', 'STATUS_REQUEST']);
   });
 
-  test.each(['its timer for the expiry', 'the publisher'])(
-    'a workflow that %s tells about a published cancel sends only the next attempt',
-    async (by) => {
-      const answerBy = new Date().toISOString();
-      const order = await startOrder({
-        ...(by === 'the publisher' ? {} : { expireAfterMs: 1_000 }),
-        override: () => ({
-          requestCancel: () => Promise.resolve({ status: 'NEW', attempt: 1, isPending: true, answerBy }),
-          giveUpCommand: () => Promise.resolve({ status: 'NEW', nextCancel: 2 }),
-        }),
-      });
-      if (by === 'the publisher') await order.cancel(1);
-      await waitFor('the status request', () => statusRequests(order).length === 1);
-      await fill(order);
-      expect(order.recorded.cancelAttempts).toEqual([2]);
-    },
-  );
+  test('a workflow that is told about a published cancel sends only the next attempt', async () => {
+    const answerBy = new Date().toISOString();
+    const order = await startOrder({
+      override: () => ({
+        requestCancel: () => Promise.resolve({ status: 'NEW', attempt: 1, isPending: true, answerBy }),
+        giveUpCommand: () => Promise.resolve({ status: 'NEW', nextCancel: 2 }),
+      }),
+    });
+    await order.cancel(1);
+    await waitFor('the status request', () => statusRequests(order).length === 1);
+    await fill(order);
+    expect(order.recorded.cancelAttempts).toEqual([2]);
+  });
 
   test('is asked to be repeated while the tasks of the workflow fail', async () => {
     const { command } = await startOrder();
@@ -322,31 +322,5 @@ describe('cancelling an order', () => {
     await order.report('STATUS', { attempt: statusRequests(order)[0]!.attempt });
     await waitFor('the second status request', () => statusRequests(order).length === 2);
     await fill(order);
-  });
-
-  test('an order that expires while a cancel is in flight sends one more when that is rejected', async () => {
-    const order = await startOrder({ expireAfterMs: 3_000 });
-    await order.cancel(1);
-    await cancelsSent(order, 1);
-    await untilExpired(order);
-    await rejectCancel(order, 1);
-    await cancelsSent(order, 2);
-    await rejectCancel(order, 2);
-    await fill(order);
-    expect(order.recorded.cancelAttempts).toEqual([1, 2]);
-  });
-
-  test('the cancel for an expiry is not repeated at once, even if the workflow continues as new in between', async () => {
-    const order = await startOrder({ expireAfterMs: 5_000, maxSignalsPerRun: 2 });
-    await order.cancel(1);
-    await cancelsSent(order, 1);
-    await continueAsNew(order, 2);
-    await untilExpired(order);
-    await rejectCancel(order, 1);
-    await cancelsSent(order, 2);
-    await continueAsNew(order);
-    await rejectCancel(order, 2);
-    await fill(order);
-    expect(order.recorded.cancelAttempts).toEqual([1, 2]);
   });
 });

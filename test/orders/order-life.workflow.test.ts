@@ -181,14 +181,6 @@ describe('an order workflow', () => {
     expect(order.recorded.commands).toEqual(['NEW_ORDER', 'STATUS_REQUEST']);
   });
 
-  test('sends a cancel when a good-till-date order expires', async () => {
-    const order = await harness.startOrder({ expireAfterMs: 1_500 });
-    await awaitCommand(order, 'CANCEL');
-    expect(Date.now()).toBeGreaterThanOrEqual(Date.parse(order.command.request.expireAt!));
-    await order.report('CANCELLED');
-    expect((await order.handle.result()).status).toBe('CANCELLED');
-  });
-
   test('asks the venue about a day order after the end of the trading day, until the order has ended', async () => {
     const order = await harness.startOrder({
       request: { quantity: '1', timeInForce: 'day', type: 'limit', limitPrice: '1.08' },

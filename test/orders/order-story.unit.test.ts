@@ -22,7 +22,7 @@ const planned = { sendBy: command.sendBy, isUnsent: false };
 describe('the summary of a step', () => {
   const sent = { attempt: 2, state: 'sent', dueMs: 5 } as const;
   const ledger = withAttempt(newLedger({ sendByMs: 1 }), 'NEW_ORDER', { ...sent, state: 'closed' });
-  const rules = { atExpiry: 'CANCEL', endsAtOnce: false } as const;
+  const rules = { endsAtOnce: false } as const;
   const context: StepContext = { venue: 'b', status: 'NEW', dispatch: 'sent', ledger, rules };
   const due = { atMs: 5, tries: 0 };
   const expiring = { ...ledger, expiry: due };
@@ -35,13 +35,12 @@ describe('the summary of a step', () => {
     ],
     ["await venue b's answer to replacement 2", { ledger: withAttempt(ledger, 'REPLACE', sent) }],
     ["await venue b's answer to a status request", { ledger: withAttempt(ledger, 'STATUS_REQUEST', sent) }],
-    ['open at venue b, await expiry', { ledger: withAttempt(expiring, 'REPLACE', { ...sent, dueMs: 6 }) }],
     [
       'open at venue b, await the end of the trading day',
-      { ledger: expiring, rules: { ...rules, atExpiry: 'STATUS_REQUEST' } },
+      { ledger: withAttempt(expiring, 'REPLACE', { ...sent, dueMs: 6 }) },
     ],
     [
-      'open at venue b, past its expiry: wait to cancel again',
+      'open at venue b, past its expiry: wait to ask again',
       { ledger: { ...ledger, expiry: { ...due, tries: 1 } } },
     ],
     ['open at venue b, await fills', { ledger: asking, rules: { ...rules, endsAtOnce: true } }],

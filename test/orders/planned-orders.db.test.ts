@@ -63,7 +63,7 @@ describe("a new workflow for a group's order", () => {
   test('does not take another command, or that of another order, for its publication', async () => {
     await anEntry();
     const { pool, key, id } = await anEntry();
-    await pool.query(`update group_commands set command = 'REPLACE' where order_id = $1`, [id]);
+    await pool.query(`update venue_commands set command = 'REPLACE' where order_id = $1`, [id]);
     expect(await findResumableOrder(pool, key)).not.toHaveProperty('publication');
   });
 });

@@ -1,13 +1,9 @@
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
-import {
-  markCancelsPublished,
-  recordCancels,
-  takeCancelsForWorkflows,
-  takeUnpublishedCancels,
-} from '../../src/db/orders/cancels';
+import { recordCancels } from '../../src/db/orders/cancels';
 import { findOrder, listOrderEvents } from '../../src/db/orders/orders';
 import type { OrderRequest } from '../../src/domain/order';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
+import { claimCancels, markCancelsPublished, takeCancelsForWorkflows } from '../support/outbox';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 /** A new database for each test, and the steps of a cancel in it. */
@@ -41,11 +37,11 @@ export const report = (
   ...execution: Parameters<typeof anExecutionOf> extends [unknown, ...infer R] ? R : never
 ) => applyTo(database.pool, order, anExecutionOf(order, ...execution));
 export const take = async (rules = RULES) =>
-  (await takeUnpublishedCancels(database.pool, rules)).map(({ orderId, attempt }) => ({ orderId, attempt }));
+  (await claimCancels(database.pool, rules)).map(({ orderId, attempt }) => ({ orderId, attempt }));
 export const publish = async (answerTimeoutMs = HOUR_MS) =>
   markCancelsPublished(database.pool, await take(), answerTimeoutMs);
 export const forWorkflows = async () =>
-  (await takeCancelsForWorkflows(database.pool, 10, 3_600_000)).map(({ clientOrderId }) => clientOrderId);
+  (await takeCancelsForWorkflows(database.pool, 10)).map(({ clientOrderId }) => clientOrderId);
 export const requestsOf = async (order: Order) =>
   (await listOrderEvents(database.pool, keyOf(order), { afterSequence: 0, limit: 20 }))
     .filter(({ type }) => type === 'CANCEL_REQUESTED')

@@ -1,6 +1,6 @@
 import { orderRequestBody } from '../../src/contracts/order-api';
 import { messageOf } from '../../src/contracts/venue-command';
-import { recordCancels, takeUnpublishedCancels } from '../../src/db/orders/cancels';
+import { recordCancels } from '../../src/db/orders/cancels';
 import { findOrder } from '../../src/db/orders/orders';
 import { orderRequestOf } from '../../src/db/orders/resumable-orders';
 import { importInstruments } from '../../src/db/trading/instruments';
@@ -12,6 +12,7 @@ import { anInstrument } from '../money/funded-account';
 import { TESTER } from '../support/author';
 import { startHttpApi, type HttpApi } from '../support/http-api';
 import { anExecutionOf, applyTo } from '../support/orders';
+import { claimCancels } from '../support/outbox';
 import { aRoutedAccount } from '../venues/routed-account';
 
 type Field = Exclude<keyof typeof orderRequestBody.shape, 'clientOrderId'>;
@@ -120,7 +121,7 @@ describe.each(FIELDS)("an order's %s", (field) => {
       anExecutionOf(accepted, 'NEW', { source: row.route!.venue.toUpperCase() }),
     );
     await recordCancels(api.pool, [row.id]);
-    const [cancel] = await takeUnpublishedCancels(api.pool, { sendableMs: 0, timeoutMs: 3_600_000 });
+    const [cancel] = await claimCancels(api.pool, { sendableMs: 0, timeoutMs: 3_600_000 });
     expect(messageOf({ ...NEW_ORDER, ...cancel!.order })).toEqual(
       messageOf({ ...NEW_ORDER, ...accepted.request }),
     );

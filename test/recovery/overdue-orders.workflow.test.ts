@@ -1,6 +1,6 @@
 // runs: system
 import { findOrder } from '../../src/db/orders/orders';
-import { forgetSettledCancels, recordCancels, takeCancelsForWorkflows } from '../../src/db/orders/cancels';
+import { recordCancels } from '../../src/db/orders/cancels';
 import { recordGivenUp } from '../../src/db/orders/venue-commands';
 import { findReplacement, storeReplacement } from '../../src/db/orders/replacements';
 import { REASONS } from '../../src/domain/attention';
@@ -8,6 +8,7 @@ import { LOOKS } from '../../src/domain/overdue';
 import { repairOnRequest } from '../../src/recovery/repair-on-request';
 import { isQueueLong } from '../../src/temporal/run-tasks';
 import { anAcceptedOrder, anExecutionOf, applyTo, keyOf } from '../support/orders';
+import { forgetSettledCancels, takeCancelsForWorkflows } from '../support/outbox';
 import { aVerdict } from '../support/quote-source';
 import { waitFor } from '../support/wait-for';
 import { aLimitOrder, AT_ONCE, scenario } from './stopped-orders';
@@ -43,10 +44,10 @@ scenario('a cancel that only a lost task has repeated is sent', async (orders) =
   const key = keyOf(order);
   await recordCancels(orders.pool, [(await findOrder(orders.pool, key))!.id]);
   const givenUp = await recordGivenUp(orders.pool, { ...key, command: 'CANCEL', attempt: 1, sent: true });
-  expect([givenUp.nextCancel, await forgetSettledCancels(orders.pool, 3_600_000)]).toEqual([2, false]);
+  expect([givenUp.nextCancel, await forgetSettledCancels(orders.pool)]).toEqual([2, false]);
   await orders.awaitRest(order);
-  await orders.pool.query('update pending_cancels set tell_at = now()');
-  expect(await takeCancelsForWorkflows(orders.pool, 9, 0)).toEqual([{ ...key, attempt: 2 }]);
+  await orders.pool.query('update venue_commands set hand_over_at = now()');
+  expect(await takeCancelsForWorkflows(orders.pool, 9)).toEqual([{ ...key, attempt: 2 }]);
   await orders.parts.workflows.requestCancel(key, 2, undefined);
   await waitFor('the cancel', async () => (await orders.commandsOf(order)).includes('CANCEL 2'));
   expect(await orders.states()).toEqual([]);

@@ -8,7 +8,6 @@ const REASONS: Readonly<Record<string, string>> = {
   cancelOpenGroups: 'the next sweep comes back for a locked group',
   endHandOvers: 'a locked row is handed over again, which is harmless',
   forgetShownChanges: 'a locked row is being deleted by a plan',
-  IS_AMONG_GIVEN: 'a locked cancel is published again, which is harmless',
   lockAnswered: 'the answers stay locked until the transaction has compared them',
   lockRate: 'one process has the turn, for one transaction',
   markDoubtful: 'a later sample marks a locked row',
@@ -35,12 +34,10 @@ test('every statement that skips locked rows gets what is due from a queue, or h
         .split(/^(?:export )?(?:async |create or replace )?(?:function|const) /m)
         .slice(1),
     );
-  const others = definitions.filter(
-    (text) => /[^`]skip locked/.test(text) && !/\.isDue\(|IS_TO_TELL/.test(text),
-  );
+  const others = definitions.filter((text) => /[^`]skip locked/.test(text) && !/\.isDue\(|IS_DUE/.test(text));
   const unleased = definitions.filter(
-    (text) => /\.isDue\(.*skip locked/s.test(text) && !text.includes('.renew('),
+    (text) => /(\.isDue\(|IS_DUE).*skip locked/s.test(text) && !text.includes('.renew('),
   );
-  expect(unleased.map((text) => /\w+/.exec(text)![0])).toEqual(['forgetSettledCommands']);
+  expect(unleased.map((text) => /\w+/.exec(text)![0])).toEqual(['forgetSettled']);
   expect(others.map((text) => /\w+/.exec(text)![0]).toSorted()).toEqual(Object.keys(REASONS).toSorted());
 });

@@ -27,12 +27,10 @@ export function anOrderCommand(
     ...change,
   };
   const sendBy = new Date(Date.parse(acceptBy) + 60_000).toISOString();
-  const expiry = request.expireAt === undefined ? {} : { expiresAt: request.expireAt };
   const receivedAt = new Date(Date.parse(acceptBy) - 10_000).toISOString();
   return {
     ...{ request, requestHash: requestHash(request), requestId: randomUUID() },
     ...{ receivedAt, acceptBy, sendBy },
-    ...expiry,
   };
 }
 

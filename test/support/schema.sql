@@ -133,15 +133,6 @@ create table booking_heartbeats (
 comment on table booking_heartbeats is 'Up to when fill-bridge has found the reports of a venue booked';
 comment on column booking_heartbeats.answer_ms is 'The median time from a cancel or replacement in Kafka to its confirmation there';
 
-create table cancelled_orders (
-  order_id bigint not null,
-  tell_at timestamp with time zone not null default now(),
-  constraint cancelled_orders_pkey PRIMARY KEY (order_id)
-);
-CREATE INDEX cancelled_orders_tell_idx ON public.cancelled_orders USING btree (tell_at);
-comment on table cancelled_orders is 'Orders whose cancel was booked without their workflow, which still has to end';
-comment on column cancelled_orders.tell_at is 'When the workflow is told, or told again';
-
 create table charges (
   account_id text not null,
   charge_id text not null,
@@ -436,31 +427,6 @@ create table forgotten_events (
 );
 CREATE INDEX forgotten_events_order ON public.forgotten_events USING btree (account_id, client_order_id);
 comment on table forgotten_events is 'Events that were published and then lost in a restore. If one is recorded again, it gets its number back and is not published again';
-
-create table group_commands (
-  order_id bigint not null,
-  command text not null,
-  attempt integer not null,
-  send_by timestamp with time zone not null,
-  stored_in text not null,
-  publish_at timestamp with time zone,
-  tries integer not null default 0,
-  claims integer not null default 0,
-  published_at timestamp with time zone,
-  hand_over_at timestamp with time zone,
-  hand_overs integer not null default 0,
-  is_topic_down boolean not null default false,
-  constraint group_commands_pkey PRIMARY KEY (order_id, command, attempt),
-  constraint group_commands_claims_check CHECK (((claims >= 0) AND (claims <= tries))),
-  constraint group_commands_command_check CHECK ((command = ANY (ARRAY['NEW_ORDER'::text, 'REPLACE'::text, 'STATUS_REQUEST'::text])))
-);
-CREATE INDEX group_commands_hand_over ON public.group_commands USING btree (hand_over_at) WHERE (hand_over_at IS NOT NULL);
-CREATE INDEX group_commands_publish ON public.group_commands USING btree (publish_at) WHERE (publish_at IS NOT NULL);
-comment on table group_commands is 'What groups have planned, until it is answered or the workflow of its order has taken it over';
-comment on column group_commands.stored_in is 'Names the running database. Another one may have forgotten a claim';
-comment on column group_commands.publish_at is 'When it can be claimed. Null once it is published, or will never be claimed again';
-comment on column group_commands.claims is 'The number of tries that may have reached Kafka. Each is committed before it begins';
-comment on column group_commands.is_topic_down is 'True if no partition of its topic worked when it last failed';
 
 create table group_wakes (
   id bigint not null generated always as identity,
@@ -1277,24 +1243,6 @@ CREATE TRIGGER parked_executions_mark_margin AFTER INSERT OR DELETE OR UPDATE OF
 comment on table parked_executions is 'Executions whose order does not exist yet. They are applied when the order is accepted, or when an operator adopts them';
 comment on column parked_executions.decision_id is 'Null until an operator decides. A row with a decision is never applied automatically; it stays to detect duplicates';
 
-create table pending_cancels (
-  order_id bigint not null,
-  attempt integer not null,
-  publish_at timestamp with time zone default clock_timestamp(),
-  answer_by timestamp with time zone,
-  tell_at timestamp with time zone not null,
-  published_at timestamp with time zone,
-  constraint pending_cancels_pkey PRIMARY KEY (order_id),
-  constraint pending_cancels_published_check CHECK (((publish_at IS NULL) = (answer_by IS NOT NULL)))
-);
-CREATE INDEX pending_cancels_publish_idx ON public.pending_cancels USING btree (publish_at) WHERE (publish_at IS NOT NULL);
-CREATE INDEX pending_cancels_tell_idx ON public.pending_cancels USING btree (tell_at);
-comment on table pending_cancels is 'Cancel attempts that wait for their publication or their answer. A row counts only while its attempt is the pending one of an open order';
-comment on column pending_cancels.publish_at is 'When a process may publish the attempt, or try again. Null once Kafka has it';
-comment on column pending_cancels.answer_by is 'When the answer of the venue is overdue. Null until Kafka has the attempt';
-comment on column pending_cancels.tell_at is 'When the workflow of the order is told to pursue the attempt';
-comment on column pending_cancels.published_at is 'When Kafka had the attempt. Null if a workflow has published it';
-
 create table person_sessions (
   id_hash bytea not null,
   key_id text not null,
@@ -1969,6 +1917,43 @@ create table venue_checks (
 comment on table venue_checks is 'The rate of checks at a venue, which all order-workers share';
 comment on column venue_checks.spent_until is 'The rate is used up to this time';
 comment on column venue_checks.renewed_at is 'When an order-worker last checked the venue';
+
+create table venue_commands (
+  order_id bigint not null,
+  command text not null,
+  attempt integer not null,
+  send_by timestamp with time zone,
+  stored_in text,
+  publish_at timestamp with time zone,
+  tries integer not null default 0,
+  claims integer not null default 0,
+  published_at timestamp with time zone,
+  hand_over_at timestamp with time zone,
+  hand_overs integer not null default 0,
+  is_topic_down boolean not null default false,
+  answer_by timestamp with time zone,
+  lane text not null generated always as (
+CASE command
+    WHEN 'CANCEL'::text THEN 'cancels'::text
+    WHEN 'ENDED'::text THEN 'ends'::text
+    ELSE 'plans'::text
+END) stored,
+  constraint venue_commands_pkey PRIMARY KEY (order_id, command, attempt),
+  constraint venue_commands_claims_check CHECK (((claims >= 0) AND (claims <= tries))),
+  constraint venue_commands_command_check CHECK ((command = ANY (ARRAY['NEW_ORDER'::text, 'REPLACE'::text, 'STATUS_REQUEST'::text, 'CANCEL'::text, 'ENDED'::text]))),
+  constraint venue_commands_plan_check CHECK (((command = ANY (ARRAY['CANCEL'::text, 'ENDED'::text])) OR ((send_by IS NOT NULL) AND (stored_in IS NOT NULL))))
+);
+CREATE INDEX venue_commands_hand_over ON public.venue_commands USING btree (lane, hand_over_at) WHERE (hand_over_at IS NOT NULL);
+CREATE INDEX venue_commands_publish ON public.venue_commands USING btree (lane, publish_at) WHERE (publish_at IS NOT NULL);
+comment on table venue_commands is 'The outbox: commands that wait for their publication, their answer or the workflow of their order';
+comment on column venue_commands.command is 'ENDED is never published: the order has ended without its workflow, which is still to be told';
+comment on column venue_commands.stored_in is 'Names the running database. Another one may have forgotten a claim';
+comment on column venue_commands.publish_at is 'When it can be claimed. Null once it is published, or will never be claimed again';
+comment on column venue_commands.claims is 'The number of tries that may have reached Kafka. Each is committed before it begins';
+comment on column venue_commands.published_at is 'When Kafka had the command. Null if a workflow has published it';
+comment on column venue_commands.hand_over_at is 'When the workflow of the order is told, or told again';
+comment on column venue_commands.is_topic_down is 'True if no partition of its topic worked when it last failed';
+comment on column venue_commands.answer_by is 'When the answer of the venue is overdue. Null until Kafka has the command';
 
 create table venue_positions (
   account_id text not null,

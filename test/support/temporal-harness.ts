@@ -152,10 +152,7 @@ export async function connectHarness({
 
 function anExpiringCommand(request: Partial<OrderRequest>, expireAfterMs?: number): AcceptOrderCommand {
   if (expireAfterMs === undefined) return anOrderCommand(request);
-  const expiresAt = timeAfter(expireAfterMs);
-  return request.timeInForce === 'day'
-    ? { ...anOrderCommand(request), expiresAt }
-    : anOrderCommand({ ...request, timeInForce: 'gtd', expireAt: expiresAt });
+  return { ...anOrderCommand({ ...request, timeInForce: 'day' }), expiresAt: timeAfter(expireAfterMs) };
 }
 
 function timeAfter(ms: number): string {

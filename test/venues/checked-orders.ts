@@ -135,7 +135,7 @@ export async function open(names: Partial<OrderKey> = {}) {
     confirmedAt: async () => (await findOrderCheck(service, id))?.confirmedAt,
     /** The number of status requests, and the reasons for attention. */
     outcome: async () => {
-      const { rows } = await query('select attempt from group_commands where order_id = $1', id);
+      const { rows } = await query('select attempt from venue_commands where order_id = $1', id);
       expect(rows.every(({ attempt }) => followsCheck(attempt!))).toBe(true);
       return [rows.length, ...(await findAttention(pool, key))];
     },

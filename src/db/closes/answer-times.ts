@@ -23,10 +23,10 @@ export async function recordAnswerTime(
                  order by greatest(0, 1000 * extract(epoch from least(to_timestamp(a."arrivedAtMs" / 1000), now()) - c.published_at))
                )::integer as answer_ms
         from jsonb_to_recordset($2::jsonb) a ("accountId" text, "clientOrderId" text, attempt integer, "arrivedAtMs" float8),
-             lateral (select id from orders where account_id = a."accountId" and client_order_id = a."clientOrderId" offset 0) o,
-             lateral (select published_at from pending_cancels where order_id = o.id and a.attempt is null
-                      union all
-                      select published_at from group_commands where (order_id, command, attempt) = (o.id, 'REPLACE', a.attempt)) c
+             lateral (select id, cancel_attempt from orders where account_id = a."accountId" and client_order_id = a."clientOrderId" offset 0) o,
+             lateral (select published_at from venue_commands
+                      where (order_id, command, attempt) = (o.id, case when a.attempt is null then 'CANCEL' else 'REPLACE' end,
+                                                            coalesce(a.attempt, o.cancel_attempt)) offset 0) c
         where c.published_at > now() - interval '1 minute' having count(*) >= ${MIN_ANSWERS}
       )
       update booking_heartbeats b

@@ -15,7 +15,7 @@ import { timelineDetail } from './order-effect';
 /**
  * The statement for reports whose type becomes their order's status. It has the same effect as `advanceOrder`.
  * @param condition what the row `o` of `orders` has to be like
- * @param next further parts of the `with` clause, which can read the ids of the orders in `booked`
+ * @param next further parts of the `with` clause, which can read the orders in `booked`
  */
 export function plainReportsSql(type: 'NEW' | 'CANCELLED', condition: string, next = ''): string {
   return `
@@ -44,7 +44,7 @@ export function plainReportsSql(type: 'NEW' | 'CANCELLED', condition: string, ne
       where o.account_id = e.account_id and o.client_order_id = e.client_order_id
         -- A join would be planned for a single row, and compare all pairs.
         and ((e.source, e.event_id) in (select source, event_id from claimed)) is true
-      returning o.id, o.account_id, o.client_order_id, o.last_event_sequence, e.detail, e.number
+      returning o.id, o.cancel_attempt, o.account_id, o.client_order_id, o.last_event_sequence, e.detail, e.number
     ), recorded as (
       insert into order_events (account_id, client_order_id, sequence, type, detail)
       select account_id, client_order_id, last_event_sequence, '${type}', detail from booked

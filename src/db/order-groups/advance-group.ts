@@ -87,7 +87,7 @@ const GATE_PAUSE_MS = 1_000;
 interface Planned {
   readonly plan: Plan;
   readonly situation: StoredSituation;
-  /** The orders that wait for an answer and have no row in `group_commands`. A process of 0.5.0 may have left them unsent. */
+  /** The orders that wait for an answer and have no row in the outbox. A process of 0.5.0 may have left them unsent. */
   readonly strays: readonly StoredChild[];
 }
 

@@ -15,7 +15,7 @@ import { isOpen } from '../order-status';
 import { allRows, firstRow, type Queryable } from '../pool';
 import { defineQueue, type Queue } from '../queue';
 import type { FailureKey } from '../task-failures';
-import { BLOCKED_VENUES } from '../orders/planned-commands';
+import { BLOCKED_VENUES } from '../orders/outbox';
 import { LISTED_BRACKETS, takeCorrections } from './ended-brackets';
 import { hasExits, isLive, isPlanned } from './groups';
 import { announcedOfExits, heldForExits } from './held';

@@ -1,11 +1,19 @@
 import type { OrderKey } from '../../domain/order';
 import { isolateBatch } from '../isolation';
 import { allRows, type Queryable } from '../pool';
+import { isWaiting } from '../queue';
 import { isUnpaused } from '../task-failures';
 import { CANCELS_PER_BATCH, recordCancels } from './cancels';
-import { isOpen } from '../order-status';
+import { isAcknowledged, isOpen } from '../order-status';
 
-/** Lists the open good-till-date orders that have had no cancel since their expiry. A recovery ends first. */
+const MAX_PAUSE_MS = 3_600_000;
+/** When the cancel in the event `e` is repeated. The pause is the time since the expiry, so it doubles. */
+const REPEAT_AT = `e.recorded_at + least(greatest(e.recorded_at - o.expire_at, interval '5 s'), interval '${MAX_PAUSE_MS} ms')`;
+
+/**
+ * Lists the expired good-till-date orders that are open, and due for a cancel. A recovery restores each order as unacknowledged, and
+ * its reports follow, so such an order waits for that.
+ */
 export function listExpiredOrders(queryable: Queryable): Promise<(OrderKey & { readonly id: string })[]> {
   return allRows(queryable, {
     name: 'list-expired-orders',
@@ -15,8 +23,8 @@ export function listExpiredOrders(queryable: Queryable): Promise<(OrderKey & { r
         and not exists (
           select from order_events e
           where (e.account_id, e.client_order_id) = (o.account_id, o.client_order_id)
-            and e.type = 'CANCEL_REQUESTED' and e.recorded_at >= o.expire_at offset 0)
-        and (select recovery_from from event_publication where only_row) is null
+            and e.type = 'CANCEL_REQUESTED' and e.recorded_at >= o.expire_at and ${isWaiting(REPEAT_AT, MAX_PAUSE_MS)} offset 0)
+        and (${isAcknowledged('o')} or (select recovery_from from event_publication where only_row) is null)
         and ${isUnpaused('expiries', 'account_id', 'client_order_id')}
       order by expire_at limit ${CANCELS_PER_BATCH}`,
   });

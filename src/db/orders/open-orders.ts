@@ -76,7 +76,7 @@ export async function listOpenOrders(
       select account_id as "accountId", client_order_id as "clientOrderId",
              id::text as "id", cancel_requested_at is not null as "isCancelPending",
              (group_id is not null or closes_out or ${isClosingOrder('o')}) and (status = 'PENDING_NEW' or exists (
-               select from group_commands c where c.order_id = o.id and c.command = 'NEW_ORDER')) as "mayBeUnstarted"
+               select from venue_commands c where c.order_id = o.id and c.command = 'NEW_ORDER')) as "mayBeUnstarted"
       from orders o where ${isOpen('o')} and ${IN_SCOPE} and (account_id, client_order_id) > ($7::text, $8::text) and (${IS_LEFT_TO_CANCEL})
       order by account_id, client_order_id limit $9::integer`,
     values: [
@@ -106,7 +106,8 @@ export function listOrdersInDoubt(
       from orders o, mass_cancels m, lateral (select o.id <> all (m.order_ids)) d (is_due)
       where m.id = $7::bigint and ${mayBeLive('o')} and ${IN_SCOPE} and o.accepted_at < ${reachOf('m')}
         and (not o.closes_out or m.cancel_id is null)
-        and (is_due or exists (select from pending_cancels c where c.order_id = o.id and coalesce(c.answer_by > now(), true)))
+        and (is_due or exists (select from venue_commands c
+                               where (c.order_id, c.command, c.attempt) = (o.id, 'CANCEL', o.cancel_attempt) and coalesce(c.answer_by > now(), true)))
       order by is_due desc, o.id limit $8::integer`,
     values: [...scopeValues(scope), sweep.id, limit],
   });

@@ -75,7 +75,7 @@ interface OrderEventRow {
 export const routeOf = (order: string): string =>
   `case when ${order}.venue is not null then json_build_object('venue', ${order}.venue, 'routedBy', ${order}.routed_by) end`;
 
-const ORDER_COLUMNS = `
+export const ORDER_COLUMNS = `
   o.id::text as "id", o.account_id as "accountId", o.client_order_id as "clientOrderId",
   encode(o.request_hash, 'hex') as "requestHash", o.symbol as "symbol", o.side as "side", o.order_type as "type",
   trim_scale(o.quantity)::text as "quantity", trim_scale(o.limit_price)::text as "limitPrice",
@@ -97,11 +97,11 @@ const ORDER_COLUMNS = `
   o.closes_out as "closeOut", o.commission as "commission",
   ${rfc3339('o.accepted_at')} as "acceptedAt", ${rfc3339('o.updated_at')} as "updatedAt"`;
 
-interface RawOrder extends Omit<OrderRow, 'averagePrice' | 'attention'> {
+export interface RawOrder extends Omit<OrderRow, 'averagePrice' | 'attention'> {
   readonly cumulativeCost: string;
 }
 
-function orderRow(raw: RawOrder): OrderRow {
+export function orderRow(raw: RawOrder): OrderRow {
   const { cumulativeCost, ...row } = raw;
   const expireAt = row.expireAt === null ? null : (canonicalTimestamp(row.expireAt) ?? row.expireAt);
   const filled = decimal(row.cumulativeQuantity);

@@ -32,7 +32,7 @@ export async function findResumableOrder(
   };
 }
 
-function mayBePlanned({ groupId, closeOut, clientOrderId }: OrderRow): boolean {
+export function mayBePlanned({ groupId, closeOut, clientOrderId }: OrderRow): boolean {
   return groupId !== null || closeOut || clientOrderId.startsWith(CLOSING_ORDER_PREFIX);
 }
 
@@ -50,7 +50,7 @@ async function findGroupFacts(queryable: Queryable, orderId: string): Promise<Gr
         select json_build_object(
           'sendBy', ${rfc3339('c.send_by')}, 'publishedAt', ${rfc3339('c.published_at')},
           'isUnsent', ${isUnsentCommand('c')})
-        from group_commands c where c.order_id = o.id and c.command = 'NEW_ORDER' and o.status <> 'UNACKNOWLEDGED'))) as "facts"
+        from venue_commands c where c.order_id = o.id and c.command = 'NEW_ORDER' and o.status <> 'UNACKNOWLEDGED'))) as "facts"
       from orders o where o.id = $1::bigint`,
     values: [orderId],
   });

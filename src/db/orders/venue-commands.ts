@@ -77,14 +77,14 @@ async function findBacklogPause(
   return isBehind ? backlogPauseMs(Date.now() - overdue.sinceMs) : undefined;
 }
 
-/** The order's group may have published a command that the workflow couldn't. */
+/** The outbox may have published a command that the workflow couldn't. */
 async function mayBeSent(queryable: Queryable, given: GivenUpCommand): Promise<boolean> {
   if (given.sent) return true;
   const row = await firstRow(queryable, {
     text: `
-      select from orders o join group_commands c on c.order_id = o.id
+      select from orders o join venue_commands c on c.order_id = o.id
       where o.account_id = $1::text and o.client_order_id = $2::text and c.command = $3::text and c.attempt = $4::integer
-        and not ${isUnsentCommand('c')}`,
+        and c.command <> 'CANCEL' and not ${isUnsentCommand('c')}`,
     values: [given.accountId, given.clientOrderId, given.command, given.attempt],
   });
   return row !== undefined;

@@ -7,7 +7,6 @@ import { JOURNALS, OWNER } from './server';
 /** The processes may read, insert and update in every table, and also delete in these. */
 const DELETABLE: readonly string[] = [
   'account_limits',
-  'cancelled_orders',
   'close_out_claims',
   'commission_schedules',
   'console_sessions',
@@ -17,7 +16,6 @@ const DELETABLE: readonly string[] = [
   'duplicates',
   'early_cancels',
   'fill_blocks',
-  'group_commands',
   'group_wakes',
   'holidays',
   'idempotency_keys',
@@ -32,7 +30,6 @@ const DELETABLE: readonly string[] = [
   'order_repairs',
   'overdue_orders',
   'parked_executions',
-  'pending_cancels',
   'person_sessions',
   'plan_commissions',
   'plan_margin_rates',
@@ -43,6 +40,7 @@ const DELETABLE: readonly string[] = [
   'statement_trades',
   'task_failures',
   'venue_backlogs',
+  'venue_commands',
   'venues',
   'waiting_executions',
 ];

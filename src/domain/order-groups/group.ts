@@ -115,7 +115,7 @@ export type Linked<T> = T & {
   readonly closeOut?: true;
 };
 
-/** True if Tekil has planned the order. It is stored before its workflow starts, and its commands leave through `group_commands`. */
+/** True if Tekil has planned the order. It is stored before its workflow starts, and its commands leave through the outbox. */
 export function isPlanned({ group, close, closeOut }: Linked<object>): boolean {
   return group !== undefined || close !== undefined || closeOut === true;
 }

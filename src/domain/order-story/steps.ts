@@ -19,7 +19,7 @@ export interface StepContext {
   readonly status: OrderStatus;
   readonly dispatch: Dispatch;
   readonly ledger: CommandLedger;
-  readonly rules: Pick<CommandRules, 'atExpiry' | 'endsAtOnce'>;
+  readonly rules: Pick<CommandRules, 'endsAtOnce'>;
 }
 
 const REPORT_NAMES: Readonly<Record<ExecutionType, string>> = {
@@ -128,13 +128,11 @@ function waitSummary(untilMs: number | undefined, context: StepContext): string 
   if (awaited !== undefined)
     return `await venue ${venue}'s answer to ${commandName(awaited, attempts[awaited].attempt)}`;
   const state = isAcknowledged(status) ? `open at venue ${venue}` : `unacknowledged by venue ${venue}`;
-  return `${state}, ${expiry?.atMs === untilMs ? expiryText(context) : questionText(rules, status)}`;
+  return `${state}, ${expiry?.atMs === untilMs ? expiryText(ledger) : questionText(rules, status)}`;
 }
 
-function expiryText({ rules, ledger }: StepContext): string {
-  const isCancelled = rules.atExpiry === 'CANCEL';
-  if (ledger.expiry?.tries !== 0) return `past its expiry: wait to ${isCancelled ? 'cancel' : 'ask'} again`;
-  return isCancelled ? 'await expiry' : 'await the end of the trading day';
+function expiryText({ expiry }: StepContext['ledger']): string {
+  return expiry?.tries === 0 ? 'await the end of the trading day' : 'past its expiry: wait to ask again';
 }
 
 function questionText({ endsAtOnce }: StepContext['rules'], status: OrderStatus): string {

@@ -1,11 +1,8 @@
 import type { Sender } from '../../contracts/order-messages';
-import {
-  awaitsPublication,
-  followsCommand,
-  recordCancels,
-  type RecordedCancel,
-} from '../../db/orders/cancels';
+import { awaitsPublication, recordCancels, type RecordedCancel } from '../../db/orders/cancels';
 import type { OrderRow } from '../../db/orders/orders';
+import { isCancelWaiting } from '../../db/orders/outbox';
+import { mayBePlanned } from '../../db/orders/resumable-orders';
 import { isAcknowledged, orderWorkflowId } from '../../domain/order';
 import { withDeadline } from '../../platform/deadline';
 import { requestStep } from '../../platform/tracing';
@@ -30,16 +27,18 @@ export function cancelOrder(deps: OperatorDeps, order: OrderRow, sentBy: Sender)
 
 async function recordAndPass(deps: OperatorDeps, order: OrderRow, sentBy: Sender): Promise<void> {
   const [recorded] = await recordCancels(deps.pool, [order.id], { sentBy });
-  // Only the workflow knows if it has sent the order or its replacement, which a cancel must not overtake. A group sends its own.
-  const isReplacing = order.replacement?.status === 'PENDING' && order.role === null;
-  const isSettled = isAcknowledged(order.status) && !isReplacing;
-  if (recorded === undefined || (isSettled && (await publish(deps, recorded)))) return;
-  if (await followsCommand(deps.pool, order)) return;
+  if (recorded === undefined || (isSettled(order) && (await publish(deps, recorded)))) return;
+  if (mayBePlanned(order) && (await isCancelWaiting(deps.pool, order))) return;
   try {
     await deps.workflows.requestCancel(order, recorded.attempt, sentBy);
   } catch (error) {
     if (!(error instanceof TemporalUnavailableError)) throw error;
   }
+}
+
+/** False if a cancel may have to wait for a client's order or replacement. Their workflow has to remember it meanwhile. */
+function isSettled({ status, replacement, role }: OrderRow): boolean {
+  return isAcknowledged(status) && !(replacement?.status === 'PENDING' && role === null);
 }
 
 /** The publisher also fails or waits for the cancels of other partitions and venues. */

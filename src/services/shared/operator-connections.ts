@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 import type { Config } from '../../config/config';
-import { areGroupsBehind } from '../../db/order-groups/hand-overs';
+import { areGroupsBehind } from '../../db/hand-overs';
 import type { Pool } from '../../db/pool';
 import { orderWorkflowId } from '../../domain/order';
 import { groupWorkflowId } from '../../domain/order-groups/group';

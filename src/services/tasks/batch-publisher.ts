@@ -16,7 +16,7 @@ export interface FailedRow<Row> {
   readonly isCertain: boolean;
 }
 
-/** An outbox: commands that wait in a table. */
+/** The commands that wait in a lane of the outbox. */
 export interface StoredCommands<Row> {
   readonly rowsPerBatch: number;
   readonly maxBatches: number;
@@ -24,7 +24,7 @@ export interface StoredCommands<Row> {
   /** Returns one command for each row, in the same order. */
   readonly commandsOf: (rows: readonly Row[]) => Promise<OutgoingCommand[]>;
   readonly markPublished: (rows: readonly Row[]) => Promise<void>;
-  readonly markFailed?: (failed: readonly FailedRow<Row>[]) => Promise<void>;
+  readonly markFailed: (failed: readonly FailedRow<Row>[]) => Promise<void>;
 }
 
 export interface BatchPublisher {
@@ -81,7 +81,7 @@ async function sendBatch<Row>(
   rows: readonly Row[],
 ): Promise<Record<'prompt' | 'finished', Promise<void>>> {
   const commands = await stored.commandsOf(rows).catch(async (error: unknown) => {
-    await stored.markFailed?.(rows.map((row) => ({ row, isCertain: true })));
+    await stored.markFailed(rows.map((row) => ({ row, isCertain: true })));
     throw error;
   });
   const sent = commands.map(({ command, instruments, route, terms, origin }) =>
@@ -97,7 +97,7 @@ async function sendBatch<Row>(
   );
   const record = coalesced(async () => {
     if (published.length > 0) await stored.markPublished(published.splice(0));
-    if (failed.length > 0) await stored.markFailed?.(failed.splice(0));
+    if (failed.length > 0) await stored.markFailed(failed.splice(0));
   });
   const prompt = settleWithin(Promise.all(outcomes), PATIENCE_MS, () => undefined).then(record);
   const late = outcomes.map((outcome) => Promise.allSettled([prompt, outcome]).then(record));

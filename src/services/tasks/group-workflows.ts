@@ -1,28 +1,17 @@
-import { assert } from '../../domain/assert';
 import { isolateAtOnce } from '../../db/isolation';
-import {
-  COMMAND_HAND_OVERS,
-  endHandOvers,
-  forgetSettledCommands,
-  takeHandOvers,
-  type HandOver,
-} from '../../db/order-groups/hand-overs';
-import { childCommand } from '../../db/order-groups/place-child';
+import { endHandOvers, forgetSettled, HAND_OVERS, takeHandOvers, type HandOver } from '../../db/hand-overs';
 import {
   GROUP_PAGES,
   forgetShownChanges,
   takeUnshownGroups,
   type UnshownGroup,
 } from '../../db/order-groups/wakes';
-import { findResumableOrder } from '../../db/orders/resumable-orders';
-import type { Pool } from '../../db/pool';
-import type { DeadlineRules } from '../../domain/deadlines';
+import { hasWorkIn } from '../../db/orders/outbox';
 import { orderWorkflowId } from '../../domain/order';
 import { groupWorkflowId } from '../../domain/order-groups/group';
-import { requestOf } from '../../domain/resumed-order';
 import { isInQueue, startGroupWorkflow, wakeGroupWorkflow } from '../../temporal/group-workflows';
-import type { OrderWorkflows } from '../../temporal/interfaces';
 import { connectOrderWorkflows, orderWorkflowSettings } from '../shared/order-workflows';
+import { handOver, type HandOverParts } from './hand-overs';
 import { defineTask } from './task';
 
 /** The work of groups that can wait: their orders get workflows, and their own workflows show what has changed. */
@@ -32,10 +21,7 @@ const WORKFLOWS_PER_BATCH = 12;
 /** If the last task of a batch still waits after this time, something else is wrong with its workflow. */
 const MAX_QUEUE_WAIT_MS = 30_000;
 
-export interface GroupWorkflowParts {
-  readonly pool: Pool;
-  readonly rules: DeadlineRules;
-  readonly orders: Pick<OrderWorkflows, 'start' | 'resume' | 'requestReplacement'>;
+export interface GroupWorkflowParts extends HandOverParts {
   readonly wakeGroup: (group: UnshownGroup) => Promise<void>;
   readonly isInQueue: (workflowId: string) => Promise<boolean>;
 }
@@ -45,7 +31,7 @@ export const groupWorkflows = defineTask({
   work: 'start the workflows of groups and their orders',
   pauseMs: 250,
   alert: 'page',
-  awaits: [COMMAND_HAND_OVERS.hasWork, GROUP_PAGES.hasWork],
+  awaits: [hasWorkIn('plans', HAND_OVERS), GROUP_PAGES.hasWork],
   create: ({ config, pool, temporal: { client } }) => {
     const rules = orderWorkflowSettings(config);
     return tellWorkflows({
@@ -71,19 +57,19 @@ export function tellWorkflows(parts: GroupWorkflowParts): () => Promise<void> {
     if (last !== undefined && performance.now() < last.untilMs && (await parts.isInQueue(last.workflowId)))
       return;
     last = undefined;
-    await forgetSettledCommands(pool, rules);
-    const commands = await takeHandOvers(pool, WORKFLOWS_PER_BATCH, rules);
+    await forgetSettled(pool, 'plans', rules);
+    const commands = await takeHandOvers(pool, 'plans', WORKFLOWS_PER_BATCH, rules);
     const groups = await takeUnshownGroups(pool, WORKFLOWS_PER_BATCH);
     const handedOver: HandOver[] = [];
     const shown: UnshownGroup[] = [];
     // A workflow that can't be reached holds up no other, and is told again later.
     const telling = [
       ...commands.map((command) => ({
-        ...command.order,
+        ...command,
         tell: async () => {
           await handOver(parts, command);
           handedOver.push(command);
-          told(orderWorkflowId(command.order));
+          told(orderWorkflowId(command));
         },
       })),
       ...groups.map((group) => ({
@@ -101,23 +87,4 @@ export function tellWorkflows(parts: GroupWorkflowParts): () => Promise<void> {
     };
     await isolateAtOnce(pool, 'group_workflows', telling, ({ tell }) => tell(), forgetTold);
   };
-}
-
-async function handOver(
-  { pool, rules, orders }: GroupWorkflowParts,
-  { order: key, replacement, needsAcceptance, isUnsent }: HandOver,
-): Promise<void> {
-  if (replacement !== null) {
-    await orders.requestReplacement(
-      key,
-      { ...replacement, isOverdue: isUnsent ? 'unsent' : true },
-      undefined,
-    );
-  } else if (needsAcceptance) {
-    const order = await findResumableOrder(pool, key);
-    assert(order !== undefined, 'orders are never deleted');
-    await orders.start(childCommand(requestOf(order), Date.parse(order.acceptedAt), rules));
-  } else {
-    await orders.resume(key);
-  }
 }

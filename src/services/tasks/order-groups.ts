@@ -21,8 +21,7 @@ import { createQuoteReader, type QuoteReader } from '../../quotes/client/quote-r
 import { POOLS } from '../shared/connection-budget';
 import { orderWorkflowSettings } from '../shared/order-workflows';
 import { poolOf } from '../shared/process-resources';
-import { cancelPublisherOf } from './cancels';
-import { commandPublisherOf } from './group-commands';
+import { cancelPublisherOf, commandPublisherOf } from './outbox';
 import { defineTask, type OwnParts, type SendingParts, type TaskTurn } from './task';
 import { workThrough } from './work-through';
 
@@ -48,7 +47,7 @@ const planningOf = perLifecycle((parts: SendingParts): GroupParts => ({
   maxOrdersWhileBehind: parts.config.API_MAX_ORDERS_WHILE_BEHIND,
 }));
 
-/** Returns a function that publishes both outboxes, and leaves a failure to their tasks. */
+/** Returns a function that publishes planned commands and cancels, and leaves a failure to their tasks. */
 export function publisherOfPlans(parts: SendingParts): () => void {
   const publishers = [commandPublisherOf(parts), cancelPublisherOf(parts)];
   return () => void Promise.allSettled(publishers.map(({ publish }) => publish()));

@@ -1,15 +1,15 @@
 import { answerTimes } from './answer-times';
 import { bookingHeartbeats } from './booking-heartbeats';
 import { dedupWindow, lateFills, moneyEvents, planChanges, settings } from './bookkeeping';
-import { cancelledOrders } from './cancelled-orders';
-import { cancelFollowUps, cancels, expiries, massCancels } from './cancels';
+import { expiries, massCancels } from './cancels';
 import { operatorActions, orderEvents } from './event-publisher';
 import { fillPrices } from './fill-prices';
-import { groupCommands } from './group-commands';
 import { groupWorkflows } from './group-workflows';
+import { cancelFollowUps, cancelledOrders } from './hand-overs';
 import { marginLevels, marginPrices } from './margin';
 import { orderChecks } from './order-checks';
 import { closeOuts, closes, groupMarkets, groupWakes } from './order-groups';
+import { cancels, groupCommands } from './outbox';
 import { protection } from './protection';
 import { quoteMinutes } from './quote-recorder';
 import { overdueOrders, repairs, workflowFailures } from './repairs';
