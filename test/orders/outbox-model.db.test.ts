@@ -1,0 +1,3 @@
+import { testOutbox } from './outbox-model';
+
+testOutbox([1]);
