@@ -5,7 +5,6 @@ import { buildIfStale } from './build.mjs';
 import { ROOT } from './checkout.mjs';
 import { execute, run, wasInterrupted } from './run.mjs';
 
-const OLDEST_NODE = [20, 19];
 /** The conda client of src/dev/programs/conda-forge.ts needs it. */
 const OLDEST_PYTHON_MINOR = 10;
 const INSTALL_TIMEOUT_MS = 2_400_000;
@@ -68,12 +67,9 @@ function pythonRemedy(minor) {
 
 /** Installs the npm packages that are missing. */
 export async function installPackages() {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major < OLDEST_NODE[0] || (major === OLDEST_NODE[0] && minor < OLDEST_NODE[1])) {
-    throw new Error(
-      `Node.js ${process.versions.node} is too old. Install ${OLDEST_NODE.join('.')} or later.`,
-    );
-  }
+  // Tekil loads ES modules with `require`, which 21 and the first releases of 22 can't.
+  if (process.features.require_module !== true)
+    throw new Error(`Node.js ${process.versions.node} can't run Tekil. Install 20.19, or 22.12 or later.`);
   if (areInstalled()) return;
   say('installing the npm packages');
   // The only script would be our own "prepare", which builds.
