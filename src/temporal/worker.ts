@@ -81,7 +81,8 @@ const POLLS = {
 
 /**
  * Six polls of the shared queue, where order-api has one. Repeated tasks wait there. An order-api that is busy with new
- * orders would get every second one, and let it time out again.
+ * orders would get every second one, and let it time out again. Once they have waited for five seconds, Temporal also gives them to
+ * sticky polls, but only those whose priority is higher than that of the poller's own tasks. So none overtakes a stop.
  */
 const ORDER_WORKER_POLLS = { maxConcurrentWorkflowTaskPolls: 12, nonStickyToStickyPollRatio: 0.5 };
 
