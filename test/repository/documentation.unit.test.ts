@@ -148,6 +148,8 @@ describe('the documentation', () => {
       'MARGIN_CHANGED',
       // OpenTelemetry's own.
       'OTEL_BSP_MAX_QUEUE_SIZE',
+      'OTEL_LOG_LEVEL',
+      'OTEL_RESOURCE_ATTRIBUTES',
       'OTEL_TRACES_EXPORTER',
       'TEMPORAL_SERVER_BIN',
       'KAFKA_HOME',
