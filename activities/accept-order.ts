@@ -10,7 +10,6 @@ import {
 } from '../src/db/orders/accept-order';
 import { findSubmission, type Submission } from '../src/db/orders/submissions';
 import { isPlanned } from '../src/domain/order-groups/group';
-import { findCommandFault, INVALID_INPUT } from '../src/domain/order-input';
 import type { Quote } from '../src/domain/price';
 import { quoteOf } from '../src/domain/quote-gate';
 import { MAY_BE_PUBLISHED, type Publication } from '../src/domain/venue-command';
@@ -52,9 +51,6 @@ async function findEarlierOutcome(
   const seemsLate = Date.now() > Date.parse(command.acceptBy);
   const isChild = isPlanned(command.request);
   if (activityInfo().isLocal && !seemsLate && !isChild) return undefined;
-  // 0.4.0 didn't check a workflow's input, so its run would repeat this activity forever.
-  const fault = findCommandFault(command);
-  if (fault !== undefined) throw ApplicationFailure.nonRetryable(fault, INVALID_INPUT);
   const submission = await runNamed('looking for the key', () => findSubmission(deps.pool, command.request));
   const outcome = earlierOutcome(submission, command);
   const isLate = Date.parse(submission.databaseTime) > Date.parse(command.acceptBy);

@@ -110,12 +110,8 @@ const INPUT = object({
 
 /** Returns the message of the failure, or undefined if the input is valid. It contains no value, which may be confidential. */
 export function findInputFault(input: unknown, workflowId: string): string | undefined {
-  return advise(INPUT(input, 'input', {}) ?? keyFault(input, workflowId));
-}
-
-/** Like `findInputFault`, for the part that is passed to `acceptOrder`. */
-export function findCommandFault(command: unknown): string | undefined {
-  return advise(COMMAND(command, 'input.command', {}));
+  const fault = INPUT(input, 'input', {}) ?? keyFault(input, workflowId);
+  return fault === undefined ? undefined : `${fault}. ${ADVICE}`;
 }
 
 /** Executions and cancels are sent to the id of the order's key, so no other workflow would get them. */
@@ -123,8 +119,4 @@ function keyFault(input: unknown, workflowId: string): string | undefined {
   const { request } = (input as { command: { request: OrderKey } }).command;
   if (orderWorkflowId(request) === workflowId) return undefined;
   return 'input.command.request must have the key in the workflow id, order:{accountId}:{clientOrderId}';
-}
-
-function advise(fault: string | undefined): string | undefined {
-  return fault === undefined ? undefined : `${fault}. ${ADVICE}`;
 }
