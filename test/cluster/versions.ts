@@ -10,9 +10,8 @@ const TIMEOUT_MS = 600_000;
 
 const run = promisify(execFile);
 
-/** Builds the previous release from git, once, with its own dependencies. Returns its folder. */
-export async function buildRelease(): Promise<string> {
-  const { version, commit } = PREVIOUS_RELEASE;
+/** Builds a release from git, once, with its own dependencies. Returns its folder. */
+export async function buildRelease({ version, commit } = PREVIOUS_RELEASE): Promise<string> {
   const root = join(packageRoot(), '.tekil', `release-${version}`);
   const mark = join(root, 'built');
   if (existsSync(mark)) return root;
