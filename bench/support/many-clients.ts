@@ -35,8 +35,6 @@ export async function addClients(pool: Pool, count: number): Promise<void> {
     insert into api_keys (key_id, account_id, key_hash) select left(md5(id), 16), id, sha256(id::bytea) from ${clients};
     insert into audit_log (action, subject, reason, done_by, done_at, input, is_published)
     select action, id, 'a benchmark', 'bench', at, '{}', true from ${clients}, unnest('{create API key,change trading rule}'::text[]) action;
-    insert into trading_rule_changes (account_id, symbol, rule, reason, changed_by, changed_at)
-    select id, '', '{}', 'a benchmark', 'bench', at from ${clients};
     delete from order_events where account_id = 'a0' and client_order_id = 'o1000';
     update orders set closes_out = true where account_id = 'a0' and client_order_id = 'o1000';
     insert into audit_log (action, subject, reason, done_by, input, new_value) values ('close out', 'a0 o1000', 'a benchmark', 'bench', '{}', '${EVIDENCE}');

@@ -51,9 +51,7 @@ const valuesField = z.record(z.string(), z.unknown());
 /** An entry as operators see it. */
 export const logEntryBody = z
   .strictObject({
-    id: z.string().nullable().meta({
-      description: 'Null for a group of differences, and for an entry of version 0.3.0 or earlier.',
-    }),
+    id: z.string().nullable().meta({ description: 'Null for a group of differences.' }),
     at: utcField,
     action: z.string(),
     subject: z.string(),

@@ -115,54 +115,13 @@ export function subjectOfAll(names: readonly string[], plural: string): string {
   return names.length > 0 && names.length <= MAX_NAMED ? names.join(', ') : `${names.length} ${plural}`;
 }
 
-/**
- * Versions up to 0.3.0 have no `audit_log`, and may run beside this one. Their entries are read from what they changed. The last
- * column is the source of a difference.
- */
-const EARLIER_ENTRIES = `
-  select done_at, action, subject, reason, done_by, null as source from operator_actions
-  union all
-  select changed_at, 'change trading rule',
-         concat_ws(' ', coalesce(nullif(account_id, ''), 'all accounts'), coalesce(nullif(symbol, ''), 'all symbols'),
-                   rule ->> 'state'),
-         reason, changed_by, null
-  from trading_rule_changes where $4::text is null or account_id = $4::text
-  union all
-  select decided_at, decision || ' execution', concat_ws(' ', account_id, client_order_id), reason, decided_by, null
-  from operator_decisions
-  union all
-  select closed_at, 'close day', concat_ws(' ', day::text, 'of', account_id), reason, closed_by, null
-  from day_reports where $4::text is null or account_id = $4::text
-  union all
-  select proposed_at, 'propose adjustment', concat_ws(' ', id, 'of', account_id, symbol), reason, proposed_by, null
-  from adjustments
-  union all
-  select (decision ->> 'at')::timestamptz, case when (decision ->> 'isBooked')::boolean then 'book' else 'discard' end || ' adjustment',
-         concat_ws(' ', id, 'of', account_id, symbol), decision ->> 'reason', decision ->> 'by', null
-  from adjustments where decision is not null
-  union all
-  select (proposal ->> 'at')::timestamptz, 'propose to ' || (proposal ->> 'decision') || ' difference', id::text,
-         proposal ->> 'reason', proposal ->> 'by', source
-  from statement_differences where proposal ? 'at'
-  union all
-  select (decision ->> 'consentAt')::timestamptz, 'agree to ' || (decision ->> 'decision') || ' difference', id::text,
-         decision ->> 'consentReason', decision ->> 'consentBy', source
-  from statement_differences where decision ? 'consentAt'
-  union all
-  select (withdrawal ->> 'at')::timestamptz, 'withdraw statement', concat_ws(' ', source, name),
-         withdrawal ->> 'reason', withdrawal ->> 'by', null
-  from statements where withdrawal is not null`;
-
 /** SQL that is true for an entry with the subject, account, person and action that `listActions` was given. */
-const matches = (values: string): string => `
+const MATCHES_ENTRY = `
   action <> '${RECEIPT}' and ($2::text is null or subject = $2::text)
-  and ($4::text is null or audit_names(subject, ${values}) && ($4::text || array(select key_id from api_keys where account_id = $4::text)))
+  and ($4::text is null or audit_names(subject, input) && ($4::text || array(select key_id from api_keys where account_id = $4::text)))
   and ($5::text[] is null or done_by not like 'api-key:%' and ${contains('done_by', '$5::text[]')}
        or done_by in (select 'api-key:' || key_id from api_keys where ${contains('account_id', '$5::text[]')}))
-  and ($6::text is null or strpos(${lowerId('action')}, $6::text) > 0)`;
-
-/** The same for a row of `audit_log`, which has an index for the result of `findActionNames`. */
-const MATCHES_ENTRY = `${matches('input')} and ($8::text[] is null or action collate "C" = any ($8::text[]))`;
+  and ($6::text[] is null or action collate "C" = any ($6::text[]))`;
 
 const IS_BEFORE = `done_at < coalesce($3::timestamptz + least($7::integer, 1) * interval '1 microsecond', 'infinity')`;
 
@@ -172,28 +131,10 @@ const PAGE_START = `
     select done_at from audit_log where $4::text is null and action not like '% difference' and ${IS_BEFORE} and ${MATCHES_ENTRY}
     order by done_at desc offset $7::integer + $1::integer - 1 limit 1), '-infinity') as at`;
 
-/** Each action once: a row with the time of an audit entry was written by the transaction of that entry. */
 const ENTRIES = `
   select done_at, action, subject, reason, done_by, case when action like '% difference' then input ->> 'source' end as source,
          id::text, old_value, new_value, same_account, number
-  from audit_log where ${MATCHES_ENTRY}
-  union all
-  select e.*, null, null, null, false, null from (${EARLIER_ENTRIES}) e
-  where ${matches('null::jsonb')} and not exists (select from audit_log a where a.done_at = e.done_at)`;
-
-/** Keeps an entry of an earlier version, because the value that it is read from is about to be overwritten. */
-export async function keepEarlierEntry(
-  queryable: Queryable,
-  { action, subject, reason, by, at }: Action & { readonly at: string },
-): Promise<void> {
-  await queryable.query({
-    text: `
-      insert into operator_actions (action, subject, reason, done_by, done_at)
-      select $1::text, $2::text, $3::text, $4::text, $5::timestamptz
-      where not exists (select from audit_log where done_at = $5::timestamptz)`,
-    values: [action, subject, reason, by, at],
-  });
-}
+  from audit_log where ${MATCHES_ENTRY}`;
 
 const valuesOfNamed = (column: string): string => `
   case when count(*) <= ${MAX_NAMED} then jsonb_object_agg(subject, ${column}) filter (where ${column} is not null) end`;
@@ -255,6 +196,6 @@ export async function listActions(
       with start as materialized (${PAGE_START})
       select ${ENTRY_COLUMNS} from (${SHOWN_ENTRIES}) l where ${IS_BEFORE}
       order by l.done_at desc, l.number desc, l.action, l.subject offset $7::integer limit $1::integer`,
-    values: [limit, subject, before, accountId, searchFor(by), action && lowerCase(action), listed, names],
+    values: [limit, subject, before, accountId, searchFor(by), names, listed],
   });
 }

@@ -260,17 +260,23 @@ const ABOUT_CHANGE: ReadonlySet<string> = new Set([
 const TELLING = /^(kind|executionId|clientOrderId|theirs|request|requestsPerSecond|scope|state|stopOrders)$/;
 
 /** What somebody has to know to repeat an action, or to confirm it. */
-function describeAction({ action, subject, input = {} }: PublishedAction): string {
-  // Neither an account nor a symbol has a brace.
-  const [, scope = subject, text = ''] = /^([^{]*) (\{.*\})$/s.exec(subject) ?? [];
-  const ofRule = Object.entries(parseValue(z.looseObject({}), text) ?? {})
-    .filter(([name, value]) => !ABOUT_CHANGE.has(name) && String(value) !== '')
-    .map(([name, value]) => `${name} ${String(value)}`);
-  const ofInput = Object.entries(input)
-    .filter(([name]) => TELLING.test(name))
-    .map(([name, value]) => `${name} ${describeMember(value)}`);
-  const members = subject.includes('{') ? ofRule : ofInput;
-  return `${action} ${scope}`.trimEnd() + (members.length === 0 ? '' : `: ${members.join(', ')}`);
+function describeAction(entry: PublishedAction): string {
+  const { action, subject, input = {} } = entry;
+  const { scope, members } =
+    action === 'change trading rule'
+      ? ruleIn(entry)
+      : { scope: subject, members: Object.entries(input).filter(([name]) => TELLING.test(name)) };
+  const values = members.map(([name, value]) => `${name} ${describeMember(value)}`).join(', ');
+  return `${action} ${scope}`.trimEnd() + (values === '' ? '' : `: ${values}`);
+}
+
+/** The subject ends with the state, or with the whole rule if 0.10.0 or earlier has published it. No account or symbol has a brace. */
+function ruleIn({ subject, after }: PublishedAction): { scope: string; members: [string, unknown][] } {
+  const [, scope = subject, end = ''] = /^([^{]*) (\{.*\}|\w+)$/s.exec(subject) ?? [];
+  const members = Object.entries(after ?? parseValue(z.looseObject({}), end) ?? {})
+    .filter(([name, value]) => !ABOUT_CHANGE.has(name) && value !== null)
+    .map(([name, value]): [string, string] => [name, String(value)]);
+  return { scope, members: members.filter(([, text]) => text !== '') };
 }
 
 function describeMember(value: unknown): string {

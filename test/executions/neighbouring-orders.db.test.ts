@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
+import { listActions } from '../../src/db/audit-log';
 import { applyAcknowledgements } from '../../src/db/executions/acknowledgements';
 import { bookExecutions, bookSet } from '../../src/db/executions/apply-executions';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';
@@ -214,6 +215,9 @@ test('only the executions of a test order are discarded automatically, and each 
   expect(first).toEqual([{ decision_id: null }, { decision_id: expect.anything() as unknown }]);
   await applyTo(pool, check, acknowledgement);
   expect(await decisions()).toEqual(first);
+  expect(await listActions(pool, 9, { accountId: check.request.accountId })).toMatchObject([
+    { action: 'discard execution', by: 'adapter-check' },
+  ]);
 });
 
 test('events are numbered in the sequence of their insertion and without gaps, a limited number at a time', async () => {

@@ -1,4 +1,6 @@
+import { publishedAction, type PublishedAction } from '../../src/contracts/published';
 import { listActions } from '../../src/db/audit-log';
+import { THIS_DATABASE } from '../../src/db/books';
 import { refuseMisspeltNames } from '../../src/db/known-names';
 import { migrate } from '../../src/db/migrations';
 import { createApiKey, limitAccount, rotateApiKey } from '../../src/db/operators/api-keys';
@@ -6,6 +8,9 @@ import { isSamePerson, operatorOfKey } from '../../src/db/four-eyes';
 import type { Pool } from '../../src/db/pool';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import { decideDifference } from '../../src/db/reconciliation/differences';
+import { findUnknownActions, publishNextActions } from '../../src/db/recovery/published-actions';
+import { replayOf } from '../../src/db/recovery/replays';
+import { settingOf } from '../../src/db/recovery/settings';
 import { silentLogger } from '../../src/platform/logger';
 import { createReleasedDatabase } from '../releases/stored';
 import { TESTER } from '../support/author';
@@ -23,13 +28,33 @@ const EARLIER_KEYS = `
                ('d', '2026-01-11 07:00:00.5Z', '2026-01-21 07:00:00.4Z', null),
                ('e', '2026-01-05 09:30:00.123457Z', null, null)) k (id, created, expires, planned)`;
 
+/** What 0.3.0 has done after its last publication, with two actions of kinds that it never publishes. */
+const UNPUBLISHED = `
+  update event_publication set actions_until = '2026-12-26Z';
+  insert into trading_rule_changes (account_id, symbol, rule, reason, changed_by, changed_at)
+  select 'old', '', jsonb_build_object('accountId', 'old', 'state', 'HALTED', 'maxPosition', size, 'reason', 'late'), 'late', who, at::timestamptz
+  from (values ('5', 'ann', '2026-12-26 01:00Z'), ('4', 'bob', '2026-12-26 02:00Z')) c (size, who, at);
+  update api_keys set revoked_at = '2026-12-26 03:00Z' where key_id = repeat('d', 16);
+  update api_keys set revoked_at = '2026-02-01 03:00Z' where key_id = repeat('c', 16);
+  insert into adjustments (id, account_id, symbol, kind, terms, effective_at, reason, proposed_by, proposed_at, decision)
+  values ('t-old', 'old', 'A', 'TRANSFER', '{"quantity": "3", "price": "2"}', '2026-12-26Z', 'moved', 'ann', '2026-12-26 04:00Z',
+          '{"isBooked": true, "by": "bob", "reason": "checked", "at": "2026-12-26T05:00:00.000000Z"}');
+  insert into operator_actions (action, subject, reason, done_by, done_at) values ('end order', 'old 1', 'lost', 'ann', '2026-12-26 06:00Z');
+  insert into day_reports (account_id, day, report, places, closed_by, reason, closed_at)
+  values ('old', '2026-12-25', '{}', '[]', 'ann', 'daily', '2026-12-26 07:00Z')`;
+
+async function upgradedDatabase(): Promise<TestDatabase> {
+  const released = await createReleasedDatabase('0.3.0', 'plain');
+  await released.pool.query(`${EARLIER_KEYS}; ${UNPUBLISHED}`);
+  await migrate({ connectionString: released.url }, silentLogger());
+  return released;
+}
+
 let database: TestDatabase;
 let pool: Pool;
 beforeAll(async () => {
-  database = await createReleasedDatabase('0.3.0', 'plain');
+  database = await upgradedDatabase();
   ({ pool } = database);
-  await pool.query(EARLIER_KEYS);
-  await migrate({ connectionString: database.url }, silentLogger());
   await withUncheckedAccounts(database);
 });
 afterAll(() => database.drop());
@@ -102,17 +127,46 @@ test('a halt for one of two known spellings warns of the other', async () => {
 });
 
 describe('the audit log', () => {
-  test('shows a proposal of an earlier version once, also when others have replaced it', async () => {
-    const id = await aDifference(await anAccount());
-    const proposal = { decision: 'accept', reason: 'small', by: 'old', at: '2026-03-15T08:00:00.123Z' };
-    await pool.query('update statement_differences set proposal = $2 where id = $1', [id, proposal]);
-    await decideDifference(pool, { id, decision: 'adopt', by: 'ann', reason: 'real' });
-    await decideDifference(pool, { id, decision: 'accept', by: 'bob', reason: 'small' });
-    expect(await listActions(pool, 9, { subject: id })).toMatchObject([
-      { by: 'bob' },
-      { by: 'ann' },
-      { by: 'old', action: 'propose to accept difference', id: null, after: null },
+  test('shows the entries of 0.3.0, each rule as a whole', async () => {
+    const entries = await listActions(pool, 9, { accountId: 'old' });
+    expect(entries.map(({ action, subject, reason, by }) => [action, subject, reason, by].join())).toEqual([
+      'close day,2026-12-25 of old,daily,ann',
+      'end order,old 1,lost,ann',
+      'book adjustment,t-old of old A,checked,bob',
+      'propose adjustment,t-old of old A,moved,ann',
+      'change trading rule,old all symbols HALTED,late,bob',
+      'change trading rule,old all symbols HALTED,late,ann',
     ]);
+    expect(entries[4]?.after).toEqual({ accountId: 'old', state: 'HALTED', maxPosition: '4' });
+  });
+
+  test('publishes what 0.3.0 has not, once, and a backup that is migrated again knows it', async () => {
+    const restored = await upgradedDatabase();
+    try {
+      const published: PublishedAction[] = [];
+      await pool.query(`update event_publication set checked_database = ${THIS_DATABASE}`);
+      for (let turn = 0; turn < 2; turn += 1)
+        await publishNextActions(pool, 1_000, (actions) => Promise.resolve(published.push(...actions)));
+      const old = published.filter(({ at }) => at < '2026-12-27').map((each) => publishedAction.parse(each));
+      expect(old.map((each) => [each.action, (settingOf(each) ?? replayOf(each)) !== undefined])).toEqual([
+        ['change trading rule', true],
+        ['change trading rule', true],
+        ['revoke API key', true],
+        ['book adjustment', true],
+        ['end order', false],
+      ]);
+      expect(old.slice(0, 2).map((each) => [...settingOf(each)!.values.keys()])).toEqual([
+        ['state', 'maxPosition'],
+        ['maxPosition'],
+      ]);
+      expect(old[3]?.input).toMatchObject({ proposedBy: 'ann', request: { quantity: '3', reason: 'moved' } });
+      const withoutId = (at: string) => ({ at, action: 'any', subject: '', reason: '', by: '' });
+      const known = [...old, ...[...old.map(({ at }) => at), '2026-02-01T03:00:00Z'].map(withoutId)];
+      const lost = withoutId('2026-12-26T08:00:00Z');
+      expect(await findUnknownActions(restored.pool, [...known, lost])).toEqual([lost]);
+    } finally {
+      await restored.drop();
+    }
   });
 
   test('has the right old values of changes that are made at the same time', async () => {

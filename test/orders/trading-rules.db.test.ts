@@ -167,7 +167,8 @@ describe('a new order', () => {
       ...{ symbol: null, state: 'ACTIVE', maxOpenOrders: 4, maxPosition: '1.5', changedBy: 'tester' },
     });
     const { rows } = await database.pool.query(
-      `select rule ->> 'maxOpenOrders' as orders, changed_by from trading_rule_changes where account_id = $1 order by id`,
+      `select new_value ->> 'maxOpenOrders' as orders, done_by as changed_by from audit_log
+       where action = 'change trading rule' and input ->> 'accountId' = $1 order by number`,
       [accountId],
     );
     expect(rows).toEqual([

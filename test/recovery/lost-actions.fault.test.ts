@@ -103,7 +103,7 @@ test('an adopted trade, an adjustment and a closed day are listed, and applied o
     const texts = [
       /^import statement/,
       /^agree to adopt .*T-1/,
-      /^book adjustment t-1 .*"quantity": "3"/,
+      /^book adjustment t-1 .*quantity 3/,
       /^close day 2026-03-13/,
     ];
     expect(await waiting()).toEqual(texts.map((text): unknown => expect.stringMatching(text)));

@@ -14,7 +14,8 @@ import {
   rotateApiKey,
 } from '../../src/db/operators/api-keys';
 import { listSchedules, removeSchedule, setSchedule } from '../../src/db/money/commission-schedules';
-import { decideAdjustment, listAdjustments, proposeAdjustment } from '../../src/db/positions/adjustments';
+import { firstRow, rfc3339 } from '../../src/db/pool';
+import { listAdjustments } from '../../src/db/positions/adjustments';
 import { listLostActions } from '../../src/db/recovery/lost-actions';
 import { importHolidays, listHolidays } from '../../src/db/trading/holidays';
 import { importInstruments, listInstruments, removeInstruments } from '../../src/db/trading/instruments';
@@ -50,6 +51,8 @@ const instrument = (symbol: string, change: Partial<Instrument> = {}): Instrumen
   ...{ symbol, baseCurrency: 'EUR', quoteCurrency: 'USD', lotSize: '1', tickSize: '0.01' },
   ...{ minQuantity: '1', maxQuantity: '100', timeZone: 'UTC', ...change },
 });
+const databaseTime = async () =>
+  (await firstRow<{ at: string }>(pool, { text: `select ${rfc3339('now()')} as at` }))!.at;
 const symbols = async () => (await listInstruments(pool)).map(({ symbol }) => symbol);
 
 test('a restore that has lost only a halt is noticed, and the halt is back before trading opens', async () => {
@@ -237,27 +240,22 @@ test('a first import of instruments comes back, also if it is too large for one 
 
 test('what version 0.3.0 has published comes back, too', async () => {
   const { key, keyId } = await createApiKey(pool, 'acme');
+  const halt = '{"state": "HALTED", "reason": "margin call", "accountId": "acme", "maxPosition": "5"}';
+  const transfer = 't-1 of acme A TRANSFER {"price": "2", "quantity": "3"} from 2026-03-14 09:00:00+00';
   await lose(async () => {
-    await set({ state: 'HALTED', maxPosition: '5' });
-    await revokeApiKey(pool, keyId, TESTER);
-    const request = {
-      id: 't-1',
-      accountId: 'acme',
-      symbol: 'A',
-      kind: 'TRANSFER',
-      quantity: '3',
-      price: '2',
-      reason: 'moved',
-    } as const;
-    await proposeAdjustment(pool, request, 'ann');
-    await decideAdjustment(pool, { id: 't-1', isBooked: true, by: 'bob', reason: 'checked' });
-    // That version writes the same rows, but no audit entries.
-    await pool.query('delete from audit_log');
+    const messages = [
+      {
+        action: 'change trading rule',
+        subject: `acme all symbols ${halt}`,
+        reason: 'margin call',
+        by: 'ann',
+      },
+      { action: 'revoke API key', subject: `${keyId} of acme`, reason: '', by: '' },
+      { action: 'book adjustment', subject: transfer, reason: 'moved', by: 'ann and bob' },
+    ];
+    for (const message of messages)
+      await send(topics.names.operatorActions, { at: await databaseTime(), ...message });
   });
-  const messages = await readLast(topics.kafka, topics.names.operatorActions, publishedAction);
-  expect(messages.map((each) => Object.keys(each).join())).toEqual(
-    Array(3).fill('at,action,subject,reason,by'),
-  );
   expect(await rule()).toMatchObject({ state: 'HALTED', maxPosition: '5' });
   expect(await findKeyHolder(pool, key)).toBeUndefined();
   await confirmAll();
@@ -267,7 +265,7 @@ test('what version 0.3.0 has published comes back, too', async () => {
   expect(await findState()).toBe('complete');
 });
 
-test('an action that version 0.3.0 publishes as well is one action, with the subject that this version knows', async () => {
+test('an action that version 0.3.0 has published as well is one action', async () => {
   await set({ state: 'HALTED' });
   await lose(async () => {
     await set({ state: 'ACTIVE' });
@@ -275,8 +273,9 @@ test('an action that version 0.3.0 publishes as well is one action, with the sub
     const { at, action, subject, reason, by } = (
       await readLast(topics.kafka, topics.names.operatorActions, publishedAction)
     ).at(-1)!;
-    expect(subject).toMatch(/^acme all symbols \{"state": "ACTIVE"/);
-    await send(topics.names.operatorActions, { at, action, subject, reason, by });
+    expect(subject).toBe('acme all symbols ACTIVE');
+    const whole = 'acme all symbols {"state": "ACTIVE", "accountId": "acme"}';
+    await send(topics.names.operatorActions, { at, action, subject: whole, reason, by });
   });
   expect([await findState(), await waiting()]).toEqual([
     'complete',

@@ -317,7 +317,6 @@ create table event_publication (
   last_number bigint not null default 0,
   topic_end bigint,
   recovery_from timestamp with time zone,
-  actions_until timestamp with time zone not null default now(),
   checked_database text,
   doubted_number bigint,
   actions_end bigint,
@@ -329,7 +328,6 @@ create table event_publication (
 comment on table event_publication is 'The last event that was published to Kafka. The process that has locked the row is publishing';
 comment on column event_publication.topic_end is 'Number of messages on the topic after the last publication. If the topic has more, PostgreSQL was restored from a backup; if it has fewer, Kafka has lost messages';
 comment on column event_publication.recovery_from is 'The time from which a recovery reads the topics again; null if PostgreSQL lacks nothing. Until it is done, new orders wait and no event gets a number';
-comment on column event_publication.actions_until is 'Everything that operators did until then was published';
 comment on column event_publication.checked_database is 'The running database that was last compared with the topics. New orders wait while this is another one';
 comment on column event_publication.doubted_number is 'The last event that was published before the topic had fewer messages than topic_end. A mirror of the topic has it';
 comment on column event_publication.actions_end is 'Number of messages on the topic of actions after the last publication';
@@ -896,18 +894,6 @@ create table open_brackets (
 );
 comment on table open_brackets is 'Brackets that may have a position. Triggers add rows, and only the check of stops deletes them';
 comment on column open_brackets.settled_at is 'When the check found that only a correction can give the ended bracket a position again';
-
-create table operator_actions (
-  id bigint not null generated always as identity,
-  action text not null,
-  subject text not null,
-  reason text not null,
-  done_by text not null,
-  done_at timestamp with time zone not null default now(),
-  constraint operator_actions_pkey PRIMARY KEY (id),
-  constraint operator_actions_reason_check CHECK (((length(reason) >= 1) AND (length(reason) <= 1000)))
-);
-comment on table operator_actions is 'Actions that no other table records. Rows are only ever inserted';
 
 create table operator_decisions (
   id bigint not null generated always as identity,
@@ -1765,19 +1751,6 @@ create table trading_day_end (
   constraint trading_day_end_minute_of_day_check CHECK (((minute_of_day >= 0) AND (minute_of_day <= 1439)))
 );
 comment on table trading_day_end is 'TRADING_DAY_END of order-worker, which stores it again after a restore';
-
-create table trading_rule_changes (
-  id bigint not null generated always as identity,
-  account_id text not null,
-  symbol text not null,
-  rule jsonb not null,
-  reason text not null,
-  changed_by text not null,
-  changed_at timestamp with time zone not null default now(),
-  constraint trading_rule_changes_pkey PRIMARY KEY (id)
-);
-CREATE INDEX trading_rule_changes_changed_at ON public.trading_rule_changes USING btree (changed_at);
-comment on table trading_rule_changes is 'Each rule as it was after a change. Rows are only ever inserted';
 
 create table trading_rules (
   account_id text not null default ''::text,

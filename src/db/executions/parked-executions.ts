@@ -35,7 +35,10 @@ export async function parkExecutions(
   if (key !== undefined && isCheckOrderId(key.clientOrderId)) await discardTestExecutions(connection, key);
 }
 
-/** Records the decision that nobody needs to take about the executions of a test order. They stay stored. */
+/**
+ * Records the decision that nobody needs to take about the executions of a test order. They stay stored. A recovery takes the
+ * decision again, so its audit entries are not published.
+ */
 async function discardTestExecutions(connection: PoolClient, key: OrderKey): Promise<void> {
   await connection.query({
     text: `
@@ -45,7 +48,10 @@ async function discardTestExecutions(connection: PoolClient, key: OrderKey): Pro
       ), decisions as (
         insert into operator_decisions (decision, reason, decided_by, outcome)
         select 'discard', 'a test order of tekil adapter-check', 'adapter-check', 'discarded' from undecided
-        returning id
+        returning id, reason, decided_by
+      ), entries as (
+        insert into audit_log (action, subject, reason, done_by, input, is_published)
+        select 'discard execution', $1::text || ' ' || $2::text, reason, decided_by, '{}', true from decisions
       )
       update parked_executions p set decision_id = d.id
       from undecided u join (select id, row_number() over () as place from decisions) d using (place)

@@ -9,7 +9,7 @@ import { assert } from '../../domain/assert';
 import type { ExecutionBatch } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
 import { isContentId } from '../../domain/content-matching';
-import { keepEarlierEntry, recordAction, type Action, type Author } from '../audit-log';
+import { recordAction, type Action, type Author } from '../audit-log';
 import { requireCompleteBooks } from '../books';
 import { lockMovements } from '../money/movement-locks';
 import { isSamePerson } from '../four-eyes';
@@ -338,10 +338,6 @@ async function storeStep(
   { decision, reason, by, kind, price }: DifferenceCommand,
   column: Step,
 ): Promise<DifferenceBody> {
-  if (column === 'proposal' && proposal !== null) {
-    const action = `propose to ${proposal.decision} difference` as const;
-    await keepEarlierEntry(connection, { ...proposal, action, subject: id });
-  }
   // JSON leaves out what is undefined.
   const [value, time] =
     column === 'proposal'

@@ -1,6 +1,6 @@
 import type { StatementBody } from '../../contracts/statements';
 import { nounFor } from '../../domain/noun-for';
-import { keepEarlierEntry, type Author } from '../audit-log';
+import type { Author } from '../audit-log';
 import { allRows, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { namesOf } from '../valuation/guard';
 import { compareOpenDifferences } from './compare-statements';
@@ -14,7 +14,6 @@ const MAX_NAMED = 10;
 
 interface Undecided {
   readonly id: string;
-  readonly proposal: (Author & { readonly decision: 'adopt' | 'accept'; readonly at: string }) | null;
 }
 
 /**
@@ -28,7 +27,7 @@ export async function watchDifferences(
 ): Promise<() => Promise<string[]>> {
   // What the books have resolved in the meantime needs nobody.
   await compareOpenDifferences(connection, source);
-  const open = await allRows<Pick<Undecided, 'id'>>(connection, {
+  const open = await allRows<Undecided>(connection, {
     text: `
       select id::text as "id" from statement_differences where source = $1::text and settled_at is null and decision is null`,
     values: [source],
@@ -39,13 +38,6 @@ export async function watchDifferences(
       open.map(({ id }) => id),
     );
     if (ended.length === 0) return [];
-    for (const { id, proposal } of ended)
-      if (proposal !== null)
-        await keepEarlierEntry(connection, {
-          ...proposal,
-          action: `propose to ${proposal.decision} difference`,
-          subject: id,
-        });
     await connection.query({
       text: `
         update statement_differences
@@ -66,7 +58,7 @@ export async function watchDifferences(
 function listEnded(queryable: Queryable, ids: readonly string[]): Promise<Undecided[]> {
   return allRows(queryable, {
     text: `
-      select d.id::text as "id", d.proposal as "proposal" from statement_differences d
+      select d.id::text as "id" from statement_differences d
       where d.id = any ($1::bigint[]) and d.settled_at is not null and d.decision is null
         and not exists (select from statement_differences n where n.source = d.source and n.subject = d.subject and n.settled_at is null)
       order by d.id`,
@@ -76,7 +68,7 @@ function listEnded(queryable: Queryable, ids: readonly string[]): Promise<Undeci
 
 /** Names what was adopted about the trades, positions and amounts of a statement. Its withdrawal undoes none of it. */
 export async function noteAdopted(queryable: Queryable, { id, source }: StatementBody): Promise<string[]> {
-  const adopted = await allRows<Pick<Undecided, 'id'>>(queryable, {
+  const adopted = await allRows<Undecided>(queryable, {
     text: `
       select d.id::text as "id" from statement_differences d
       where d.source = $1::text and d.decision ->> 'decision' = 'adopt'
@@ -97,7 +89,7 @@ export async function noteAdopted(queryable: Queryable, { id, source }: Statemen
       ];
 }
 
-function namedBreaks(differences: readonly Pick<Undecided, 'id'>[]): string {
+function namedBreaks(differences: readonly Undecided[]): string {
   const ids = differences.map(({ id }) => id);
   return `${nounFor(ids.length, 'break')} ${namesOf(ids, MAX_NAMED)}`;
 }

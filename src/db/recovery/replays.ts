@@ -77,9 +77,9 @@ export function replayOf(
   published: PublishedAction,
 ): ((connection: PoolClient, parts: ReplayParts) => Promise<unknown>) | undefined {
   const entry = published.id === undefined ? withReleasedAdjustment(published) : published;
-  const { action, input, by, reason } = entry;
+  const { action, input = {}, by, reason } = entry;
   const replay = REPLAYS.get(action);
-  if (replay === undefined || input === undefined) return undefined;
+  if (replay === undefined || Object.keys(input).length === 0) return undefined;
   return (connection, parts) =>
     replay({ ...parts, connection, entry, author: { by, reason } }, input as never);
 }

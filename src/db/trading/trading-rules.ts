@@ -243,11 +243,6 @@ export function applyRuleChange(
       after: termsOfRule(changed),
       input,
     });
-    // Versions up to 0.3.0 show and publish halts from this table.
-    await connection.query(
-      `insert into trading_rule_changes (account_id, symbol, rule, reason, changed_by) values ($1, $2, $3, $4, $5)`,
-      [change.accountId ?? '', change.symbol ?? '', JSON.stringify(changed), change.reason, changedBy],
-    );
     return changed;
   });
 }
