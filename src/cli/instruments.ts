@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
+import { z } from 'zod';
 import { RATE_COLUMNS, TERM_COLUMNS, type Instrument } from '../contracts/instruments';
 import { didYouMean } from '../db/known-names';
 import type { Once } from '../db/once';
-import { hasMarginAccounts } from '../db/valuation/change-checks';
 import { findRates, NEEDS_PROFIT, takesRates } from '../db/trading/rates';
 import { findTerms } from '../db/money/terms';
-import type { ListKind, ReadList } from '../files/tables/read-list';
+import type { ListKind } from '../files/tables/read-list';
 import { INSTRUMENT_LIST } from '../files/reference-data';
 import { columnKey } from '../files/tables/table-columns';
 import { noteUnusedCalendars } from '../db/trading/holidays';
@@ -33,8 +33,6 @@ import {
   type ActionOptions,
 } from './shared';
 
-const MAX_SHOWN_FAULTS = 5;
-const MARGIN_COLUMNS = [...RATE_COLUMNS, 'minMargin'];
 const NO_STOP_ORDERS =
   'these instruments refuse stop orders and stop losses, because the file has no column stopOrders. Write "stop" there if the venue takes them';
 
@@ -132,15 +130,13 @@ async function importFile(
   { databaseUrl, json, answer, restate, allowCloseOut, ...author }: ListFileOptions & Allowances,
   once: Once,
 ): Promise<void> {
-  const kind = restate === true ? { ...INSTRUMENT_LIST, onlyBeside: {} } : INSTRUMENT_LIST;
-  const fields = kind.fields.filter((name) => !MARGIN_COLUMNS.includes(name));
-  const plain = await readListFile(path, { ...kind, fields }, answer);
-  if (plain.items.length === 0) throw new Error(`nothing was imported from ${path}\nit has no instruments`);
   await withPool('instruments', databaseUrl, async (pool) => {
-    const read = await withRates(pool, plain, kind, (rated) => readListFile(path, rated, answer));
+    const kind = restate === true ? { ...INSTRUMENT_LIST, onlyBeside: {} } : INSTRUMENT_LIST;
+    const read = await readListFile(path, await withMarginChecks(pool, kind), answer);
+    if (read.items.length === 0) throw new Error(`nothing was imported from ${path}\nit has no instruments`);
     if (once.isDryRun) printDoubts(read);
-    const { losing, notes } = await once.run(pool, async (connection) => ({
-      losing: await listLosingStopOrders(connection, read.items),
+    const { losing, isAnyNew, notes } = await once.run(pool, async (connection) => ({
+      ...(await compareStopOrders(connection, read.items)),
       notes: await importInstruments(connection, read.items, author, { restate, allowCloseOut }),
     }));
     printImported({ json }, read, 'instruments');
@@ -149,7 +145,7 @@ async function importFile(
         `warning: stop orders are now off for ${losing.join(', ')}, because the file has no column stopOrders. ` +
           'To turn them on, add the column and import the file again',
       );
-    else if (read.items.every((row) => !('stopOrders' in row))) printNotes([NO_STOP_ORDERS]);
+    else if (isAnyNew) printNotes([NO_STOP_ORDERS]);
     if (read.unusedColumns.some((name) => TERM_COLUMNS.includes(columnKey(name))))
       console.error(
         'warning: multiplier and settlement are only read with --restate, or beside a column moneyDecimals',
@@ -160,84 +156,43 @@ async function importFile(
   });
 }
 
-/** Reads a file again, with its margin rates, and then also with `minMargin`. */
-async function withRates(
-  pool: Pool,
-  plain: ReadList<Instrument>,
-  kind: ListKind<Instrument>,
-  readAs: (kind: ListKind<Instrument>) => Promise<ReadList<Instrument>>,
-): Promise<ReadList<Instrument>> {
+/** Adds the checks of the margin columns that depend on what is stored. */
+async function withMarginChecks(pool: Pool, kind: ListKind<Instrument>): Promise<ListKind<Instrument>> {
   const terms = await findTerms(pool);
-  const fault = plain.unusedColumns.some((name) => columnKey(name) === 'settlement')
-    ? {
-        path: ['moneyDecimals'],
-        error: `is required, such as 2: marginRate ${NEEDS_PROFIT}, and settlement is only read beside that column`,
-      }
-    : { path: ['marginRate'], error: NEEDS_PROFIT };
-  const line = kind.line.refine((each) => each.marginRate === undefined || takesRates(each, terms), fault);
-  const rated = await withColumns(plain, {
-    noun: 'margin rate',
-    columns: RATE_COLUMNS,
-    read: () => readAs({ ...kind, line, fields: kind.fields.filter((name) => name !== 'minMargin') }),
-    isInUse: () => hasMarginAccounts(pool),
-  });
-  const name = plain.unusedColumns.find((each) => columnKey(each) === 'minmargin');
-  if (name === undefined) return rated;
-  const isInUse = [...(await findRates(pool)).values()].some((rates) => 'minMargin' in rates);
-  const refusal = (reason: string): Error =>
-    new Error(`nothing was imported\nthe column "${name}": ${reason}`);
-  return withColumns(rated, {
-    noun: 'minMargin',
-    columns: ['minMargin'],
-    read: () => {
-      if (/%|percent|pct/i.test(name)) throw refusal('minMargin is an amount, not a percentage');
-      // In a file that was written for 0.6.0, it may be the margin of a whole lot.
-      if (!isInUse && name !== 'minMargin')
-        throw refusal('name it minMargin if it is the least margin of one unit');
-      return readAs({ ...kind, line });
-    },
-    isInUse: () => Promise.resolve(isInUse),
-  });
-}
-
-interface LaterColumns {
-  readonly noun: string;
-  readonly columns: readonly string[];
-  readonly read: () => Promise<ReadList<Instrument>>;
-  readonly isInUse: () => Promise<boolean>;
+  const hasMinMargins = [...(await findRates(pool)).values()].some((rates) => 'minMargin' in rates);
+  const line = z
+    .looseObject({ minMarginHeading: z.string().default('minMargin') })
+    .superRefine(({ minMarginHeading: name }, context) => {
+      const refuse = (reason: string): void => {
+        context.addIssue({
+          code: 'custom',
+          path: ['minMargin'],
+          message: `has the column "${name}": ${reason}`,
+        });
+      };
+      if (/%|percent|pct/i.test(name)) refuse('minMargin is an amount, not a percentage');
+      // In a broker's list, it may be the margin of a whole lot.
+      else if (!hasMinMargins && name !== 'minMargin')
+        refuse('name it minMargin if it is the least margin of one unit');
+    })
+    .transform(({ minMarginHeading, ...cells }): unknown => cells)
+    .pipe(kind.line)
+    .refine((each) => each.marginRate === undefined || takesRates(each, terms), {
+      path: ['marginRate'],
+      error: `${NEEDS_PROFIT}. A column settlement is only read beside moneyDecimals, such as 2`,
+    });
+  return { ...kind, line, headings: ['minMargin'] };
 }
 
 /**
- * A file that was written for an earlier release can have these columns with other content. Until the installation uses them, a bad
- * value therefore only leaves them out.
+ * Looks at the rows that lack the column stopOrders: which of their symbols have stop orders, and whether any is new. An empty cell is a
+ * member without a value.
  */
-async function withColumns(
-  without: ReadList<Instrument>,
-  { noun, columns, read, isInUse }: LaterColumns,
-): Promise<ReadList<Instrument>> {
-  const keys = new Set(columns.map(columnKey));
-  if (!without.unusedColumns.some((name) => keys.has(columnKey(name)))) return without;
-  try {
-    const list = await read();
-    // A row that stands apart from the table counts as a note if it can't be read.
-    const notes = new Set(without.unusedRows);
-    const skipped = list.unusedRows.find((place) => !notes.has(place));
-    if (skipped === undefined) return list;
-    throw new Error(`nothing was imported\n${skipped}: ${columns.join(' or ')} is not valid`);
-  } catch (error) {
-    if (!(error instanceof Error) || (await isInUse())) throw error;
-    const faults = error.message.split('\n').slice(1, 1 + MAX_SHOWN_FAULTS);
-    console.error([`warning: no ${noun} is imported, because of these lines:`, ...faults].join('\n'));
-    return without;
-  }
-}
-
-/** Lists the symbols that have stop orders and whose row lacks the column. An empty cell is a member without a value. */
-async function listLosingStopOrders(queryable: Queryable, rows: readonly Instrument[]): Promise<string[]> {
+async function compareStopOrders(queryable: Queryable, rows: readonly Instrument[]) {
   const lacking = new Set(rows.filter((row) => !('stopOrders' in row)).map(({ symbol }) => symbol));
-  return (await listInstruments(queryable))
-    .filter(({ symbol, stopOrders }) => stopOrders != null && lacking.has(symbol))
-    .map(({ symbol }) => symbol);
+  const known = (await listInstruments(queryable)).filter(({ symbol }) => lacking.has(symbol));
+  const losing = known.filter(({ stopOrders }) => stopOrders != null).map(({ symbol }) => symbol);
+  return { losing, isAnyNew: known.length < lacking.size };
 }
 
 async function warnOfUnlistedSymbols(pool: Pool): Promise<void> {

@@ -8,9 +8,6 @@ import { printable, printNotes, type ActionOptions } from './shared';
 
 const MAX_SHOWN_ROWS = 10;
 
-/** A list is read several times, but standard input has its content only once. */
-let standardInput: Promise<Buffer> | undefined;
-
 export interface ListFileOptions extends ActionOptions {
   readonly answer?: readonly string[];
 }
@@ -22,7 +19,7 @@ export async function readListFile<T>(
   answers: readonly string[] = [],
 ): Promise<ReadList<T>> {
   try {
-    const typed = path === '-' ? [await (standardInput ??= buffer(process.stdin))] : undefined;
+    const typed = path === '-' ? [await buffer(process.stdin)] : undefined;
     return await readList(() => typed ?? createReadStream(path), kind, formatOfAnswers(answers));
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);

@@ -28,7 +28,7 @@ export const INSTRUMENT_LIST: ListKind<Instrument> = {
   fields: Object.keys(instrumentLine.shape),
   needed: ['symbol', 'baseCurrency', 'quoteCurrency', ...SIZES],
   identifying: ['symbol'],
-  // Files that were written for 0.3.0 can have such columns with another meaning, as in `Settlement: T+2`.
+  // A broker's list can have such columns with another meaning, as in `Settlement: T+2`.
   onlyBeside: { multiplier: 'moneyDecimals', settlement: 'moneyDecimals' },
   numbers: [...SIZES, 'multiplier', 'moneyDecimals', 'minMargin'],
   rates: RATE_COLUMNS,

@@ -111,7 +111,7 @@ describe('the margin rates of an instrument', () => {
   });
 });
 
-describe.each([
+test.each([
   [[BOTH, `${ES},4,`], 'line 2: marginRate must be above 0 and at most 1'],
   [[BOTH, `${ES},0,`], 'line 2: marginRate must be above 0'],
   [[BOTH, `${ES},see annex,0.01`], 'line 2: marginRate must be'],
@@ -125,20 +125,11 @@ describe.each([
   ],
   [
     [`${HEAD},settlement,marginRate`, 'NEW,NEW,USD,1,0.25,1,100,profit,5%'],
-    'line 2: moneyDecimals is required, such as 2',
+    'only read beside moneyDecimals, such as 2',
   ],
-])('a file with a bad rate, %j,', (lines, message) => {
-  test('is imported without its rates while there is no margin account', async () => {
-    const { refusal, notes } = await importLines(lines);
-    expect(refusal).toBeUndefined();
-    expect(notes).toContain(`warning: no margin rate is imported, because of these lines:\n${message}`);
-    expect(await ratesOf()).toEqual(['0.05', '0.025']);
-  });
-
-  test('is refused once there is one', async () => {
-    await run('trading set', { accountId: 'desk', margin: 'USD' });
-    expect((await importLines(lines)).refusal).toContain(message);
-  });
+])('a file with a bad rate, %j, is refused', async (lines, message) => {
+  expect((await importLines(lines)).refusal).toContain(message);
+  expect(await ratesOf()).toEqual(['0.05', '0.025']);
 });
 
 describe('the least margin of a unit', () => {
@@ -146,8 +137,8 @@ describe('the least margin of a unit', () => {
 
   test('is only read under another spelling once an instrument has one', async () => {
     const lines = [`${HEAD},marginRate,Min. margin`, `${ES},0.1,500`];
-    expect((await importLines(lines)).notes).toContain('name it minMargin');
-    expect(await ratesOf()).toEqual(['0.1', '0.05']);
+    expect((await importLines(lines)).refusal).toContain('name it minMargin');
+    expect(await ratesOf()).toEqual(['0.05', '0.025']);
     await importLines([LEAST, `${ES},0.1,900`]);
     await importLines(lines);
     expect(await ratesOf()).toEqual(['0.1', '0.05', '500']);
@@ -183,16 +174,10 @@ describe('the least margin of a unit', () => {
     [[LEAST, `${ES},0.1,-1`], 'line 2: minMargin must be'],
     [[`${LEAST} (%)`, `${ES},0.1,2`], 'minMargin is an amount'],
     [[LEAST, `${ES},0.1,`, 'ACME,ACME,USD,1,0.001,1,9,,5'], 'line 3: marginRate is required with minMargin'],
-  ])(
-    'of %j is left out with a warning until an instrument has one, and then refused',
-    async (lines, message) => {
-      await run('trading set', { accountId: 'desk', margin: 'USD' });
-      expect((await importLines(lines)).notes).toContain(message);
-      expect(await ratesOf()).toEqual(['0.1', '0.05']);
-      await importLines([LEAST, `${ES},0.1,900`]);
-      expect((await importLines(lines)).refusal).toContain(message);
-    },
-  );
+  ])('of %j refuses the file', async (lines, message) => {
+    expect((await importLines(lines)).refusal).toContain(message);
+    expect(await ratesOf()).toEqual(['0.05', '0.025']);
+  });
 
   test('needs a consent if half of it exceeds an equity', async () => {
     const { accountId } = await aHolder('7000');

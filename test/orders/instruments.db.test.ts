@@ -62,8 +62,11 @@ describe('instruments', () => {
   });
 
   test('say at their import that a file without the column stopOrders allows no stop loss', async () => {
-    const { err } = await run('import', join(folder, 'instruments.csv'));
+    const file = join(folder, 'instruments.csv');
+    await tekil('remove', 'US30_cash');
+    const { err } = await run('import', file);
     expect(err).toContain('refuse stop orders and stop losses, because the file has no column stopOrders');
+    expect((await run('import', file)).err).not.toContain('stop orders');
   });
 
   test('explain an order without a quote if its symbol is misspelt', async () => {
