@@ -77,8 +77,6 @@ export class FixEngine {
   /** What to do about each kind of line. */
   readonly #handlers: Readonly<Record<string, (first: string, second: string) => void>> = {
     up: (sessionStartMs) => {
-      if (sessionStartMs === '')
-        this.#logger.error('FIX_ENGINE_FOLDER has the engine of an earlier release; run `tekil fix install`');
       this.#restarts = 0;
       this.#events.onUp(Number(sessionStartMs), this.#hasPaused);
       this.#hasPaused = false;

@@ -116,10 +116,6 @@ export function engineSettings(settings: EngineSettings, address: Address): stri
     UseDataDictionary: 'N',
     CheckLatency: 'N',
     RequiresOrigSendingTime: 'N',
-    // These three are only for an engine of 0.5.0 or earlier.
-    JdbcStoreSessionsTableName: 'sessions',
-    JdbcStoreMessagesTableName: 'messages',
-    JdbcSessionIdDefaultPropertyValue: '-',
     BeginString: settings.version,
     SenderCompID: settings.senderCompId,
     SenderSubID: settings.senderSubId,
@@ -148,9 +144,6 @@ export function storeSettings(databaseUrl: string, schema: string): StoreSetting
     `jdbcUrl=jdbc:postgresql://${hostname}:${port || '5432'}${pathname}${search}`,
     `username=${decodeURIComponent(username)}`,
     `schema=${schema}`,
-    // Only for an engine of 0.3.0 or earlier, which has a pool.
-    'maximumPoolSize=4',
-    'connectionTimeout=5000',
   ];
   return { lines, readPassword: () => new DatabaseClient({ connectionString: databaseUrl }).password ?? '' };
 }

@@ -17,7 +17,7 @@ class Database {
   private static final String KEY = "hashtextextended(current_schema() || ' FIX session', 0)";
   private static final String TAKE_NUMBER =
       "insert into engine (number) values (1) on conflict (one) do update set number = engine.number + 1 returning number";
-  /** An engine of 0.3.0 has another name. It keeps the lock, because it would go on without it. */
+  /** Ends only the session of an engine, which stops when it has lost the lock. */
   private static final String END_HOLDER = "select count(pg_terminate_backend(pid)) from pg_locks join pg_stat_activity using (pid) "
       + "where locktype = 'advisory' and granted and objsubid = 1 and (classid::bigint << 32 | objid::bigint) = " + KEY
       + " and datname = current_database() and application_name = '" + NAME + "'";
