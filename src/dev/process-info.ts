@@ -9,14 +9,7 @@ const FIXED_FORMAT = { LC_ALL: 'C', TZ: 'UTC' };
 
 /** Undefined if there is no process with this pid, or only a zombie. */
 export function startTimeOf(pid: number): string | undefined {
-  return process.platform === 'linux' ? startTimeFromProc(pid) : startTimeFromPs(pid, FIXED_FORMAT);
-}
-
-/** Returns true if the process is running, and has this start time. */
-export function hasStartTime(pid: number, startedAt: string): boolean {
-  if (startTimeOf(pid) === startedAt) return true;
-  // Releases up to 0.7.0 have recorded it in the user's format.
-  return process.platform !== 'linux' && startTimeFromPs(pid, {}) === startedAt;
+  return process.platform === 'linux' ? startTimeFromProc(pid) : startTimeFromPs(pid);
 }
 
 /** Returns true only if the process is running, and its command line is known not to contain the path. */
@@ -24,7 +17,7 @@ export function runsWithout(pid: number, path: string): boolean {
   if (process.platform === 'linux') return readProc(pid, 'cmdline')?.includes(path) === false;
   // `ps` escapes other characters, so only the part after the last of them can be compared.
   const plainEnd = path.split(/[^\w ./-]/).at(-1) ?? '';
-  return askPs(pid, ['args'], FIXED_FORMAT)?.includes(plainEnd) === false;
+  return askPs(pid, ['args'])?.includes(plainEnd) === false;
 }
 
 /**
@@ -37,8 +30,8 @@ function startTimeFromProc(pid: number): string | undefined {
   return fields[0] === 'Z' ? undefined : fields[19];
 }
 
-function startTimeFromPs(pid: number, format: NodeJS.ProcessEnv): string | undefined {
-  const [, state, startedAt] = /^(\S)\S* +(.+)$/.exec(askPs(pid, ['stat', 'lstart'], format) ?? '') ?? [];
+function startTimeFromPs(pid: number): string | undefined {
+  const [, state, startedAt] = /^(\S)\S* +(.+)$/.exec(askPs(pid, ['stat', 'lstart']) ?? '') ?? [];
   return state === 'Z' ? undefined : startedAt;
 }
 
@@ -50,9 +43,9 @@ function readProc(pid: number, file: string): string | undefined {
   }
 }
 
-function askPs(pid: number, columns: readonly string[], format: NodeJS.ProcessEnv): string | undefined {
+function askPs(pid: number, columns: readonly string[]): string | undefined {
   const args = ['-ww', '-p', String(pid), ...columns.flatMap((column) => ['-o', `${column}=`])];
-  const env = { ...process.env, ...format };
+  const env = { ...process.env, ...FIXED_FORMAT };
   try {
     return execFileSync('ps', args, { env, encoding: 'utf8', stdio: 'pipe', timeout: PS_TIMEOUT_MS }).trim();
   } catch {

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { z } from 'zod';
 import { pollUntil } from '../platform/repeat';
-import { hasStartTime, startTimeOf } from './process-info';
+import { startTimeOf } from './process-info';
 
 /** `kill` takes a pid of zero or below as a process group, which could include the caller. */
 const recordSchema = z.object({ pid: z.number().int().positive(), startedAt: z.string().min(1) });
@@ -14,7 +14,7 @@ const POLL_INTERVAL_MS = 25;
 
 /** Returns true if the recorded process is still running. */
 export function isRunning({ pid, startedAt }: ProcessRecord): boolean {
-  return hasStartTime(pid, startedAt);
+  return startTimeOf(pid) === startedAt;
 }
 
 /** Writes the identity of a running process to `file`, so that a later start can find and stop it. */

@@ -1,4 +1,4 @@
-import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { runsWithout, startTimeOf } from '../../src/dev/process-info';
 import { isRunning } from '../../src/dev/process-record';
@@ -40,14 +40,6 @@ describeWith('ps').each([...new Set([platform, 'darwin'])])(
     test('has ended as a zombie', async () => {
       const pid = await setup('sleep 0.2 & echo $!; exec sleep 300');
       expect(await waitFor('its end', () => startTimeOf(pid) === undefined)).toBe(true);
-    });
-
-    test('matches the local start time that 0.7.0 has recorded, where that came from ps', async () => {
-      const pid = await setup();
-      const startedAt = String(
-        execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], { env: process.env }),
-      );
-      expect(isRunning({ pid, startedAt: startedAt.trim() })).toBe(value !== 'linux');
     });
 
     test.each(['/Users/ann/my data', '/Users/özge/data'])(
