@@ -88,16 +88,6 @@ test('an event contains the order and the position after a fill', async () => {
   });
 });
 
-test("a venue's text with line separators of Unicode stays on one line", async () => {
-  const reason = 'closed\u2028for\u2029lunch';
-  const order = await anAcceptedOrder(api.pool, { accountId: client.accountId });
-  await applyTo(api.pool, order, anExecutionOf(order, 'REJECTED', { reason }));
-  const listener = await listen('0');
-  await waitFor('both events', () => listener.events.length === 2);
-  listener.cut();
-  expect(JSON.stringify(listener.events[1])).toContain(reason);
-});
-
 test('a client receives only new events, and only those of its account, unless it names the last one', async () => {
   const { accountId } = client;
   await anAcceptedOrder(api.pool, { accountId });

@@ -209,7 +209,5 @@ function pageOf(events: readonly { readonly number: number }[]): Page | undefine
   const last = events.at(-1);
   if (last === undefined) return undefined;
   const text = events.map((event) => `id: ${event.number}\ndata: ${JSON.stringify(event)}\n\n`).join('');
-  // Readers that use regular expressions, such as the client of 0.3.0, take these two for the end of a line.
-  const escaped = text.replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029');
-  return { text: escaped, lastNumber: last.number };
+  return { text, lastNumber: last.number };
 }
