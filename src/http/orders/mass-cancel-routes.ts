@@ -104,8 +104,6 @@ export const OPERATOR_MASS_CANCEL_OPERATIONS = {
       schema: openOrderCountBody,
       example: EXAMPLE_COUNT,
     },
-    // A process of 0.4.0 or earlier can still answer this.
-    errors: ['TEMPORAL_UNAVAILABLE'],
     async handle(deps, { body: { reason, ...scope }, response, once }) {
       const author = authorOf(response, reason);
       const { request, notes } = await cancelAllOrders(

@@ -190,8 +190,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
     summary: 'Ask the venue to cancel an order',
     params: orderPath,
     answer: { status: 202, schema: orderBody },
-    // Only a process of 0.4.0 or earlier answers the last one.
-    errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE', 'TEMPORAL_UNAVAILABLE'],
+    errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE'],
     async handle(all, { params, body: { reason }, response }) {
       const deps = forCancels(all);
       const order = await requireOrder(deps, params);

@@ -181,8 +181,7 @@ export const ORDER_OPERATIONS = {
       schema: orderBody,
       example: { ...EXAMPLE_ORDER, cancelRequestedAt: '2026-03-14T09:27:01.204117Z' },
     },
-    // Only a process of 0.4.0 or earlier answers the last one.
-    errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE', 'ORDERS_MISSING', 'TEMPORAL_UNAVAILABLE'],
+    errors: ['ORDER_NOT_FOUND', 'ORDER_NOT_CANCELLABLE', 'ORDERS_MISSING'],
     statusOf: (order) => (isCancellable(order) ? 202 : 200),
     async handle(all, { params, response }) {
       const deps = forCancels(all);
