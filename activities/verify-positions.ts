@@ -41,7 +41,6 @@ export async function verifyPositions(
   try {
     const count = (found: readonly PositionDifference[], key: PositionKey): void => {
       positions += 1;
-      // It stays during the balances, or a worker of 0.8.0 would count all positions again.
       after = key;
       add(found);
     };

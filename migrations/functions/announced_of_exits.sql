@@ -1,5 +1,5 @@
 -- The missing fills of the exits of a position. Once a bracket has ended for good, they count only while their order has attention.
--- held_for_exits still contains them, because a bracket of 0.8.0 takes its own off by itself.
+-- held_for_exits contains them. They are listed by bracket, because position_history needs each one's part.
 create or replace function announced_of_exits(account text, traded text, held_side text, at_venue text)
 returns table (group_id text, quantity numeric) language plpgsql stable rows 1 set plan_cache_mode = force_generic_plan as $body$
 begin

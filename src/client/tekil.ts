@@ -96,7 +96,7 @@ export class Tekil extends Reads {
       throw new TypeError('accountId must be the id of an opened account, as a string');
     const { url, headers } = this.#connection;
     const all = new Headers(headers);
-    // A server of version 0.7.0 would ignore the header, and trade for the key's own account.
+    // The server refuses the header from any other key, so the mistake shows before the first request.
     if (!/^bearer +tb_/i.test(all.get('authorization') ?? ''))
       throw new Error('forAccount needs a key that was created with "tekil api-key create --backend"');
     return new Tekil({

@@ -170,7 +170,7 @@ export function AllowCloseOut(): ReactElement {
   return <Consent name="allowCloseOut">Allow close-outs that this change causes</Consent>;
 }
 
-/** Without the tick, the request lacks the member, which an earlier release would refuse. */
+/** The member of a request that `AllowCloseOut` stands for. */
 export function closeOutConsent(form: FormData): { readonly allowCloseOut?: true } {
   return form.has('allowCloseOut') ? { allowCloseOut: true } : {};
 }

@@ -11,7 +11,7 @@ const RAW_MESSAGE = `must be the venue's message as a string of at most ${MAX_RA
 
 /**
  * A message of the topic `executions` about a report that a venue adapter could not read, match or reconcile. Tekil quarantines
- * it, as earlier versions do with any type that they don't know. See docs/executions.md.
+ * it. See docs/executions.md.
  */
 export const setAsideReport = z
   .strictObject({
@@ -27,10 +27,7 @@ export const setAsideReport = z
 
 export type SetAsideReport = z.input<typeof setAsideReport>;
 
-/**
- * The member of `raw` by which the kit says that only fills are missing, up to this total. Earlier releases would refuse it as a
- * member of the message.
- */
+/** The member of `raw` by which the kit says that only fills are missing, up to this total. */
 export const AWAITED_TOTAL = 'awaitedTotal';
 /** The member of `raw` by which the kit says that a check can settle the matter, once the fills have reached this total. */
 export const CHECKED_TOTAL = 'checkedTotal';

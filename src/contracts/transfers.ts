@@ -77,7 +77,7 @@ export const transferDecision = z.object({
   stopped: z.string().exactOptional(),
   /** The symbols whose doubtful prices have limited what was available. */
   doubtful: z.string().exactOptional(),
-  /** True if the receiving account was closed. `stopped` then says so, for version 0.7.0, too. */
+  /** True if the receiving account was closed. `stopped` then has the reason. */
   isClosed: z.boolean().exactOptional(),
 });
 

@@ -11,7 +11,7 @@ export function markOf({ id, database }: Installation): string {
   return `tekil:${id}:${database}`;
 }
 
-/** Reads the mark at the end of a text. Processes of 0.8.0 have none, nor do those of 0.9.0 that started while PostgreSQL was away. */
+/** Reads the mark at the end of a text. Other programs, such as a firm's own adapter or worker, have none. */
 export function parseMark(text: string): Installation | undefined {
   const [, id, database] = /tekil:([\da-f]+):(.+)$/.exec(text) ?? [];
   return id === undefined || database === undefined ? undefined : { id, database };

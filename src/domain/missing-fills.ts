@@ -13,7 +13,7 @@ import {
  * The quantity that the venue has stated as traded, and whose fills haven't arrived. It reduces what may still be placed, and never
  * enlarges an order. Groups, closes, close-outs and limits all read it from `orders.missing_quantity`.
  *
- * The venue's total travels in an end, not in a `STATUS`, because earlier releases refuse a `STATUS` that has one.
+ * The venue's total travels in an end, not in a `STATUS`, for which the contract of executions allows no total.
  */
 export function missingQuantity(order: OrderFacts): Decimal {
   return largest(ZERO, missingFromTotal(order), missingFromFilled(order));

@@ -22,7 +22,7 @@ export interface VenueReports {
   readonly venueOrderId?: VenueOrderId;
   /** How much the venue says that it has filled in total. Decimal text. */
   readonly filledQuantity?: string;
-  /** The venue's time of that total. Releases up to 0.8.0 drop it. */
+  /** The venue's time of that total. Absent if 0.8.0 or earlier has stored the total. */
   readonly filledAt?: string;
 }
 

@@ -15,7 +15,7 @@ import { PLAN_OPERATIONS } from './trading/plan-routes';
 import { TRADING_OPERATIONS } from './trading/trading-routes';
 import { VENUE_OPERATIONS } from './trading/venue-routes';
 
-/** A dry run has a path of its own, so an earlier release answers 404 instead of making the change. */
+/** A dry run has a path of its own, so a process that lacks it answers 404 instead of making the change. */
 
 type Deps = ApiDeps & OperatorDeps;
 

@@ -86,7 +86,6 @@ describe("a backend's key", () => {
     ))!;
     expect(key).toMatch(/^tb_/);
     expect(await findKeyHolder(pool, key)).toMatchObject({ scope: 'read', backend: ['trade', 'events'] });
-    // Version 0.7.0 looks up only such texts.
     expect(await findKeyHolder(pool, key.replace('tb_', 'tk_'))).toBeUndefined();
     expect(await listAccounts(pool, { accountIds: ['shop'] })).toEqual([]);
     for (const other of [{ scope: 'read' }, { operator: true }, { funds: true }, { plan: 'pro' }])

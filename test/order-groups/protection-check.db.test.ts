@@ -159,7 +159,6 @@ describe('a bracket whose position the client has sold', () => {
     expect(Object.values(desk.resting())).toEqual([100]);
   });
 
-  // A process of 0.8.0 wakes it without listing it.
   test('is checked again if it has come back before the check has seen the bust', async () => {
     await (await open()).enter(OTO);
     const closing = await desk.trade('closing', -100);

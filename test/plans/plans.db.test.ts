@@ -89,7 +89,7 @@ test('changes that were interrupted are finished, and spare the terms that accou
     insert into api_keys (key_id, account_id, key_hash)
     select lpad(n::text, 16, '0'), 'z' || 1000 + n, sha256(n::text::bytea) from generate_series(1, ${2.5 * BATCH_ACCOUNTS}) n`);
   await succeed('setDefaultPlan', { plan, existing: plan });
-  // As version 0.6.0 does it.
+  // As version 0.6.0 has stored it.
   await pool.query(`update trading_rules set reserve_percent = 7 where account_id = 'z1249'`);
   for (const reservePercent of ['2', '3']) {
     await inTransaction(pool, (connection) => applyPlanEdit(connection, { plan, reservePercent }, TESTER));

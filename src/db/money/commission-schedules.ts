@@ -15,7 +15,7 @@ import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../
 import { atomically, type Database } from '../transaction';
 import { findTerms } from './terms';
 
-/** Plans have their own table and action, because version 0.6.0 would take their schedules for those of all accounts. */
+/** The schedules of accounts and of plans each have their own table and action. */
 const OWNERS = {
   accounts: {
     table: 'commission_schedules',

@@ -15,7 +15,7 @@ export const KEY_CACHE_TTL_MS = 2_000;
 const KEY_ID_BYTES = 8;
 const SECRET_BYTES = 32;
 const KEY_ID = /^[0-9a-f]{16}$/;
-/** A backend's key begins with `tb_`. Version 0.7.0 refuses that, instead of ignoring which account a request names. */
+/** A backend's key begins with `tb_`, by which the client recognises it. */
 const KEY_TEXT = /^t[kb]_([0-9a-f]{16})_[A-Za-z0-9_-]{43}$/;
 
 /** A new key. Its text cannot be read again later. */

@@ -43,7 +43,7 @@ export async function storeClaims(
 
 /**
  * Takes the account's lock, and returns true if a close-out has taken over the position of a bracket since its acceptance. A closing order
- * counts without a claim, too: it may be from a process of 0.6.0, or have ended since this transaction read the position.
+ * counts without a claim, too: it may have ended since this transaction read the position.
  */
 export async function isClaimed(queryable: Queryable, { request, acceptedAt }: GroupRow): Promise<boolean> {
   const { accountId, symbol, side } = request;

@@ -53,7 +53,7 @@ export const LISTED_BRACKETS = `(
 /** Maximum number of corrections that one call takes. */
 const MAX_CORRECTIONS = 10_000;
 
-/** Lists the brackets of some corrections again. A live one may have come back since, because 0.8.0 also wakes unlisted brackets. */
+/** Lists the brackets of some corrections again. A live one may have come back since, if anything else has woken it. */
 function listingBrackets(corrections: string): string {
   const changed = `
     select group_id from order_groups g
