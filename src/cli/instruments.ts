@@ -135,8 +135,9 @@ async function importFile(
     const read = await readListFile(path, await withMarginChecks(pool, kind), answer);
     if (read.items.length === 0) throw new Error(`nothing was imported from ${path}\nit has no instruments`);
     if (once.isDryRun) printDoubts(read);
-    const { losing, isAnyNew, notes } = await once.run(pool, async (connection) => ({
-      ...(await compareStopOrders(connection, read.items)),
+    const known = new Set((await listInstruments(pool)).map(({ symbol }) => symbol));
+    const { losing, notes } = await once.run(pool, async (connection) => ({
+      losing: await listLosingStopOrders(connection, read.items),
       notes: await importInstruments(connection, read.items, author, { restate, allowCloseOut }),
     }));
     printImported({ json }, read, 'instruments');
@@ -145,7 +146,8 @@ async function importFile(
         `warning: stop orders are now off for ${losing.join(', ')}, because the file has no column stopOrders. ` +
           'To turn them on, add the column and import the file again',
       );
-    else if (isAnyNew) printNotes([NO_STOP_ORDERS]);
+    else if (read.items.some((row) => !('stopOrders' in row) && !known.has(row.symbol)))
+      printNotes([NO_STOP_ORDERS]);
     if (read.unusedColumns.some((name) => TERM_COLUMNS.includes(columnKey(name))))
       console.error(
         'warning: multiplier and settlement are only read with --restate, or beside a column moneyDecimals',
@@ -184,15 +186,12 @@ async function withMarginChecks(pool: Pool, kind: ListKind<Instrument>): Promise
   return { ...kind, line, headings: ['minMargin'] };
 }
 
-/**
- * Looks at the rows that lack the column stopOrders: which of their symbols have stop orders, and whether any is new. An empty cell is a
- * member without a value.
- */
-async function compareStopOrders(queryable: Queryable, rows: readonly Instrument[]) {
+/** Lists the symbols that have stop orders and whose row lacks the column. An empty cell is a member without a value. */
+async function listLosingStopOrders(queryable: Queryable, rows: readonly Instrument[]): Promise<string[]> {
   const lacking = new Set(rows.filter((row) => !('stopOrders' in row)).map(({ symbol }) => symbol));
-  const known = (await listInstruments(queryable)).filter(({ symbol }) => lacking.has(symbol));
-  const losing = known.filter(({ stopOrders }) => stopOrders != null).map(({ symbol }) => symbol);
-  return { losing, isAnyNew: known.length < lacking.size };
+  return (await listInstruments(queryable))
+    .filter(({ symbol, stopOrders }) => stopOrders != null && lacking.has(symbol))
+    .map(({ symbol }) => symbol);
 }
 
 async function warnOfUnlistedSymbols(pool: Pool): Promise<void> {
