@@ -46,7 +46,7 @@ const configOf = (change: NodeJS.ProcessEnv = {}) =>
   loadConfig({ ...system.env, FIX_GROUP_ID: groupOf('fix'), ...change });
 const ownName = () => new URL(system.database.url).pathname.slice(1);
 
-/** Joins without a mark, like a process of 0.8.0. */
+/** Joins without a mark, like a firm's own program. */
 async function join(group: string, topic: string) {
   const consumer = system.topics.kafka.consumer({
     groupId: groupOf(group),
@@ -60,7 +60,7 @@ async function join(group: string, topic: string) {
 }
 
 // Each test continues where the last one stopped.
-test('processes of 0.8.0, and those that reach the database under a second address, are not foreign', async () => {
+test('programs without a mark, and processes that reach the database under a second address, are not foreign', async () => {
   await join('bridge', system.topics.names.executions);
   const { client } = temporal;
   const poll = { namespace: 'default', taskQueue: { name: system.taskQueue }, identity: '1@old' };

@@ -1,9 +1,8 @@
 // runs: every-landing, waiting
-import { Client } from 'pg';
 import { createKafka } from '../../src/kafka/client';
 import { silentLogger } from '../../src/platform/logger';
 import { aGroupId, createAdapterStage, forgetfulVenue, type AdapterStage } from './kit-adapters';
-import { createEmptyDatabase, createTestDatabase } from '../support/test-database';
+import { createEmptyDatabase } from '../support/test-database';
 import { aCommand, anIdentifiedCommand } from './venue-commands';
 import { waitFor } from '../support/wait-for';
 
@@ -22,8 +21,8 @@ const exclusive = undefined;
 /** Such an adapter would act on "unknown order" at once. */
 const RELIABLE = { refusesRepeatedIds: true, remembersEndedOrders: true, maxEntryDelayMs: 0 };
 
-async function anotherDatabase(create = createEmptyDatabase): Promise<string> {
-  const database = await create();
+async function anotherDatabase(): Promise<string> {
+  const database = await createEmptyDatabase();
   stage.atEnd(() => database.drop());
   return database.url;
 }
@@ -39,14 +38,6 @@ async function startReader(groupId: string, clientId: string) {
   await consumer.subscribe({ topics: [stage.topics.names.venueCommands], fromBeginning: true });
   await consumer.run({ eachMessage: () => Promise.resolve() });
   return consumer;
-}
-
-/** Takes the only lock that an adapter of 0.3.0 holds. */
-async function lockAsReleased(connectionString: string, schema: string): Promise<void> {
-  const client = new Client({ connectionString });
-  await client.connect();
-  stage.atEnd(() => client.end());
-  await client.query(`create schema ${schema}; select pg_advisory_lock(702453, hashtext('${schema}'))`);
 }
 
 describe('an exclusive adapter', () => {
@@ -74,20 +65,6 @@ describe('an exclusive adapter', () => {
     await stage.publish(order);
     await waitFor('the locks to be gone', () => isHidden);
     await expect(stage.start({ exclusive })).rejects.toThrow(first.groupId);
-  });
-
-  test('refuses to start beside one of 0.3.0, also while that is suspended or its group is hidden', async () => {
-    const groupId = aGroupId();
-    await lockAsReleased(await anotherDatabase(), groupId);
-    const consumer = await startReader(groupId, groupId);
-    await stage.publish(order);
-    await stage.awaitCommit(groupId);
-    await expect(stage.start({ exclusive })).rejects.toThrow(groupId);
-    await consumer.disconnect();
-    await expect(stage.start({ exclusive })).rejects.toThrow(groupId);
-    const databaseUrl = await anotherDatabase(createTestDatabase);
-    await lockAsReleased(databaseUrl, 'hidden_adapter');
-    await expect(stage.start({ exclusive, databaseUrl })).rejects.toThrow('journal hidden_adapter');
   });
 
   test('is the only one to trade if two start at once', async () => {

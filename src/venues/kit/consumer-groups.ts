@@ -17,16 +17,13 @@ export interface ConsumerGroup {
   readonly name: string;
   /**
    * - adapter: a member reads the commands and is certainly an adapter.
-   * - possible adapter: a member looks like an adapter of 0.3.0 or earlier, as any other program can.
    * - other: the members are something else, or read another topic.
    * - silent: there is no member, or the group is rebalancing.
    */
-  readonly kind: 'adapter' | 'possible adapter' | 'other' | 'silent';
+  readonly kind: 'adapter' | 'other' | 'silent';
 }
 
 const ADAPTER_MARK = 'tekil venue adapter';
-/** The default groups of Tekil's own adapters, which carry no mark up to 0.3.0. */
-const OWN_GROUPS: ReadonlySet<string> = new Set(['fix-adapter', 'simulated-venue']);
 const MAX_PARALLEL_REQUESTS = 8;
 const HIDDEN = /_AUTHORIZATION_FAILED$|^GROUP_ID_NOT_FOUND$/;
 /** A broker answers like this after its start, or while groups move to it. kafkajs doesn't repeat all such requests. */
@@ -80,22 +77,16 @@ export async function listOtherGroups(
       groups.push({
         groupId,
         name: adapterNameOf(groupId, topic),
-        kind: kindOf(groupId, group.members, topic),
+        kind: kindOf(group.members, topic),
       });
   });
   return groups;
 }
 
-function kindOf(
-  groupId: string,
-  members: readonly MemberDescription[],
-  topic: string,
-): ConsumerGroup['kind'] {
+function kindOf(members: readonly MemberDescription[], topic: string): ConsumerGroup['kind'] {
   if (members.every(({ memberMetadata }) => memberMetadata.length === 0)) return 'silent';
   const readers = members.filter((member) => subscriptionOf(member).topics.includes(topic));
-  if (readers.some(({ memberMetadata }) => memberMetadata.includes(ADAPTER_MARK))) return 'adapter';
-  if (!readers.some(({ clientId }) => clientId === groupId)) return 'other';
-  return OWN_GROUPS.has(groupId) ? 'adapter' : 'possible adapter';
+  return readers.some(({ memberMetadata }) => memberMetadata.includes(ADAPTER_MARK)) ? 'adapter' : 'other';
 }
 
 /** Returns for each partition the first offset that none of the groups has committed. Unread partitions are left out. */

@@ -31,7 +31,7 @@ export interface Queryable {
 export const JOURNAL_LOCK_CLASS = 702_453;
 /**
  * The first half of the shared locks by which adapters recognise each other. The second is the hash of the stream of commands that
- * one takes, or 0, which every version after 0.3.0 holds.
+ * one takes.
  */
 export const STREAM_LOCK_CLASS = 702_454;
 
@@ -220,8 +220,7 @@ function sessionSettings(schema: string): string {
     set statement_timeout = ${STATEMENT_TIMEOUT_MS};
     set default_transaction_isolation = 'read committed';
     ${planByKey('session')};
-    set search_path = ${escapeIdentifier(schema)};
-    select pg_advisory_lock_shared(${STREAM_LOCK_CLASS}, 0)`;
+    set search_path = ${escapeIdentifier(schema)}`;
 }
 
 async function readSession(client: Client): Promise<string> {
@@ -231,10 +230,7 @@ async function readSession(client: Client): Promise<string> {
   return rows[0]?.session ?? '';
 }
 
-/**
- * Finds the session with the lock, if it is waiting for its process. Adapters up to 0.3.0 are left out: they are silent while they
- * run, and would go on without the lock.
- */
+/** Finds the session with the lock, if it is waiting for its process. */
 async function findWaitingHolder(
   client: Client,
   schema: string,
@@ -243,9 +239,8 @@ async function findWaitingHolder(
     `with locks as (select pid, classid, objid from pg_locks where locktype = 'advisory' and objsubid = 2 and granted)
      select ${SESSION} as session, state_change::text as since from pg_stat_activity
      where datname = current_database() and wait_event_type = 'Client' and state <> 'disabled'
-       and pid in (select pid from locks where classid = $1::oid and objid = hashtext($2::text)::oid)
-       and pid in (select pid from locks where classid = $3::oid and objid = 0)`,
-    [JOURNAL_LOCK_CLASS, schema, STREAM_LOCK_CLASS],
+       and pid in (select pid from locks where classid = $1::oid and objid = hashtext($2::text)::oid)`,
+    [JOURNAL_LOCK_CLASS, schema],
   );
   return rows[0];
 }

@@ -3,7 +3,7 @@ import type { Admin, Kafka } from 'kafkajs';
 import type { Pool } from 'pg';
 import { withAdmin } from '../../kafka/connections';
 import type { Logger } from '../../platform/logger';
-import { adapterNameOf, listOtherGroups, readCommitted, type ConsumerGroup } from './consumer-groups';
+import { adapterNameOf, listOtherGroups, type ConsumerGroup } from './consumer-groups';
 import { JOURNAL_LOCK_CLASS, STREAM_LOCK_CLASS } from './journal-lock';
 import { schemaOf } from './open-journal';
 
@@ -66,11 +66,9 @@ async function findRivals(admin: Admin, place: AdapterPlace): Promise<Rival[]> {
   const rivals = new Map<string, Rival>();
   for (const { groupId, name } of groups.filter(({ kind }) => kind === 'adapter'))
     rivals.set(name, { name, description: `consumer group ${groupId}`, isAlive: false });
-  for (const holder of await readLockHolders(place, groups)) {
-    const { schema, database } = holder;
+  for (const { schema, database } of await readLockHolders(place, groups)) {
     const name = adapterNameOf(schema, place.topic);
     const group = groups.find((each) => each.name === name);
-    if (!(await takesSameCommands(holder, group, admin, place.topic))) continue;
     const description =
       group === undefined
         ? `journal ${schema} in the database ${database}`
@@ -80,27 +78,10 @@ async function findRivals(admin: Admin, place: AdapterPlace): Promise<Rival[]> {
   return [...rivals.values()];
 }
 
-/** A process that holds the lock of another journal on the same PostgreSQL server. */
+/** A process that holds the lock of another journal on the same PostgreSQL server, and has announced the same stream. */
 interface LockHolder {
   readonly schema: string;
   readonly database: string;
-  /** Null for an adapter of 0.3.0 or earlier, which doesn't announce its stream. */
-  readonly hasSameStream: boolean | null;
-  /** True if both journals are in the database of one installation of Tekil. */
-  readonly isInSameInstallation: boolean;
-}
-
-async function takesSameCommands(
-  holder: LockHolder,
-  group: ConsumerGroup | undefined,
-  admin: Admin,
-  topic: string,
-): Promise<boolean> {
-  if (holder.hasSameStream !== null) return holder.hasSameStream;
-  if (group === undefined) return holder.isInSameInstallation;
-  if (group.kind !== 'silent') return group.kind !== 'other';
-  // A suspended process has left its group, but will trade again.
-  return holder.isInSameInstallation || (await readCommitted(admin, [group], topic)).size > 0;
 }
 
 /** Every role may read pg_locks and the catalog. */
@@ -117,13 +98,10 @@ async function readLockHolders(
         select unnest($5::text[]) as name union select nspname::text from pg_namespace
       )
       select coalesce((select min(name) from names where hashtext(name)::oid = l.objid), 'of unknown name') as schema,
-             d.datname as database,
-             (select bool_or(s.objid = hashtext($4::text)::oid) from locks s where s.pid = l.pid and s.classid = $2::oid)
-               as "hasSameStream",
-             d.datname = current_database() and exists (select from pg_class where relname = 'quarantined_events')
-               as "isInSameInstallation"
+             d.datname as database
       from locks l join pg_database d on d.oid = l.database
-      where l.classid = $1::oid and not (d.datname = current_database() and l.objid = hashtext($3::text)::oid)`,
+      where l.classid = $1::oid and not (d.datname = current_database() and l.objid = hashtext($3::text)::oid)
+        and l.pid in (select pid from locks where classid = $2::oid and objid = hashtext($4::text)::oid)`,
     values: [JOURNAL_LOCK_CLASS, STREAM_LOCK_CLASS, schema, stream, schemas],
   });
   return rows;
