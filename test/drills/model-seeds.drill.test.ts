@@ -2,6 +2,7 @@ import { testRandomAccounts } from '../margin/random-accounts';
 import { testStories, testTwoVenues } from '../money/balance-model';
 import { MIXES } from '../order-groups/mixes';
 import { testRandomCloses, testRandomDays } from '../order-groups/random-runs';
+import { testOutbox } from '../orders/outbox-model';
 
 /** The fixed seeds of the models, of which `npm test` runs only one each. */
 
@@ -12,6 +13,8 @@ testTwoVenues([
 ]);
 
 testRandomAccounts(1);
+
+testOutbox([2, 3, 4, 5]);
 
 testRandomDays(Object.keys(MIXES).map((mix) => [mix, 1]));
 testRandomCloses([

@@ -3,6 +3,7 @@ import { migrate } from '../../src/db/migrations';
 import { createApiKey } from '../../src/db/operators/api-keys';
 import { findOrder } from '../../src/db/orders/orders';
 import { setDefaultPlan } from '../../src/db/plans/default-plan';
+import type { Pool } from '../../src/db/pool';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import type { TemporalServer } from '../../src/dev/temporal';
@@ -91,9 +92,13 @@ const CANCELLED: End = {
 const ROUTED_ENDS = { ...ENDS, resting: CANCELLED, 'resting-at-main': { ...CANCELLED, at: MAIN } };
 
 /** Starts today's processes on the database and the workflows of a record. */
-export async function openRecord(release: string): Promise<{ temporal: TemporalServer; system: TestSystem }> {
+export async function openRecord(
+  release: string,
+  beforeMigration?: (pool: Pool) => Promise<void>,
+): Promise<{ temporal: TemporalServer; system: TestSystem }> {
   const temporal = await startReleasedTemporal(release);
   const database = await createReleasedDatabase(release, 'plain');
+  await beforeMigration?.(database.pool);
   await migrate({ connectionString: database.url }, silentLogger());
   const system = await startSystem({
     services: ['order-worker', 'order-api', 'fill-bridge', 'quote-health'],
