@@ -120,7 +120,7 @@ export function planMemberships(server: Server, named: readonly NamedUser[]): Me
   const belongs = (user: User): boolean =>
     isMember(server, user) || certain.some((claim) => claim.user === user.name && claim.role !== own.guest);
   const others = users.filter((user) => !belongs(user));
-  const guests = others.filter((user) => server.isOpen && isGuest(server, user));
+  const guests = others.filter((user) => server.isOpen && isGuest(user));
   const wanted = [...certain, ...guests.map(({ name }) => ({ user: name, role: own.guest }))];
   const has = ({ user, role }: Membership): boolean =>
     users.some(({ name, roles }) => name === user && roles.includes(role));
@@ -157,8 +157,8 @@ function claimsOf(server: Server, user: User): (Membership & { readonly isCertai
 }
 
 /** Backups, monitoring and poolers: logins that show no sign of working for something else. */
-function isGuest(server: Server, user: User): boolean {
-  if (!user.canLogIn || user.ownsJournal || foreignRoles(server, user).length > 0) return false;
+function isGuest(user: User): boolean {
+  if (!user.canLogIn || user.ownsJournal || user.roles.some((role) => kindOf(role) !== 'guest')) return false;
   return user.hasBusinessHere || !user.ownsElsewhere;
 }
 
@@ -166,7 +166,11 @@ function isGuest(server: Server, user: User): boolean {
 function rolesToLeave(server: Server, user: User): string[] {
   const renamed = formerRoles(server).filter(({ name }) => name.includes('_of_'));
   const shared = foreignRoles(server, user).filter((role) => !isTaken(role));
-  return [...new Set([...renamed, ...shared].map(({ name }) => name))];
+  // A user that existed when another installation was closed may have become its guest.
+  const visited = server.roles.filter(
+    (role) => kindOf(role.name) === 'guest' && !isOwn(server, role.name) && isTaken(role),
+  );
+  return [...new Set([...renamed, ...shared, ...visited].map(({ name }) => name))];
 }
 
 /** Returns why the processes would lose their access, or undefined if one of their users is known. */

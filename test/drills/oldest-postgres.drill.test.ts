@@ -22,6 +22,7 @@ const SERVER_TESTS = [
   'repository/service-role.db',
   'retention/dedup-partitions.db',
   'database/analyst-role.db',
+  'database/installations.db',
   'database/online-upgrade.db',
   'monitoring/probe.db',
 ];

@@ -21,7 +21,7 @@ export const QUIET_CASES: Incidents = {
   /** It also rotates the password, with a second user. */
   restarts: {
     cause: async ({ sql, postgres, processes, undo }) => {
-      await sql(`create role tekil_2 login password '${PASSWORD}' in role tekil_service`);
+      await sql(`create role tekil_2 login password '${PASSWORD}' in role tekil_service_of_tekil`);
       for (const name of PROCESSES)
         await processes[name].restart(
           name === 'adapter' ? undefined : { DATABASE_URL: postgres.urlOf('tekil_2') },

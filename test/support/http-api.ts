@@ -60,7 +60,7 @@ export const GENEROUS_LIMITS: RequestLimitRules = {
 
 /** The API with a real database and a fake Temporal. */
 export interface HttpApi {
-  /** Connects as the owner of the tables. The API itself has only the rights of service-role.sql. */
+  /** Connects as the owner of the tables. The API itself has only the rights of the processes. */
   readonly pool: Pool;
   readonly workflows: FakeOrderWorkflows;
   readonly deps: AppDeps;

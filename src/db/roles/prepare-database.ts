@@ -1,7 +1,7 @@
 import { failureText } from '../../platform/failure-text';
 import type { Logger } from '../../platform/logger';
 import { withDatabase } from '../../platform/stored-pin';
-import { findPendingMigrations, migrate } from '../migrations';
+import { migrate } from '../migrations';
 import { allRows, type Queryable } from '../pool';
 import type { DedupLayout } from '../retention/dedup-layout';
 import { findLogins, type DatabaseUrls } from './logins';
@@ -28,8 +28,7 @@ export async function prepareDatabase(
 ): Promise<readonly string[]> {
   const connectionString = urls.DATABASE_OWNER_URL ?? urls.DATABASE_URL;
   const knowsService = urls.DATABASE_OWNER_URL !== undefined;
-  if (!(await withDatabase(connectionString, (pool) => isOwner(pool, knowsService))))
-    return migrate({ connectionString, dedupLayout }, logger);
+  await withDatabase(connectionString, requireOwner);
   const options = { logins: await findLogins(urls), journals, knowsService };
   const migrated = await migrate(
     {
@@ -54,13 +53,11 @@ export async function prepareDatabase(
   return migrated;
 }
 
-/** The processes' user may bootstrap a database that is up to date, to add a venue or a topic. @throws {Error} if only the owner can go on */
-async function isOwner(queryable: Queryable, mustBe: boolean): Promise<boolean> {
+async function requireOwner(queryable: Queryable): Promise<void> {
   const [other] = await allRows<{ user: string }>(queryable, {
     text: `select current_user as "user" where not (pg_has_role(${OWNER}, 'usage') and has_schema_privilege('public', 'create'))`,
   });
-  if (other === undefined) return true;
-  if (!mustBe && (await findPendingMigrations(queryable)).length === 0) return false;
+  if (other === undefined) return;
   throw new Error(
     `nothing was changed: ${other.user} doesn't own the database and its tables; put their owner into DATABASE_OWNER_URL`,
   );

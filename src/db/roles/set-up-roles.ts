@@ -8,6 +8,7 @@ import {
 } from '../../domain/database-roles';
 import { allRows } from '../pool';
 import { alignGrants } from './grants';
+import { giveJournal } from './journals';
 import { scramVerifier, type Login } from './logins';
 import { OWNER, readServer, type ServerState } from './server';
 
@@ -27,6 +28,8 @@ interface RoleStatement {
 }
 
 const ANALYST_LIMITS = { statement_timeout: '5min', idle_in_transaction_session_timeout: '1min' };
+/** A running adapter waits behind the change of its journal's owner. */
+const LOCK_TIMEOUT_MS = 1_500;
 const INSUFFICIENT_PRIVILEGE = '42501';
 const UNDEFINED_OBJECT = '42704';
 
@@ -40,7 +43,7 @@ export async function setUpRoles(
   options: RoleOptions,
   end: 'commit' | 'rollback',
 ): Promise<string[]> {
-  await client.query('begin');
+  await client.query(`begin; set local lock_timeout = ${LOCK_TIMEOUT_MS}`);
   try {
     const notes = await changeRoles(client, options);
     await client.query(end);
@@ -67,7 +70,10 @@ async function changeRoles(client: Client, options: RoleOptions): Promise<string
     ...(await revokeMemberships(client, plan.leaves)),
     ...(await joinAdapter(client, adapter)),
   ]);
-  const notes = adapter === undefined ? [] : await createJournals(client, adapter, journals);
+  const notes: string[] = [];
+  if (adapter !== undefined)
+    for (const journal of journals)
+      notes.push(...(await giveJournal(client, journal, { name: adapter, role: server.own.adapter })));
   await alignGrants(client, server.own, journals);
   if (server.isOpen)
     await client.query(`revoke connect on database ${escapeIdentifier(server.database)} from public`);
@@ -163,33 +169,6 @@ async function joinAdapter(client: Client, adapter: string | undefined): Promise
       where not exists (select from pg_roles where rolname = $1::text and pg_has_role(${OWNER}, oid, 'usage'))`,
     values: [adapter],
   });
-}
-
-/** A schema that has tables keeps its owner. */
-async function createJournals(
-  client: Client,
-  adapter: string,
-  journals: readonly string[],
-): Promise<string[]> {
-  const notes: string[] = [];
-  for (const journal of journals) {
-    const [schema, user] = [escapeIdentifier(journal), escapeIdentifier(adapter)];
-    const [found] = await allRows<{ owner: string; isUsable: boolean; mayMove: boolean }>(client, {
-      text: `
-        select pg_get_userbyid(nspowner) as "owner", pg_has_role($2::name, nspowner, 'usage') as "isUsable",
-               pg_has_role(nspowner, 'usage') and not exists (select from pg_class where relnamespace = n.oid) as "mayMove"
-        from pg_namespace n where nspname = $1::text`,
-      values: [journal, adapter],
-    });
-    if (found === undefined) await client.query(`create schema ${schema} authorization ${user}`);
-    else if (found.isUsable) continue;
-    else if (found.mayMove) await client.query(`alter schema ${schema} owner to ${user}`);
-    else
-      notes.push(
-        `the journal ${journal} belongs to ${found.owner}, so its adapter can't connect as ${adapter}`,
-      );
-  }
-  return notes;
 }
 
 /** PostgreSQL keeps time limits for each user. The processes get none, and a limit that a DBA has set stays. */
