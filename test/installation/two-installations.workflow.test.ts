@@ -1,3 +1,4 @@
+// runs: system
 import { randomUUID } from 'node:crypto';
 import { Socket } from 'node:net';
 import { Client as GrpcClient } from '@grpc/grpc-js';
@@ -36,6 +37,7 @@ const ALL_TRIALS = [...FULL_TRIALS, ...TRIALS].toSorted(
 );
 
 const lifecycle = new Lifecycle(silentLogger());
+let spies: readonly { mockRestore: () => void }[] = [];
 let connection: Connection;
 let desk: Desk;
 let live: Installation;
@@ -52,7 +54,9 @@ beforeAll(async () => {
   staging = await install(stagingDatabase);
   await anAcceptedOrder(liveDatabase.pool, { type: 'limit', limitPrice: '1.1' });
 });
-afterEach(() => jest.restoreAllMocks());
+afterEach(() => {
+  for (const spy of spies) spy.mockRestore();
+});
 afterAll(() => lifecycle.stop());
 
 async function install(database: TestDatabase) {
@@ -79,12 +83,13 @@ async function install(database: TestDatabase) {
 
 /** Returns the command's error. */
 async function run(way: string, settings: Settings, fields: Fields = {}): Promise<string | undefined> {
-  const env = jest.replaceProperty(process, 'env', settings);
+  const { env } = process;
+  process.env = settings;
   try {
     return (await desk.run(way, { ...(hasOption(way, '--reason') && { reason: 'a test' }), ...fields }))
       .refusal;
   } finally {
-    env.restore();
+    process.env = env;
   }
 }
 
@@ -105,6 +110,7 @@ function watchRequests({ database, topics, namespace }: Installation): () => str
   const logins = jest.spyOn(Client.prototype, 'connect');
   const writes = jest.spyOn(Socket.prototype, 'write');
   const calls = jest.spyOn(GrpcClient.prototype, 'makeUnaryRequest');
+  spies = [logins, writes, calls];
   const ownDatabase = new URL(database.url).pathname.slice(1);
   // A request to Kafka begins with its length.
   const isKafkaRequest = (data: unknown): data is Buffer =>
