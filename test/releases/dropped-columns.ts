@@ -6,15 +6,15 @@ const moved = (table: string, columns: string, place: string): Record<string, st
  * them. Every other column must keep all the values that a release has stored in it.
  */
 export const DROPPED_COLUMNS: Readonly<Record<string, string>> = {
-  ...Object.fromEntries(
-    [
-      ...['id', 'action', 'subject', 'reason', 'done_by', 'done_at'].map(
-        (name) => `operator_actions.${name}`,
-      ),
-      ...['id', 'account_id', 'symbol', 'rule', 'reason', 'changed_by', 'changed_at'].map(
-        (name) => `trading_rule_changes.${name}`,
-      ),
-    ].map((column) => [column, 'Each row is an entry of audit_log.']),
+  ...moved(
+    'operator_actions',
+    'id action subject reason done_by done_at',
+    'Each row is an entry of `audit_log`.',
+  ),
+  ...moved(
+    'trading_rule_changes',
+    'id account_id symbol rule reason changed_by changed_at',
+    'Each row is an entry of `audit_log`.',
   ),
   'event_publication.actions_until': 'Each copied entry of audit_log has is_published instead.',
   ...moved('cancelled_orders', 'order_id tell_at', 'Each row is an ENDED in `venue_commands`.'),

@@ -40,6 +40,15 @@ export const EXCEPTIONS: readonly Exception[] = [
     what: 'it is now required',
     reason: "A retry without a key could undo another operator's change.",
   })),
+  ...[
+    'POST /v1/orders/{clientOrderId}/cancel',
+    'POST /v1/operator/cancel-all',
+    'POST /v1/operator/orders/{accountId}/{clientOrderId}/cancel',
+  ].map((route) => ({
+    place: `api ${route} TEMPORAL_UNAVAILABLE`,
+    what: 'it is gone',
+    reason: "The document listed an error that is never answered, because a cancel doesn't need Temporal.",
+  })),
   {
     place: 'commands tekil run argument 1',
     what: 'it may no longer be of type string',
