@@ -32,7 +32,7 @@ export function nameRelease(root, version, day) {
   for (const [file, before] of Object.entries(IMAGES)) {
     const text = read(file);
     if (!text.includes(before + current)) throw new Error(`${file} doesn't contain "${before}${current}"`);
-    files[file] = text.replace(before + current, before + version);
+    files[file] = text.replaceAll(before + current, before + version);
   }
   execFileSync('npm', ['version', version, '--no-git-tag-version', '--ignore-scripts'], {
     cwd: root,
