@@ -29,7 +29,8 @@ begin
     where coalesce(o.venue, 'main') = at_venue;
     ordered := ordered + sales.live;
     reserved := reserved + greatest(0, sales.fillable, case
-      when c.reason is null and c.stored_in is not null and now() < c.lapses_at and at_venue <> all (waiting_venues(c)) then
+      when c.reason is null and c.stored_in is not null and now() < c.lapses_at
+        and at_venue <> all (coalesce(c.waits_at, c.stop_venues)) then
       -- A bracket takes off the announced fills of its exits by itself, and held_for_exits those of other orders.
       unsold_quantity(c, at_venue) - (
         select coalesce(sum(missing_quantity), 0) from orders

@@ -17,7 +17,10 @@ const LARGE = `
   money_entries movements transfers charges audit_log day_reports statement_trades content_trades quote_minutes commands reports`;
 
 /** The exceptions run while the processes are stopped, and rewrite few rows. The changelog says how long they take. */
-const SCANS: Readonly<Record<string, string[]>> = { 'reason_codes.sql': ['order_groups', 'orders'] };
+const SCANS: Readonly<Record<string, string[]>> = {
+  'reason_codes.sql': ['order_groups', 'orders'],
+  'begun_closes.sql': ['position_closes'],
+};
 
 let database: TestDatabase;
 let client: Client;
@@ -95,6 +98,19 @@ test('a close of 0.8.0 stays unsettled while it is open, or its overdue order ne
   await apply('.', '0097');
   const { rows } = await client.query('select close_id from position_closes where is_settled');
   expect(rows).toEqual([{ close_id: 'seen' }]);
+});
+
+test('a close that has begun waits at no venue, and another one goes on waiting', async () => {
+  await setup(createEmptyDatabase);
+  await apply('.', '0000', '0115');
+  await client.query(`
+    insert into position_closes (account_id, close_id, symbol, request, side, status, is_overdue, stop_venues, has_begun, waits_at)
+    select 'a', id, id, '{}', 'sell', status, status <> 'OPEN', '{main}', has_begun, waits_at::text[] from (values
+      ('begun', 'OPEN', true, '{main}'), ('new', 'OPEN', false, null), ('unsettled', 'INCOMPLETE', true, null),
+      ('waiting', 'OPEN', false, '{main}')) c (id, status, has_begun, waits_at)`);
+  await apply('.', '0115');
+  const { rows } = await client.query('select waits_at from position_closes order by close_id');
+  expect(rows).toEqual([[], null, [], ['main']].map((venues) => ({ waits_at: venues })));
 });
 
 test('orders are written while an index is built, and the next run replaces an interrupted one', async () => {

@@ -187,7 +187,7 @@ describe('after a bracket has made room for a close, reduceOnly only gets a late
     await desk.enter({ ...BRACKET, ...bracket });
     const closing = new Closing(desk, { quantity: '40' });
     await closing.send();
-    await closing.change('has_begun = true');
+    await closing.change(`waits_at = '{}'`);
     await desk.trade('more', 30);
     await desk.rest();
     return { desk, closing };

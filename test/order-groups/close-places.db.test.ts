@@ -34,7 +34,6 @@ describe('the places of closes', () => {
     status: 'OPEN',
     venue: 'main',
     age: '0 s',
-    hasBegun: false,
     waitsAt: `'{main}'`,
     reason: 'null',
     sellBy: 'infinity',
@@ -42,14 +41,14 @@ describe('the places of closes', () => {
     count: MIN_PLACES,
   };
   const insertOf = (change: Partial<typeof NEW>): string => {
-    const { account, status, venue, age, hasBegun, waitsAt, reason, sellBy, sales, count } = {
+    const { account, status, venue, age, waitsAt, reason, sellBy, sales, count } = {
       ...NEW,
       ...change,
     };
     return `
-      insert into position_closes (account_id, close_id, symbol, request, status, stop_venues, has_begun, waits_at, accepted_at, sell_by,
+      insert into position_closes (account_id, close_id, symbol, request, status, stop_venues, waits_at, accepted_at, sell_by,
                                    reason, sales)
-      select ${account}, gen_random_uuid(), n, '{}', '${status}', '{${venue}}', ${hasBegun}, ${waitsAt}, now() - interval '${age}',
+      select ${account}, gen_random_uuid(), n, '{}', '${status}', '{${venue}}', ${waitsAt}, now() - interval '${age}',
              '${sellBy}', ${reason}, '${sales}'
       from generate_series(1, ${count}) n`;
   };
@@ -63,12 +62,12 @@ describe('the places of closes', () => {
     ['a close has just ended at another venue', [{}, { status: 'DONE', count: 1, venue: 'b' }], 'full'],
     ['the closes sell no more', [{ reason: `'a test'` }], 'free'],
     ['the closes are past their deadline', [{ sellBy: '-infinity' }], 'free'],
-    ['old closes wait for their closing orders', [{ age: '6 s', hasBegun: true, sales: '{sale}' }], 'free'],
+    ['old closes wait for their closing orders', [{ age: '6 s', waitsAt: `'{}'`, sales: '{sale}' }], 'free'],
     ['those of another venue are taken', [{ venue: 'b' }], 'free'],
     ['old closes wait with their stops', [{ age: '6 s' }], 'free'],
     ['many old closes wait with their stops', [{ age: '6 s', count: 2 * MIN_PLACES }], 'full'],
     ['old closes have had no round', [{ age: '6 s', waitsAt: 'null' }], 'full'],
-    ['old closes wait without their stops', [{ age: '6 s', hasBegun: true }], 'full'],
+    ['old closes wait without their stops', [{ age: '6 s', waitsAt: `'{}'` }], 'full'],
     ['the account has half of them', [{ account: `'own'`, count: MIN_PLACES / 2 }], 'account full'],
   ])('%s', async (_, closes, admission) => {
     desk = await Desk.open();
@@ -172,7 +171,7 @@ describe('the places of closes', () => {
 
   test('a request has one while it is being accepted, and gives it back if that fails', async () => {
     await setup();
-    await api.pool.query(insertOf({ hasBegun: true, count: MIN_PLACES - 1 }));
+    await api.pool.query(insertOf({ waitsAt: `'{}'`, count: MIN_PLACES - 1 }));
     const request = { accountId: desk.tekil.accountId, closeId: 'c', symbol: 'ACME' };
     const steps: string[] = [];
     const accept = async () => {
@@ -189,7 +188,7 @@ describe('the places of closes', () => {
 
   test('a request waits for one, and is refused if none comes', async () => {
     const closing = await setup();
-    await api.pool.query(insertOf({ hasBegun: true }));
+    await api.pool.query(insertOf({ waitsAt: `'{}'` }));
     const patient = closing.send();
     const queue = new CloseQueue({ pool: api.pool, maxWaitMs: 300, checkTemporal: () => Promise.resolve() });
     const request = { accountId: desk.tekil.accountId, closeId: 'hasty', symbol: 'ACME' };

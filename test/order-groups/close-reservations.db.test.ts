@@ -175,7 +175,7 @@ test.each(['g:sl:1', 'g:tp:1'])('an announced fill of %s counts as sold at its v
   await desk.tekil.hold(50, 'b');
   const closing = new Closing(desk);
   await closing.send();
-  await closing.change('has_begun = true');
+  await closing.change(`waits_at = '{}'`);
   await desk.fill(exit, 10, true);
   await desk.end(exit);
   expect([await read(desk), await read(desk, { venue: 'b' })]).toMatchObject([

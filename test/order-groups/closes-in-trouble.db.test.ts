@@ -161,8 +161,8 @@ describe('the stop goes last', () => {
 
   test.each([
     ['stored', `stop_venues = default`],
-    ['advanced', 'has_begun = true'],
-  ])('a close that 0.8.0 has %s gets its room without a round of this release', async (_, change) => {
+    ['advanced', `waits_at = '{}'`],
+  ])('an open close that 0.8.0 has %s gets its room before its next round', async (_, change) => {
     const closing = await setup();
     await closing.send();
     await closing.change(change);

@@ -123,7 +123,7 @@ describe('while a close of 30 waits for the take profits of brackets of 100 and 
     ['has ended', `status = 'INCOMPLETE'`],
     ['has given up', `reason = 'the venue does not cancel h:tp:1'`],
     ['is past its deadline', 'sell_by = accepted_at'],
-    ['has reserved its quantity', 'has_begun = true'],
+    ['has reserved its quantity', `waits_at = '{}'`],
     ['only waits at another venue', `waits_at = '{b}'`],
   ])('no further room is made for a close that %s', async (_, change) => {
     expect(await profitRoom([ofClose(change)])).toBeNull();
@@ -148,7 +148,7 @@ test('a bracket gives up its stop for a close that has begun without waking it',
   await desk.enter(OTO);
   const closing = new Closing(desk);
   await closing.send();
-  await closing.change('has_begun = true');
+  await closing.change(`waits_at = '{}'`);
   await api.pool.query('delete from group_wakes where account_id = $1', [desk.tekil.accountId]);
   await desk.rest();
   await desk.close();

@@ -1402,7 +1402,6 @@ create table position_closes (
   sent_by jsonb,
   stored_in text,
   redefinitions integer,
-  has_begun boolean not null default false,
   is_overdue boolean not null default false,
   accepted_at timestamp with time zone not null default now(),
   sell_by timestamp with time zone not null default now(),
@@ -1427,11 +1426,10 @@ comment on column position_closes.sales is 'The client_order_id of each of its o
 comment on column position_closes.reason is 'Why it stores no further sale';
 comment on column position_closes.stored_in is 'The run of the database that has accepted it. No other one sells';
 comment on column position_closes.redefinitions is 'The number of splits and symbol changes of the position at its acceptance';
-comment on column position_closes.has_begun is 'True once a round has cancelled all orders that are in its way';
 comment on column position_closes.is_overdue is 'True once its unfinished sales were cancelled and got attention';
 comment on column position_closes.lapses_at is 'From then on, only open sales and announced fills are reserved, even if no round runs';
 comment on column position_closes.stop_venues is 'The venues at which a stop has to make room for it';
-comment on column position_closes.waits_at is 'Those at which it leaves the stops alone so far. Null before its first round. Read it with waiting_venues';
+comment on column position_closes.waits_at is 'Those at which it leaves the stops alone so far. Null before its first round, which means all';
 comment on column position_closes.is_settled is 'True once it has ended, and the total of each of its orders is known';
 
 create table positions (

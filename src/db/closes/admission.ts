@@ -44,7 +44,7 @@ const IS_RECENT = `c.accepted_at between now() - v.window_ms * interval '1 ms' a
 const IS_UNDER_WAY = `c.status = 'OPEN' and v.name = any (c.stop_venues) and c.reason is null and now() < c.sell_by`;
 
 /** See `VenueLoad.stalled`. A close that has had no round only waits for Tekil. */
-const IS_STALLED = `not (${IS_RECENT}) and c.waits_at is not null and (c.sales <> '{}' or v.name = any (waiting_venues(c)))`;
+const IS_STALLED = `not (${IS_RECENT}) and c.waits_at is not null and (c.sales <> '{}' or v.name = any (c.waits_at))`;
 
 export async function readVenueLoads(
   queryable: Queryable,

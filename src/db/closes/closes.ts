@@ -38,7 +38,7 @@ export const isPlainStop = (order: string): string =>
 const SELECT = `
   select request as "request", status as "status", refusal as "refusal", side as "side", holdings as "holdings",
          cancelled as "cancelled", cancelled_groups as "cancelledGroups", reason as "reason", sent_by as "sentBy",
-         has_begun or waits_at is not null as "hasBegun", is_overdue as "isOverdue", ${rfc3339('accepted_at')} as "acceptedAt",
+         waits_at is not null as "hasBegun", is_overdue as "isOverdue", ${rfc3339('accepted_at')} as "acceptedAt",
          array(select o.id::text from ${closingOrders('c')}) as "orderIds"
   from position_closes c where ${byKey('c')}`;
 
@@ -101,9 +101,9 @@ export async function addClosingOrder(
   await queryable.query({
     text: `
       insert into position_closes as c (account_id, close_id, symbol, request, side, holdings, cancelled, accepted_at, status,
-                                        sales, has_begun, lapses_at)
-      values (${LINK_VALUES}, 'OPEN', array[$9::text], true, now() + ${GRACE})
-      on conflict on constraint position_closes_pkey do update set sales = c.sales || $9::text, has_begun = true
+                                        sales, waits_at, lapses_at)
+      values (${LINK_VALUES}, 'OPEN', array[$9::text], '{}', now() + ${GRACE})
+      on conflict on constraint position_closes_pkey do update set sales = c.sales || $9::text, waits_at = '{}'
       where $9::text <> all (c.sales)`,
     values: [...linkValues(link), clientOrderId],
   });
@@ -183,7 +183,7 @@ export async function storeRound(queryable: Queryable, close: RoundResult, hasAs
     text: `
       update position_closes c
       set status = $3::text, reason = $4::text, cancelled = $5::text[], is_overdue = $6::boolean,
-          waits_at = $8::text[], has_begun = $8::text[] = '{}', is_settled = $9::boolean,
+          waits_at = $8::text[], is_settled = $9::boolean,
           asked_at = case when $7::boolean then now() else asked_at end, round_at = now() + ${PAUSE}
       where ${byKey('c')}`,
     values: [

@@ -146,7 +146,7 @@ export async function readCloseSituation(queryable: Queryable, key: CloseKey): P
       with c as materialized (select c.*, c as whole_row from position_closes c where ${byKey('c')}), ${COMMITTED}
       select ${listOf(HOLDINGS)} as "holdings", ${listOf(`select ${SEEN_ORDER} from ${closingOrders('c')} order by o.id`)} as "orders",
              ${listOf(ENDED)} as "ended", c.reason as "reason", ${millisecondsOf('clock_timestamp()')} as "nowMs",
-             waiting_venues(c.whole_row) as "waitsAt", ${listOf(VENUE_EXITS)} as "venueExits",
+             coalesce(c.waits_at, c.stop_venues) as "waitsAt", ${listOf(VENUE_EXITS)} as "venueExits",
              clock_timestamp() >= c.sell_by - (c.sell_by - c.accepted_at) / 2 as "isLateForStops",
              clock_timestamp() >= c.sell_by as "isLate", now() >= c.lapses_at as "hasLapsed",
              (r.count <> c.redefinitions) is true as "isOutdated", c.stored_in is distinct from ${THIS_DATABASE} as "isRestarted",

@@ -22,7 +22,7 @@ export const awaitedByCloses = (group: string): string => `(
     from position_closes closing
     where (closing.account_id, closing.symbol) = (${group}.account_id, ${group}.symbol) and closing.status = 'OPEN'
       and closing.side <> ${group}.side and closing.reason is null
-      and ${group}.venue = any (waiting_venues(closing)) and now() < closing.sell_by
+      and ${group}.venue = any (coalesce(closing.waits_at, closing.stop_venues)) and now() < closing.sell_by
     having count(*) > 0 offset 0
   ) waiting where quantity > 0)`;
 
