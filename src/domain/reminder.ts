@@ -22,18 +22,3 @@ export function nextTry(
   const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** tries, maxPauseMs);
   return { atMs: nowMs + pauseMs, tries: tries + 1 };
 }
-
-/**
- * The reminder of something of which only two times are stored: since when it is tried, and the last try. A last try in the future is from
- * before the clock was put back.
- */
-export function reminderSince(
-  sinceMs: number,
-  lastTryMs: number | null,
-  nowMs: number,
-  maxPauseMs?: number,
-): Reminder {
-  if (lastTryMs === null || lastTryMs > nowMs) return { atMs: nowMs, tries: 0 };
-  const tries = Math.floor(Math.log2(1 + Math.max(0, lastTryMs - sinceMs) / FIRST_PAUSE_MS));
-  return nextTry({ tries }, lastTryMs, maxPauseMs);
-}

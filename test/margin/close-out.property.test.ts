@@ -109,7 +109,6 @@ class World {
       brake: null,
       groups: [],
       wakingSymbols: [],
-      askedAtMs: null,
     };
   }
 }

@@ -236,7 +236,11 @@ describe('a closing order that ends without a total', () => {
   ])('is asked about and pages until %s settles it', async (_, settle) => {
     const closing = await lapsed();
     const isDue = async () => {
-      await closing.change(`round_at = '-infinity', asked_at = null`);
+      await closing.change(`round_at = '-infinity'`);
+      await api.pool.query(
+        `update orders set total_requested_at = now() - interval '5 s' where account_id = $1`,
+        [desk.tekil.accountId],
+      );
       return (await takeDueCloses(api.pool, 1)).length > 0;
     };
     await desk.markAllSeen();

@@ -10,11 +10,12 @@ import {
   type GroupRequest,
   type Role,
 } from '../../src/domain/order-groups/group';
-import { firstPlacement, planGroup } from '../../src/domain/order-groups/plan';
+import { firstPlacement, needsTotal, planGroup, withTotalRequests } from '../../src/domain/order-groups/plan';
 import type { ChildTerms, Increments, Plan, Situation, Step } from '../../src/domain/order-groups/situation';
 import { advanceOrder, beginCancel, withReport, type OrderProgress } from '../../src/domain/order-progress';
 import { unfilledQuantity } from '../../src/domain/order-state';
 import type { Quote } from '../../src/domain/price';
+import { paceTotalRequests, type PacedRequests } from '../../src/domain/total-requests';
 
 /** A group with its planner, the books and a venue, all in memory. Commands and reports travel only when the test lets them. */
 
@@ -60,6 +61,7 @@ export class ModelOrder {
   isCancelledOnRequest = false;
   changedAtMs = 0;
   cancelledAtMs = 0;
+  totalRequests = { requests: 0, requestedAtMs: 0 };
   readonly replacements: (NonNullable<Child['replacement']> & { isResizing: boolean })[] = [];
   /** What the venue knows. */
   readonly atVenue: {
@@ -173,7 +175,6 @@ export class GroupModel {
         isChecked: false,
         isUnfunded: false,
         answerTimeoutMs: 30_000,
-        areReportsWaiting: this.areReportsWaiting,
         firstQuote: '100',
       },
       quote: this.isHalted ? undefined : this.quote,
@@ -190,7 +191,20 @@ export class GroupModel {
     for (const step of this.plan.steps) this.#store(step);
     const second = planGroup(this.situation);
     if (second.steps.length > 0) throw new Error(`a second plan has steps: ${JSON.stringify(second.steps)}`);
-    this.plan = second;
+    this.plan = withTotalRequests(second, this.#requestTotals());
+  }
+
+  #requestTotals(): PacedRequests {
+    const { areReportsWaiting, nowMs } = this;
+    const orders = this.orders.filter(({ child }) => needsTotal(child));
+    const awaited = orders.map(({ id, totalRequests }) => ({ id, ...totalRequests, areReportsWaiting }));
+    const paced = paceTotalRequests(awaited, 'group', nowMs);
+    for (const order of orders.filter(({ id }) => paced.due.includes(id))) {
+      order.totalRequests = { requests: order.totalRequests.requests + 1, requestedAtMs: nowMs };
+      order.commands.push({ do: 'ask' });
+      this.steps.push(`ask ${order.id}`);
+    }
+    return paced;
   }
 
   /** Lets everything travel and the group plan until nothing moves, except for the orders that are named. */
@@ -346,7 +360,6 @@ export class GroupModel {
       [step.do, order.id, ...(step.do === 'replace' ? Object.values(step.terms) : [])].join(' '),
     );
     if (step.do === 'cancel') this.cancelOrder(order);
-    if (step.do === 'ask') order.commands.push({ do: 'ask' });
     if (step.do !== 'replace') return;
     const { quantity = decimalText(order.progress.quantity), stopPrice = order.progress.stopPrice } =
       step.terms;

@@ -37,4 +37,7 @@ export const DROPPED_COLUMNS: Readonly<Record<string, string>> = {
   'order_repairs.fails_replay': 'A failed replay also counted as three failures, which `failures` has.',
   'orders.attention': 'Its sentence is the first code in `reasons`.',
   'orders.further_attention': 'Its sentences are the other codes in `reasons`.',
+  'position_closes.has_begun': 'It is an empty `waits_at`. A settled close needs neither.',
+  'position_closes.asked_at': 'It only paced status requests. Without it, the next one leaves at once.',
+  'margin_levels.asked_at': 'It only paced status requests. Without it, the next one leaves at once.',
 };

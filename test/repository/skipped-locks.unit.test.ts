@@ -15,6 +15,7 @@ const REASONS: Readonly<Record<string, string>> = {
   publishNextEvents: 'one process publishes, for one transaction',
   recordCancels: 'its caller comes back for a locked order',
   repeatEarlyCancels: 'the next turn deletes a locked row',
+  requestTotals: 'whoever needs the total of a locked order comes back',
   store_margin_levels: 'a locked account keeps its mark, and is judged again',
   storeCheckAnswers: 'fills must not wait, and the next check brings another answer',
   storeSample: 'another process is storing the sample of a locked symbol',

@@ -637,7 +637,6 @@ create table margin_levels (
   troubled_since timestamp with time zone,
   cover numeric,
   round_at timestamp with time zone,
-  asked_at timestamp with time zone,
   obstacle text,
   has_uncovered_orders boolean not null default false,
   slack numeric,
@@ -657,7 +656,6 @@ comment on table margin_levels is 'The last known level of margin accounts. One 
 comment on column margin_levels.troubled_since is 'Since then, it has been unknown or at CLOSE_OUT';
 comment on column margin_levels.cover is 'Equity divided by maintenance margin, at its last valuation';
 comment on column margin_levels.round_at is 'When the next round of its close-out is due. Null: at once';
-comment on column margin_levels.asked_at is 'When its close-out has last requested the status of orders';
 comment on column margin_levels.obstacle is 'What its close-out waits for, for operators';
 comment on column margin_levels.has_uncovered_orders is 'Its best case does not cover the maintenance margin with its open orders';
 comment on column margin_levels.slack is 'The share by which all its prices can move without changing this row. 0: valued after each sample';
@@ -1121,6 +1119,8 @@ create table orders (
   reduce_only boolean not null default false,
   commission jsonb,
   closes_out boolean not null default false,
+  total_requests integer not null default 0,
+  total_requested_at timestamp with time zone,
   constraint orders_watch_closing_fill TRIGGER DEFERRABLE INITIALLY DEFERRED,
   constraint orders_pkey PRIMARY KEY (id),
   constraint orders_key_unique UNIQUE (account_id, client_order_id),
@@ -1191,6 +1191,7 @@ comment on column orders.routed_by is 'Why this venue was chosen: request, posit
 comment on column orders.requested_venue is 'The venue that the client asked for, if any';
 comment on column orders.has_provisional_fills is 'True once a trade without an execution id was adopted. A later fill may replace it';
 comment on column orders.commission is 'The CommissionTerms at its acceptance, or at that of its group. Null: it is free';
+comment on column orders.total_requests is 'The status requests of groups, closes and close-outs for its total, since it got its status';
 
 create table overdue_orders (
   account_id text not null,
@@ -1407,7 +1408,6 @@ create table position_closes (
   sell_by timestamp with time zone not null default now(),
   lapses_at timestamp with time zone not null default now(),
   round_at timestamp with time zone not null default now(),
-  asked_at timestamp with time zone,
   stop_venues text[] not null default '{}'::text[],
   waits_at text[],
   is_settled boolean not null default false,

@@ -1,18 +1,24 @@
 import { withoutReason, withReasons } from '../../domain/attention';
 import { closingOrderPrefix, type CloseKey } from '../../domain/closes/close';
-import { planClose, planSettling, type ClosePlan, type SeenOrder } from '../../domain/closes/round';
+import {
+  planClose,
+  planSettling,
+  type ClosePlan,
+  type CloseSituation,
+  type SeenOrder,
+} from '../../domain/closes/round';
 import type { GroupParts, Planning } from '../order-groups/advance-group';
 import { withQuotes } from '../order-groups/with-quotes';
 import { gateRefusal } from '../orders/accept-order';
 import { storeAttention } from '../orders/attention';
 import { recordCancels } from '../orders/cancels';
 import { lockAcceptedOrder } from '../orders/order-updates';
-import { statusRequestOf, storeCommands } from '../orders/planned-commands';
+import { requestTotals } from '../orders/totals';
 import type { PoolClient } from '../pool';
 import { addClosingOrder, lockUnsettledClose, storeRound, type CloseRow } from './closes';
 import { storeClosingOrder } from './closing-order';
 import { cancelSells, listStopsInTheWay, outdateBrackets, wakeBrackets } from './other-orders';
-import { readCloseSituation, type StoredSituation } from './situation';
+import { readCloseSituation } from './situation';
 
 /**
  * Runs one round of a close in one transaction, so any number of processes may run rounds at once. Only storing a closing order takes the
@@ -44,18 +50,16 @@ async function runRound(planning: Planning, key: CloseKey): Promise<void> {
   if (hasEnded && leavesOutdatedPosition(situation, plan)) await outdateBrackets(connection, close);
   const cancelled = await makeWay(connection, close, situation, plan);
   const isOverdue = await watchOrders(connection, close, situation, plan);
-  const hasAsked = await askVenue(connection, situation, plan);
+  const { due } = await requestTotals(connection, plan.awaited, 'close');
+  // Marking it as seen settles nothing, so the reason comes back with each status request.
+  if (status !== 'OPEN' && due.length > 0) await markOrders(connection, close, plan.overdue, withReasons);
   const reason = (await storeNewOrders(planning, close, situation, plan)) ?? plan.reason;
   if (hasEnded || reason !== close.reason || needsPlans(situation, plan))
     await wakeBrackets(connection, close);
-  await storeRound(
-    connection,
-    { ...close, status, reason, cancelled, isOverdue, waitsAt, isSettled },
-    hasAsked,
-  );
+  await storeRound(connection, { ...close, status, reason, cancelled, isOverdue, waitsAt, isSettled });
 }
 
-function planRound({ verdictOf }: Planning, close: CloseRow, situation: StoredSituation): ClosePlan {
+function planRound({ verdictOf }: Planning, close: CloseRow, situation: CloseSituation): ClosePlan {
   if (close.status !== 'OPEN') return planSettling(close, situation);
   return planClose(situation, () => {
     const verdict = verdictOf(close.request.symbol);
@@ -63,23 +67,12 @@ function planRound({ verdictOf }: Planning, close: CloseRow, situation: StoredSi
   });
 }
 
-function takesStops(situation: StoredSituation, plan: ClosePlan): boolean {
+function takesStops(situation: CloseSituation, plan: ClosePlan): boolean {
   return plan.waitsAt.length < situation.waitsAt.length;
 }
 
-function needsPlans(situation: StoredSituation, plan: ClosePlan): boolean {
+function needsPlans(situation: CloseSituation, plan: ClosePlan): boolean {
   return takesStops(situation, plan) || situation.largeExits.some(({ needsPlan }) => needsPlan);
-}
-
-/** Returns true if it has stored a status request. */
-async function askVenue(
-  connection: PoolClient,
-  { mayAsk, nowMs }: StoredSituation,
-  { asked }: ClosePlan,
-): Promise<boolean> {
-  const requests = mayAsk ? asked.map(({ id }) => statusRequestOf(id, nowMs)) : [];
-  await storeCommands(connection, requests);
-  return requests.length > 0;
 }
 
 /**
@@ -90,7 +83,7 @@ async function askVenue(
 async function storeNewOrders(
   planning: Planning,
   close: CloseRow,
-  { venues, orders, nowMs }: StoredSituation,
+  { venues, orders, nowMs }: CloseSituation,
   plan: ClosePlan,
 ): Promise<string | undefined> {
   const { request, side, sentBy } = close;
@@ -110,7 +103,7 @@ async function storeNewOrders(
 }
 
 /** A closing order keeps its quantity in a split, so even a filled one can leave something. */
-function leavesOutdatedPosition({ venues, isOutdated }: StoredSituation, { status }: ClosePlan): boolean {
+function leavesOutdatedPosition({ venues, isOutdated }: CloseSituation, { status }: ClosePlan): boolean {
   if (!isOutdated) return false;
   return status === 'INCOMPLETE' || (status === 'DONE' && venues.some(({ held }) => held !== '0'));
 }
@@ -122,7 +115,7 @@ function leavesOutdatedPosition({ venues, isOutdated }: StoredSituation, { statu
 async function makeWay(
   connection: PoolClient,
   close: CloseRow,
-  situation: StoredSituation,
+  situation: CloseSituation,
   plan: ClosePlan,
 ): Promise<readonly string[]> {
   const { hasBegun, cancelled, cancelledGroups } = close;
@@ -140,32 +133,29 @@ async function makeWay(
  */
 async function watchOrders(
   connection: PoolClient,
-  { request: { accountId }, isOverdue }: CloseRow,
-  { orders, mayAsk }: StoredSituation,
+  close: CloseRow,
+  { orders }: CloseSituation,
   { status, overdue }: ClosePlan,
 ): Promise<boolean> {
-  const mark = async (orders: readonly SeenOrder[], change: typeof withoutReason): Promise<void> => {
-    for (const { clientOrderId } of orders) {
-      const order = await lockAcceptedOrder(connection, { accountId, clientOrderId });
-      await storeAttention(
-        connection,
-        { accountId, clientOrderId },
-        change(order.attention, 'close_unfinished'),
-      );
-    }
-  };
-  if (isOverdue && status !== 'OPEN')
-    await mark(
-      orders.filter((order) => !overdue.includes(order)),
-      withoutReason,
-    );
-  // Marking it as seen settles nothing, so the reason comes back with each status request.
-  if (isOverdue && status !== 'OPEN' && mayAsk) await mark(overdue, withReasons);
-  if (isOverdue || overdue.length === 0) return isOverdue;
+  const settled = orders.filter((order) => !overdue.includes(order));
+  if (close.isOverdue && status !== 'OPEN') await markOrders(connection, close, settled, withoutReason);
+  if (close.isOverdue || overdue.length === 0) return close.isOverdue;
   await recordCancels(
     connection,
     overdue.map(({ id }) => id),
   );
-  await mark(overdue, withReasons);
+  await markOrders(connection, close, overdue, withReasons);
   return true;
+}
+
+async function markOrders(
+  connection: PoolClient,
+  { request: { accountId } }: CloseRow,
+  orders: readonly SeenOrder[],
+  change: typeof withoutReason,
+): Promise<void> {
+  for (const { clientOrderId } of orders) {
+    const order = await lockAcceptedOrder(connection, { accountId, clientOrderId });
+    await storeAttention(connection, order, change(order.attention, 'close_unfinished'));
+  }
 }

@@ -176,26 +176,15 @@ interface RoundResult extends CloseRow {
   readonly isSettled: boolean;
 }
 
-export async function storeRound(queryable: Queryable, close: RoundResult, hasAsked: boolean): Promise<void> {
+export async function storeRound(queryable: Queryable, close: RoundResult): Promise<void> {
   const { request, status, reason, cancelled, isOverdue, waitsAt, isSettled } = close;
   await queryable.query({
     name: 'store-close-round',
     text: `
       update position_closes c
       set status = $3::text, reason = $4::text, cancelled = $5::text[], is_overdue = $6::boolean,
-          waits_at = $8::text[], is_settled = $9::boolean,
-          asked_at = case when $7::boolean then now() else asked_at end, round_at = now() + ${PAUSE}
+          waits_at = $7::text[], is_settled = $8::boolean, round_at = now() + ${PAUSE}
       where ${byKey('c')}`,
-    values: [
-      request.accountId,
-      request.closeId,
-      status,
-      reason,
-      cancelled,
-      isOverdue,
-      hasAsked,
-      waitsAt,
-      isSettled,
-    ],
+    values: [request.accountId, request.closeId, status, reason, cancelled, isOverdue, waitsAt, isSettled],
   });
 }

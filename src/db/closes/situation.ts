@@ -3,7 +3,6 @@ import type { CloseFacts } from '../../domain/closes/acceptance';
 import type { CloseKey, CloseRequest } from '../../domain/closes/close';
 import { findLargeExits, type VenueExits } from '../../domain/closes/large-exits';
 import type { CloseSituation } from '../../domain/closes/round';
-import { isDue, reminderSince } from '../../domain/reminder';
 import { MAIN_VENUE } from '../../domain/venue';
 import { THIS_DATABASE } from '../books';
 import { areReportsBooked } from '../executions/booking-heartbeats';
@@ -128,18 +127,12 @@ const HOLDINGS = `
   select h.*, trim_scale(unsold_quantity(c.whole_row, h.venue))::text as "unsold"
   from jsonb_to_recordset(c.holdings) h (venue text, quantity text, stays text)`;
 
-export interface StoredSituation extends CloseSituation {
-  readonly mayAsk: boolean;
-}
-
 interface SituationRow extends Omit<CloseSituation, 'largeExits'> {
   readonly venueExits: readonly VenueExits[];
-  readonly acceptedAtMs: number;
-  readonly askedAtMs: number | null;
 }
 
 /** Reads what a round depends on. Lock the close first. */
-export async function readCloseSituation(queryable: Queryable, key: CloseKey): Promise<StoredSituation> {
+export async function readCloseSituation(queryable: Queryable, key: CloseKey): Promise<CloseSituation> {
   const row = await firstRow<SituationRow>(queryable, {
     name: 'read-close-situation',
     text: `
@@ -150,12 +143,10 @@ export async function readCloseSituation(queryable: Queryable, key: CloseKey): P
              clock_timestamp() >= c.sell_by - (c.sell_by - c.accepted_at) / 2 as "isLateForStops",
              clock_timestamp() >= c.sell_by as "isLate", now() >= c.lapses_at as "hasLapsed",
              (r.count <> c.redefinitions) is true as "isOutdated", c.stored_in is distinct from ${THIS_DATABASE} as "isRestarted",
-             ${millisecondsOf('c.accepted_at')} as "acceptedAtMs", ${millisecondsOf('c.asked_at')} as "askedAtMs",
              ${POSITION}`,
     values: [key.accountId, key.closeId],
   });
   assert(row !== undefined, 'closes are never deleted');
-  const { venueExits, acceptedAtMs, askedAtMs, ...facts } = row;
-  const mayAsk = isDue(reminderSince(acceptedAtMs, askedAtMs, facts.nowMs), facts.nowMs);
-  return { ...facts, mayAsk, largeExits: venueExits.flatMap(findLargeExits) };
+  const { venueExits, ...facts } = row;
+  return { ...facts, largeExits: venueExits.flatMap(findLargeExits) };
 }

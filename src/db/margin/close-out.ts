@@ -26,9 +26,9 @@ import { storeClosingOrder } from '../closes/closing-order';
 import { checkLocks } from '../locks';
 import type { GroupParts, Planning } from '../order-groups/advance-group';
 import { cancelGroup } from '../order-groups/cancel-group';
-import { statusRequestOf, storeCommands } from '../orders/planned-commands';
 import { withQuotes } from '../order-groups/with-quotes';
 import { CANCELS_PER_BATCH, recordCancels } from '../orders/cancels';
+import { requestTotals } from '../orders/totals';
 import type { Pool } from '../pool';
 import { together } from '../transaction';
 import { storeClaims } from '../order-groups/claims';
@@ -58,7 +58,7 @@ export async function advanceCloseOut(
     MAX_QUOTES,
   );
   await cancel(pool, accountId, plan);
-  await endRound(pool, accountId, plan.obstacles, plan.asked.length > 0);
+  await endRound(pool, accountId, plan.obstacles);
   return symbol;
 }
 
@@ -77,10 +77,7 @@ async function storeRound(planning: Planning, accountId: string): Promise<Round>
   const [, situation] = await together([locking, readCloseOut(connection, accountId)]);
   const round = await tryHoldings(planning, accountId, situation);
   await storeClaims(connection, accountId, round.plan);
-  await storeCommands(
-    connection,
-    round.plan.asked.map(({ id }) => statusRequestOf(id, situation.nowMs)),
-  );
+  await requestTotals(connection, round.plan.awaited, 'closeOut');
   return round;
 }
 

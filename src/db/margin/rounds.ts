@@ -69,14 +69,13 @@ export async function endRound(
   queryable: Queryable,
   accountId: string,
   obstacles: readonly string[],
-  hasAsked: boolean,
 ): Promise<void> {
   await queryable.query({
     name: 'end-close-out-round',
     text: `
       update margin_levels
-      set round_at = now() + ${PAUSE}, obstacle = nullif($2::text, ''), asked_at = case when $3::boolean then now() else asked_at end
+      set round_at = now() + ${PAUSE}, obstacle = nullif($2::text, '')
       where account_id = $1::text`,
-    values: [accountId, obstacles.join('; '), hasAsked],
+    values: [accountId, obstacles.join('; ')],
   });
 }

@@ -112,7 +112,7 @@ export async function readCloseOut(queryable: Queryable, accountId: string): Pro
         from snapshot, valued_positions($1::text, false, 'best', prices, null) p
         left join lateral stored_price(p.symbol) m on true
       )
-      select ${millisecondsOf('clock_timestamp()')} as "nowMs", ${millisecondsOf('l.asked_at')} as "askedAtMs", prices as "prices",
+      select ${millisecondsOf('clock_timestamp()')} as "nowMs", prices as "prices",
              r.close_out is true and r.margin_currency is not null as "hasOptedIn", (l.level = 'CLOSE_OUT') is true as "isAtLevel",
              ${BRAKE} as "brake", ${listOf(HOLDINGS)} as "holdings", (${ORDERS}) as "orders", ${listOf(GROUPS)} as "groups",
              ${listOf(CLAIMS)} as "claims", (select count(*) > 1 from venues) as "hasSeveralVenues",

@@ -4,9 +4,9 @@ import { assert } from '../../domain/assert';
 import { judgeBackpressure, refusesAccount } from '../../domain/backpressure';
 import { deadlinesOf, type DeadlineRules } from '../../domain/deadlines';
 import { decimal } from '../../domain/decimal';
-import { isOpen, OWN_REPLACEMENT, type Child } from '../../domain/order-groups/children';
+import { isFinal, isOpen, OWN_REPLACEMENT, type Child } from '../../domain/order-groups/children';
 import { isExit, type GroupKey, type GroupRequest } from '../../domain/order-groups/group';
-import { planGroup } from '../../domain/order-groups/plan';
+import { needsTotal, planGroup, withTotalRequests } from '../../domain/order-groups/plan';
 import { earliest, type Placement, type Plan, type Step } from '../../domain/order-groups/situation';
 import { findBooksState } from '../books';
 import { isClaimed } from './claims';
@@ -14,14 +14,10 @@ import { recordCancels } from '../orders/cancels';
 import { findLateOrders } from '../orders/late-orders';
 import { lockAcceptedOrder } from '../orders/order-updates';
 import { storeGroupReplacement } from '../orders/replacements';
+import { requestTotals } from '../orders/totals';
 import type { Pool, PoolClient } from '../pool';
 import { together } from '../transaction';
-import {
-  listOrdersWithCommands,
-  statusRequestOf,
-  storeCommands,
-  type PlannedCommand,
-} from '../orders/planned-commands';
+import { listOrdersWithCommands, storeCommands, type PlannedCommand } from '../orders/planned-commands';
 import { findSteadyQuotes } from '../valuation/steady-quotes';
 import { lockGroup, type GroupRow } from './groups';
 import { checkedDecision, placeExit, placeSlice } from './place-child';
@@ -130,14 +126,16 @@ async function carryOut(
   const commands: PlannedCommand[] = [];
   let situation = before;
   let plan = await planWithQuote(planning, situation);
-  if (plan.steps.length > 0 || isNews(group, plan)) await lockChildren(connection, situation);
+  if (plan.steps.length > 0 || isNews(group, plan) || situation.children.some(needsTotal))
+    await lockChildren(connection, situation);
   for (let count = 1; plan.steps.length > 0 && count < MAX_PLANS; count += 1) {
     if (!(await storeSteps(planning, group, situation, plan.steps, commands))) break;
     situation = await readSituation(connection, { ...group, progress: plan }, planning.rules);
     plan = planGroup(situation);
   }
   if (plan.steps.length > 0) plan = { ...plan, wakeAtMs: situation.nowMs + GATE_PAUSE_MS };
-  return { plan, situation, commands };
+  const requests = await requestTotals(connection, situation.children.filter(needsTotal), 'group');
+  return { plan: withTotalRequests(plan, requests), situation, commands };
 }
 
 /** The deadlines of an order count from the time at which it was stored. */
@@ -184,7 +182,7 @@ async function planWithQuote({ connection, verdictOf }: Planning, situation: Sto
 /** Locks the orders that a plan can change, always in the same sequence. */
 async function lockChildren(connection: PoolClient, { request, children }: StoredSituation): Promise<void> {
   const ids = children
-    .filter((child, index) => index === 0 || isOpen(child))
+    .filter((child, index) => index === 0 || !isFinal(child))
     .map((child) => child.clientOrderId);
   await connection.query({
     name: 'lock-children',
@@ -195,7 +193,7 @@ async function lockChildren(connection: PoolClient, { request, children }: Store
   });
 }
 
-/** Adds the replacements and status requests to `commands`. Returns false if a slice has to wait, or an exit for a close-out. */
+/** Adds the replacements to `commands`. Returns false if a slice has to wait, or an exit for a close-out. */
 async function storeSteps(
   planning: Planning,
   group: GroupRow,
@@ -218,8 +216,7 @@ async function storeSteps(
   let isStored = withheld.length === 0;
   for (const step of steps.filter((each) => !withheld.includes(each))) {
     if (step.do === 'place') isStored = await place(planning, group, situation, step);
-    if (step.do === 'replace' || step.do === 'ask')
-      commands.push(...(await storeRequest(planning, situation, step)));
+    if (step.do === 'replace') commands.push(...(await storeReplacement(planning, situation, step)));
   }
   return isStored;
 }
@@ -231,15 +228,14 @@ function growsExit(step: Step, { children }: StoredSituation): boolean {
 }
 
 /** Returns the command of a step, unless the order can't be replaced any more. */
-async function storeRequest(
+async function storeReplacement(
   { connection, rules }: Planning,
   { request: { accountId }, children, nowMs }: StoredSituation,
-  step: Exclude<Step, Placement>,
+  step: Extract<Step, { do: 'replace' }>,
 ): Promise<PlannedCommand[]> {
   const { clientOrderId } = step;
   const child = children.find((each) => each.clientOrderId === clientOrderId);
   assert(child !== undefined, 'a step is about an order of its group');
-  if (step.do !== 'replace') return [statusRequestOf(child.id, nowMs)];
   const order = await lockAcceptedOrder(connection, { accountId, clientOrderId });
   const attempt = await storeGroupReplacement(connection, order, {
     replaceId: `${OWN_REPLACEMENT}${randomUUID()}`,

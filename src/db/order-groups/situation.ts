@@ -14,7 +14,6 @@ import { cancellingSince } from '../orders/open-orders';
 import { routeOf } from '../orders/orders';
 import { firstRow, millisecondsOf, type Queryable } from '../pool';
 import { announcedOfExits, heldForExits } from './held';
-import { reportsWait } from '../orders/backlogs';
 import { isLive, type GroupRow } from './groups';
 import { isStopUnfunded } from './unfunded';
 import { findKept, hasCashCheck, lockRoom } from './unreserved';
@@ -104,7 +103,7 @@ export interface StoredSituation extends Situation {
 
 interface Row extends Pick<
   StoredSituation,
-  'children' | 'held' | 'areReportsWaiting' | 'isChecked' | 'isOutdated' | 'isTrading' | 'hasMargin' | 'nowMs'
+  'children' | 'held' | 'isChecked' | 'isOutdated' | 'isTrading' | 'hasMargin' | 'nowMs'
 > {
   readonly history: PositionInClose['history'];
   readonly awaited: PositionInClose['awaited'];
@@ -133,7 +132,6 @@ export async function readSituation(
              ${hasCashCheck('g')} as "isChecked", ${historyOfClose('g')} as "history", ${closingSince('g')} is not null as "isClosing",
              awaited as "awaited", case when awaited is not null then ${unclaimedOf('g')} end as "unclaimed",
              (select margin_currency from trading_rules where account_id = g.account_id and symbol = '') is not null as "hasMargin",
-             ${reportsWait('g.venue', 'now()')} as "areReportsWaiting",
              exists (select from ${REDEFINITIONS} r
                      where (r.account_id, r.symbol) = (g.account_id, g.symbol) and r.effective_at > g.accepted_at) as "isOutdated",
              $3::boolean and ${isTrading('g')} as "isTrading", ${millisecondsOf('clock_timestamp()')} as "nowMs",

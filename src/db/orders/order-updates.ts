@@ -122,6 +122,7 @@ const UPDATE_ORDER = withNamedParameters({
           cumulative_quantity = @cumulativeQuantity::numeric, cumulative_cost = @cumulativeCost::numeric,
           overfilled = @overfilled::boolean, venue_reports = @reports::jsonb,
           missing_quantity = nullif(@missingQuantity::numeric, 0),
+          total_requests = case status when @status::text then total_requests else 0 end,
           reasons = @attention::text[],
           cancel_attempt = @cancelAttempt::integer, cancel_rejections = @cancelRejections::integer,
           unanswered_cancels = @unansweredCancels::integer,

@@ -69,8 +69,8 @@ export interface ClosePlan {
   readonly waitsAt: readonly string[];
   /** The closing orders that are unfinished after the deadline. */
   readonly overdue: readonly SeenOrder[];
-  /** The venue is asked for the status of these orders. */
-  readonly asked: readonly SeenOrder[];
+  /** It needs the totals of these orders. */
+  readonly awaited: readonly SeenOrder[];
 }
 
 /**
@@ -94,7 +94,7 @@ export function planClose(situation: CloseSituation, isGateOpen: () => boolean):
     .filter((holding) => reason !== null || !(mayTakeStops(holding, situation) && isGateOpen()))
     .map(({ venue }) => venue);
   const ready = unsent.filter(({ venue }) => !waitsAt.includes(venue));
-  const idle = { waitsAt, newOrders: [], asked: [], overdue: findOverdue(situation) };
+  const idle = { waitsAt, newOrders: [], awaited: [], overdue: findOverdue(situation) };
   if (awaited.length === 0 && left.length === 0) return { ...idle, status: 'DONE', reason: null };
   if (awaited.length === 0 && reason !== null) return { ...idle, status: 'INCOMPLETE', reason };
   return {
@@ -102,7 +102,7 @@ export function planClose(situation: CloseSituation, isGateOpen: () => boolean):
     status: 'OPEN',
     reason,
     newOrders: reason === null ? ready.flatMap((holding) => nextOrder(holding, situation) ?? []) : [],
-    asked: [...awaited, ...ended.filter(isUnfinished)].filter(({ status }) => isTerminal(status)),
+    awaited: [...awaited, ...ended.filter(isUnfinished)].filter(({ status }) => isTerminal(status)),
   };
 }
 
@@ -112,7 +112,7 @@ export function planSettling(
   { orders, waitsAt }: CloseSituation,
 ): ClosePlan {
   const overdue = orders.filter(isUnfinished);
-  return { status: close.status, reason: close.reason, waitsAt, newOrders: [], overdue, asked: overdue };
+  return { status: close.status, reason: close.reason, waitsAt, newOrders: [], overdue, awaited: overdue };
 }
 
 function isAt({ venue }: Pick<NewOrder, 'venue'>): (other: Pick<NewOrder, 'venue'>) => boolean {

@@ -1,7 +1,6 @@
 import { decimal, decimalText, ZERO } from '../decimal';
 import { isTerminal } from '../order';
 import { retryTime } from '../order-groups/pauses';
-import { isDue, reminderSince } from '../reminder';
 import {
   chooseHolding,
   closableOf,
@@ -51,7 +50,6 @@ export interface CloseOutSituation extends Holdings {
   readonly groups: readonly LiveGroup[];
   /** The symbols of ended groups that have yet to plan. After a late fill or a bust, such a group wants to place a stop. */
   readonly wakingSymbols: readonly string[];
-  readonly askedAtMs: number | null;
 }
 
 export interface ClosingOrder extends ClosingSide {
@@ -66,8 +64,8 @@ export interface CloseOutPlan {
   readonly cancelled: readonly WatchedOrder[];
   /** The ids of the orders that get attention if their position stays. */
   readonly lostStops: readonly string[];
-  /** The venue is asked for the status of these orders. */
-  readonly asked: readonly WatchedOrder[];
+  /** It needs the totals of these orders. The workflow of an open order asks its venue by itself. */
+  readonly awaited: readonly WatchedOrder[];
   readonly passedOver: readonly PassedOver[];
   /** What the close-out waits for, as sentences for operators. */
   readonly obstacles: readonly string[];
@@ -106,7 +104,7 @@ export function planCloseOut(situation: CloseOutSituation, valuation: Valuation)
     ...step,
     ...cancelsOf(situation, working, findUncoveredOrders(bestCase === null ? [] : adding, room)),
     claims,
-    asked: awaited.filter((order) => situation.brake === null && isToAsk(order, situation)),
+    awaited: awaited.filter(({ status }) => situation.brake === null && isTerminal(status)),
     passedOver,
     obstacles: [...new Set(obstacles.filter((each) => each !== undefined))],
   };
@@ -174,11 +172,4 @@ function needsCancel(order: WatchedOrder, nowMs: number): boolean {
   const { kind, status, isCancelPending, changedAtMs, cancelRejections, unansweredCancels } = order;
   if (kind === 'closing' || isTerminal(status) || isCancelPending) return false;
   return nowMs >= retryTime(changedAtMs, cancelRejections + unansweredCancels);
-}
-
-const MAX_ASK_PAUSE_MS = 60_000;
-
-/** The workflow of an open order asks its venue by itself. About an ended one, the close-out asks, with pauses that double. */
-function isToAsk({ status, changedAtMs }: WatchedOrder, { askedAtMs, nowMs }: CloseOutSituation): boolean {
-  return isTerminal(status) && isDue(reminderSince(changedAtMs, askedAtMs, nowMs, MAX_ASK_PAUSE_MS), nowMs);
 }

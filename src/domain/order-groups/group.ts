@@ -1,7 +1,6 @@
 import type { CloseLink } from '../closes/close';
 import type { Reason } from '../attention';
 import { isClientOrderId, type OrderRequest, type Side } from '../order';
-import type { Reminder } from '../reminder';
 
 /** An order group is a parent that places ordinary orders in one symbol. docs/order-groups.md has the rules. */
 
@@ -150,8 +149,6 @@ export interface GroupState<R = Reason> {
   readonly released: string;
   /** The exits that the group has cancelled itself. */
   readonly cancelled: readonly string[];
-  /** The status requests about children that have ended without a total. */
-  readonly questions: Readonly<Record<string, Reminder>>;
   /** Why Tekil has cancelled the group by itself, as a reason for attention. */
   readonly interruption?: R;
 }
@@ -193,6 +190,6 @@ export function firstProgress({ entry, quantity }: GroupRequest): GroupProgress 
     openQuantity: entry === undefined ? quantity : '0',
     protectedQuantity: '0',
     attention: [],
-    state: { released: '0', cancelled: [], questions: {} },
+    state: { released: '0', cancelled: [] },
   };
 }

@@ -1,6 +1,6 @@
 import { withReasons, type Reason } from '../attention';
-import { isDue, nextTry, type Reminder } from '../reminder';
-import { isFinal, isOpen } from './children';
+import type { PacedRequests } from '../total-requests';
+import { isOpen, type Child } from './children';
 import { firstProgress, isLive, type GroupRequest } from './group';
 import type { GroupFault, Market } from './group-faults';
 import { kindOf } from './kinds';
@@ -29,7 +29,8 @@ export function planGroup(situation: Situation): Plan {
   const plan = kindOf(request).plan(situation);
   const interruption = before.state.interruption ?? findInterruption(situation, plan);
   const isCancelled = isCancelRequested || interruption !== undefined;
-  return withQuestions(situation, isCancelled ? cancelled(situation, plan, interruption) : plan);
+  const next = isCancelled ? cancelled(situation, plan, interruption) : plan;
+  return { ...next, wakeAtMs: earliest([next.wakeAtMs, next.protectedUntilMs]) };
 }
 
 function findInterruption(situation: Situation, { status }: Plan): Reason | undefined {
@@ -55,33 +56,13 @@ function cancelled({ children, before }: Situation, plan: Plan, interruption: Re
   };
 }
 
-/** A person is called with this status request, and there are no further ones after the last. */
-const QUESTIONS = { untilAttention: 3, most: 10 };
-/** No request is repeated while its answer may be waiting in Tekil's own backlog. */
-const BACKLOG_PAUSE_MS = 10_000;
+/** A group needs the total of each of its orders that has ended without one. */
+export function needsTotal({ unconfirmedQuantity }: Child): boolean {
+  return unconfirmedQuantity !== '0';
+}
 
-/** Asks the venue about the children that have ended and aren't final. */
-function withQuestions({ children, before, nowMs, areReportsWaiting }: Situation, plan: Plan): Plan {
-  const doubtful = children.filter((child) => !isOpen(child) && !isFinal(child));
-  const questions: Record<string, Reminder> = {};
-  const steps = [...plan.steps];
-  for (const { clientOrderId } of doubtful) {
-    const question = before.state.questions[clientOrderId] ?? { atMs: nowMs, tries: 0 };
-    const mayRepeat = question.tries < QUESTIONS.most && !areReportsWaiting;
-    const asks = question.tries === 0 || (mayRepeat && isDue(question, nowMs));
-    if (asks) steps.push({ do: 'ask', clientOrderId });
-    questions[clientOrderId] = asks ? nextTry(question, nowMs) : question;
-  }
-  const all = Object.values(questions);
-  const isUnanswered = all.some(({ tries }) => tries >= QUESTIONS.untilAttention);
-  const times = all
-    .filter(({ tries }) => tries < QUESTIONS.most)
-    .map(({ atMs }) => (areReportsWaiting ? Math.max(atMs, nowMs + BACKLOG_PAUSE_MS) : atMs));
-  return {
-    ...plan,
-    attention: isUnanswered ? withReasons(plan.attention, 'total_unknown') : plan.attention,
-    state: { ...plan.state, questions },
-    steps,
-    wakeAtMs: earliest([plan.wakeAtMs, plan.protectedUntilMs, ...times]),
-  };
+/** The group comes back for the next request, and calls a person if the venue doesn't answer. */
+export function withTotalRequests(plan: Plan, { nextAtMs, isUnanswered }: PacedRequests): Plan {
+  const attention = isUnanswered ? withReasons(plan.attention, 'total_unknown') : plan.attention;
+  return { ...plan, attention, wakeAtMs: earliest([plan.wakeAtMs, nextAtMs]) };
 }

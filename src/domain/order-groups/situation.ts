@@ -46,8 +46,6 @@ export interface Situation {
   readonly isUnfunded: boolean;
   /** How long the venue may take to move a stop. */
   readonly answerTimeoutMs: number;
-  /** True while Tekil is behind with the reports of the group's venue. */
-  readonly areReportsWaiting: boolean;
   /** The market price on the group's side when it was accepted. Null if a restore has lost it. */
   readonly firstQuote: string | null;
   readonly increments: Increments;
@@ -67,7 +65,7 @@ export interface Placement {
 export type Step =
   | Placement
   | { readonly do: 'replace'; readonly clientOrderId: string; readonly terms: Partial<OrderTerms> }
-  | { readonly do: 'cancel' | 'ask'; readonly clientOrderId: string };
+  | { readonly do: 'cancel'; readonly clientOrderId: string };
 
 export interface Plan extends GroupProgress {
   readonly steps: readonly Step[];
