@@ -223,7 +223,7 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
     expect(await run('bootstrap', 'tekil-orders')).toContain('Kafka are ready');
     const lines = [
       /^ok +Kafka +has all topics for orders/m,
-      /^pending +Kafka +fees .* wait for \S+movements/m,
+      /^UNSAFE +Kafka +fees .* wait for \S+movements/m,
       /^ok +fill-bridge/m,
       /^ok +stores/m,
     ];

@@ -100,6 +100,14 @@ test('an order that is sent five times, and whose fill is reported twice, is one
   expect(traceOf(client, id)).toContainEqual(
     expect.objectContaining({ name: 'commit', parentSpanId: booking?.spanId }),
   );
+  const kinds = Object.fromEntries(traceOf(client, id).map(({ name, kind }) => [name, kind]));
+  expect(kinds).toMatchObject({
+    order: 1,
+    applyExecutions: 2,
+    'ask quote gate': 3,
+    'publish NEW_ORDER': 4,
+    'wait in executions': 5,
+  });
   expect(receiver.spans).toEqual(traceOf(client, id));
   const ofApi = receiver.requests.find((request) => request.body.includes('tekil-order-api'));
   expect(ofApi?.headers['authorization']).toBe('Bearer abc');

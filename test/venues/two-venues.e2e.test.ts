@@ -144,10 +144,10 @@ test('a silent venue keeps its order, while new ones fail over and operators see
   await main.awaitCommand(body.clientOrderId, 'STATUS_REQUEST');
   expect((await finalAnswer(client, aBody())).json).toMatchObject({ venue: 'b', routedBy: 'failover' });
   expect(await worker.metric('tekil_venue_up', { venue: 'main' })).toBe(0);
+  // Only order-worker needs the addresses.
+  const config = loadConfig({ ...system.env, VENUE_HEALTH_URLS: undefined });
   await waitFor('the status to say it', async () =>
-    (await readStatus(loadConfig(system.env), 0)).some(
-      ({ state, detail }) => `${state} ${detail}` === 'FAILED main is down',
-    ),
+    (await readStatus(config, 0)).some(({ state, detail }) => `${state} ${detail}` === 'FAILED main is down'),
   );
   await main.report(anEvent({ ...about(body), quantity: '100' }));
   await awaitStatus(body, 'FILLED');
@@ -159,6 +159,23 @@ test('the status does not blame PostgreSQL if VENUES lacks a venue', async () =>
   expect(lines.filter(({ detail }) => detail.includes('VENUES must contain b'))).toMatchObject([
     { state: 'FAILED', name: 'venues' },
   ]);
+});
+
+test('the status calls what is missing unsafe, and the replicas only unless they were chosen', async () => {
+  const linesOf = async (KAFKA_REPLICATION_FACTOR?: string): Promise<string> => {
+    const lines = await readStatus(loadConfig({ ...system.env, KAFKA_REPLICATION_FACTOR }), 0);
+    return lines.map(({ state, name, detail }) => `${state} ${name}: ${detail}`).join('\n');
+  };
+  await waitFor('all checks to answer', async () => {
+    const [chosen, undecided] = [await linesOf('1'), await linesOf()];
+    expect(chosen).toMatch(/^note Kafka: KAFKA_REPLICATION_FACTOR is 1/m);
+    expect(chosen).not.toContain('only 1 replica');
+    expect(undecided).toMatch(/^UNSAFE Kafka: only 1 replica/m);
+    expect(chosen).toMatch(/^UNSAFE processes: these connect as the database's owner.*order-api/m);
+    expect(chosen).toMatch(/^UNSAFE adapter: none is known for b;/m);
+    expect(chosen).toMatch(/^UNSAFE pin: /m);
+    return true;
+  });
 });
 
 test('all commands of an order go to its venue, after a reset and from a new workflow, also while it is halted', async () => {
