@@ -79,4 +79,9 @@ export const EXCEPTIONS: readonly Exception[] = [
     what: 'it is gone',
     reason: "The check follows KAFKA_TOPIC_PREFIX, so staging's test orders don't reach production's venue.",
   },
+  {
+    place: 'commands tekil status',
+    what: 'it was "exits with 1 if a check fails, else with 2 if a setting is unsafe" and is now "exits with 1 if a check fails, else with 2 if a safeguard is missing"',
+    reason: 'The exit code 0 means that it is safe to trade.',
+  },
 ];
