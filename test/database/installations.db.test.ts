@@ -9,6 +9,7 @@ import type { DatabaseUrls } from '../../src/db/roles/logins';
 import { prepareDatabase } from '../../src/db/roles/prepare-database';
 import { rolesOf } from '../../src/db/roles/server';
 import { startPostgres, type PostgresServer } from '../../src/dev/postgres';
+import { failureText } from '../../src/platform/failure-text';
 import { silentLogger } from '../../src/platform/logger';
 import { withDatabase } from '../../src/platform/stored-pin';
 import { openJournal } from '../../src/venues/kit/open-journal';
@@ -33,10 +34,7 @@ const asDba = (text: string) => query(server.url, text);
 const asOwner = (database: string, text: string) => query(urlOf('owner', database), text);
 const addUser = (name: string, rest = '') => `create role ${name} login password $$${PASSWORD}$$ ${rest};`;
 const outcomeOf = (user: string, database: string, text = 'select'): Promise<string> =>
-  query(urlOf(user, database), text).then(
-    () => 'works',
-    (error: Error) => error.message,
-  );
+  query(urlOf(user, database), text).then(() => 'works', failureText);
 const faultsOf = (user: string, database: string) => withDatabase(urlOf(user, database), findRoleFaults);
 const createMigrated = (name: string, template = 'migrated') =>
   asDba(`create database ${name} owner owner template ${template}`);
@@ -82,7 +80,7 @@ async function installWithSharedRoles(database: string): Promise<void> {
 
 beforeAll(async () => {
   const { rows } = await query(serverAddress('DATABASE_URL'), 'show server_version');
-  server = await startPostgres({ dataDir, durable: false, major: parseInt(rows[0]!['server_version']!) });
+  server = await startPostgres({ dataDir, durable: false, major: parseInt(rows[0]!['server_version']!, 10) });
   await asDba(addUser('owner', 'createrole'));
   await asDba('create database migrated owner owner');
   await migrate({ connectionString: urlOf('owner', 'migrated') }, silentLogger());
@@ -139,7 +137,7 @@ describe('a new installation', () => {
     await createMigrated('live');
     await asDba('alter role owner nocreaterole');
     expect(await bootstrap({ DATABASE_URL: urlOf('owner', 'live') })).toEqual([]);
-    const message = await bootstrap(settingsOf('live')).then(String, (error: Error) => error.message);
+    const message = await bootstrap(settingsOf('live')).then(String, failureText);
     expect(message).toMatch(/^nothing was changed.*DBA/);
     expect(message).not.toContain('SCRAM');
     await asDba(message.replace(/.*\n/, '').replaceAll(/'the password of \w+'/g, () => `$$${PASSWORD}$$`));

@@ -74,14 +74,13 @@ export async function install(place: Place, lifecycle: Lifecycle) {
     NODE_COMPILE_CACHE: join(packageRoot(), '.tekil', 'compile-cache'),
   };
   const asOwner = { ...env, DATABASE_URL: postgres.urlOf('tekil_owner') };
-  /** Updates the servers and grants, at the installation and at an upgrade. */
+  /** Updates the servers, users and grants, at the installation and at an upgrade. */
   const bootstrap = async (root: string): Promise<void> => {
-    await runTekilOf(root, asOwner, 'bootstrap');
-    const grants = join(root, 'deploy/postgres/service-role.sql');
-    await postgres.run('psql', asOwner.DATABASE_URL, '--set=ON_ERROR_STOP=1', `--file=${grants}`);
+    const settings = { ...env, DATABASE_OWNER_URL: asOwner.DATABASE_URL };
+    await runTekilOf(root, settings, 'bootstrap', '--journal=acme-adapter');
   };
-  await bootstrap(place.root);
-  await createUsers(servers, place.root);
+  if (place.root === packageRoot()) await bootstrap(place.root);
+  else await installEarlierRelease(servers, place.root, asOwner);
   await runTekilOf(place.root, asOwner, 'installation', 'pin', `--address=${new URL(pooledUrl).host}/tekil`);
   const url = `http://127.0.0.1:${env.API_PORT}`;
   const accounts = await createClients(postgres.url, url, place.root, CLIENTS);
@@ -106,10 +105,13 @@ export async function install(place: Place, lifecycle: Lifecycle) {
   };
 }
 
-async function createUsers({ postgres }: Servers, root: string): Promise<void> {
+async function installEarlierRelease({ postgres }: Servers, root: string, asOwner: Env): Promise<void> {
+  await runTekilOf(root, asOwner, 'bootstrap');
   await postgres.run(
     'psql',
     postgres.urlOf('tekil_owner'),
+    '--set=ON_ERROR_STOP=1',
+    `--file=${join(root, 'deploy/postgres/service-role.sql')}`,
     `--command=create role tekil login password '${PASSWORD}' in role tekil_service`,
     '--set=schema=acme_adapter',
     '--set=role=tekil_venue',

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
-import type { Kafka, OauthbearerProviderResponse, SASLOptions } from 'kafkajs';
+import type { Kafka, OauthbearerProviderResponse } from 'kafkajs';
 import { ConfigError, type KafkaConfig } from '../../config/config';
 import { MAIN_VENUE } from '../../domain/venue';
 import { createKafka, type KafkaServers } from '../../kafka/client';
@@ -94,7 +94,7 @@ export function kafkaServers(config: KafkaConfig): KafkaServers {
   };
 }
 
-function kafkaLogin(config: KafkaConfig): SASLOptions | undefined {
+function kafkaLogin(config: KafkaConfig): KafkaServers['login'] {
   const { KAFKA_SASL_MECHANISM: mechanism, KAFKA_SASL_PASSWORD_FILE: file } = config;
   if (mechanism === undefined) return undefined;
   if (mechanism === 'oauthbearer') {
@@ -103,6 +103,7 @@ function kafkaLogin(config: KafkaConfig): SASLOptions | undefined {
   return {
     mechanism,
     username: config.KAFKA_SASL_USERNAME ?? '',
+    passwordFile: file,
     // kafkajs reads this at each login.
     get password() {
       return file === undefined ? (config.KAFKA_SASL_PASSWORD ?? '') : readSecretFile(file);
