@@ -41,6 +41,7 @@ export const TASKS = {
   money_events: moneyEvents,
   workflow_failures: workflowFailures,
   repairs,
+  // It handles all overdue orders. Users' dashboards and alerts have this name as a label.
   overdue_replacements: overdueOrders,
   waiting_executions: waitingExecutions,
   answer_times: answerTimes,
