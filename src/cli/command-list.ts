@@ -186,7 +186,7 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[]>> = 
     },
     {
       term: 'bootstrap [options]',
-      description: 'migrate the database and create the search attributes, topics and schedules',
+      description: 'set up the database, its users and pin, the namespace, the topics and the schedules',
       load: () => require('./bootstrap').registerBootstrap as typeof registerBootstrap,
     },
     {
