@@ -325,6 +325,16 @@ describe('a stop and a close-out in the same second', () => {
     expect((await round(account))[0]).toEqual([WHOLE]);
   });
 
+  test('fills that the venue has announced count although an operator has ended their order', async () => {
+    const account = await setup();
+    await account.report(STOP, 'CANCELLED', {
+      ...OPERATOR_END,
+      executedAt: new Date(Date.now() + 30_000).toISOString(),
+    });
+    await account.report(STOP, 'CANCELLED', { cumulativeQuantity: '1' });
+    expect((await round(account))[0]).toEqual([]);
+  });
+
   test('a cancel that the venue has rejected is repeated after a pause', async () => {
     const account = await setup();
     await account.report(STOP, 'CANCEL_REJECTED');

@@ -1,6 +1,8 @@
 import { markOrderSeen } from '../../src/db/orders/attention';
+import { readCloseSituation } from '../../src/db/closes/situation';
 import { endOrder } from '../../src/db/executions/end-order';
 import { REASONS } from '../../src/domain/attention';
+import { OPERATOR_END } from '../../src/domain/execution';
 import { findAttention } from '../support/find-attention';
 import { TESTER } from '../support/author';
 import { Closing } from './closing';
@@ -227,4 +229,77 @@ test('a closing order that is called filled is taken off the exits once', async 
   await callFilled('close:c:1');
   await closing.step();
   expect([desk.resting(), closing.orders.length]).toEqual([{ 'g:sl:1': 60 }, 1]);
+});
+
+describe('a stop that ends without a total', () => {
+  async function expireStop(): Promise<void> {
+    await setup({ takeProfit: undefined });
+    desk.statesTotals = false;
+    await desk.end('g:sl:1');
+    await desk.rest();
+  }
+
+  async function countRequests(): Promise<number> {
+    const { rows } = await api.pool.query(
+      `select from venue_commands join orders o on o.id = order_id where account_id = $1 and command = 'STATUS_REQUEST'`,
+      [desk.tekil.accountId],
+    );
+    return rows.length;
+  }
+
+  async function passPause(): Promise<void> {
+    const text = `update orders set total_requested_at = now() - interval '1 hour' where account_id = $1`;
+    await api.pool.query(text, [desk.tekil.accountId]);
+    await desk.plan(true);
+  }
+
+  test('is asked about once in each pause, whoever needs it, and the third request calls a person', async () => {
+    await expireStop();
+    const closing = new Closing(desk);
+    await closing.send();
+    // A slow machine must not end the pause.
+    await api.pool.query(
+      `update orders set total_requests = 9, total_requested_at = now() where account_id = $1 and total_requests = 1`,
+      [desk.tekil.accountId],
+    );
+    await closing.round();
+    expect(await countRequests()).toBe(1);
+    await api.pool.query('update orders set total_requests = 1 where account_id = $1', [
+      desk.tekil.accountId,
+    ]);
+    await passPause();
+    expect([await countRequests(), await attentionOf('g:entry:1')]).toEqual([
+      2,
+      expect.not.arrayContaining([REASONS.total_unknown]),
+    ]);
+    await passPause();
+    expect([await countRequests(), await attentionOf('g:entry:1')]).toEqual([
+      3,
+      expect.arrayContaining([REASONS.total_unknown]),
+    ]);
+    await desk.answerStatus('g:sl:1');
+    await passPause();
+    expect([await countRequests(), await attentionOf('g:entry:1')]).toEqual([
+      3,
+      expect.not.arrayContaining([REASONS.total_unknown]),
+    ]);
+  });
+
+  test("is not asked about if that end is an operator's", async () => {
+    await setup({ takeProfit: undefined });
+    await desk.tekil.report('g:sl:1', 'CANCELLED', OPERATOR_END);
+    await desk.plan();
+    expect(await countRequests()).toBe(0);
+  });
+
+  test('holds up a close in the units of a later split', async () => {
+    await expireStop();
+    await desk.tekil.account.adjust({ kind: 'SPLIT', ratio: '2:1', symbol: 'ACME' });
+    await new Closing(desk, { closeId: 'after' }).send();
+    const { ended } = await readCloseSituation(api.pool, {
+      accountId: desk.tekil.accountId,
+      closeId: 'after',
+    });
+    expect(ended).toMatchObject([{ clientOrderId: 'g:sl:1', unconfirmedQuantity: '200' }]);
+  });
 });

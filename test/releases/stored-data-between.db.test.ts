@@ -52,6 +52,26 @@ test('orders, groups and checks keep every reason as a code, and an end by an op
   }
 });
 
+test("a live group's count of requests for a total goes to its order", async () => {
+  const database = await createReleasedDatabase('0.9.0', 'plain');
+  const { pool } = database;
+  try {
+    const [asked] = await allRows(pool, {
+      text: `
+        update order_groups g
+        set progress = jsonb_set(progress, '{state,questions}', jsonb_build_object(o.client_order_id, '{"atMs": 0, "tries": 4}'::jsonb))
+        from (select account_id, group_id, client_order_id from orders join order_groups using (account_id, group_id) where order_groups.status = 'OPEN' limit 1) o
+        where (g.account_id, g.group_id) = (o.account_id, o.group_id) returning o.client_order_id, 4 as total_requests`,
+    });
+    await migrate({ connectionString: database.url }, silentLogger());
+    const text = 'select client_order_id, total_requests from orders where total_requests > 0';
+    expect(await allRows(pool, { text })).toEqual([asked]);
+    expect(asked).toBeDefined();
+  } finally {
+    await database.drop();
+  }
+});
+
 test('the service role of 0.3.0 can use every table as soon as the migration has committed', async () => {
   const database = await createReleasedDatabase('0.3.0', 'plain');
   const role = `role_${randomBytes(6).toString('hex')}`;
