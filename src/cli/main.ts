@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import { preferPasswordInUrl, resolveDatabaseUrls } from '../config/secrets';
 import { findRunningSystem, useLocalSystem } from '../dev/running-system';
+import { withLoginRemedy } from '../platform/connection-failures';
 import { programFor } from './program';
 
 /** The commands that may be run as the database's owner. */
@@ -23,6 +24,6 @@ function messageOf(error: unknown): string {
 }
 
 main().catch((error: unknown) => {
-  console.error(`tekil: ${messageOf(error)}`);
+  console.error(`tekil: ${messageOf(withLoginRemedy(error))}`);
   process.exitCode = 1;
 });

@@ -21,6 +21,7 @@ const MIGRATIONS_DIRECTORY = join(packageRoot(), 'migrations', 'venues');
 const POOL_SIZE = 8;
 const STATEMENT_TIMEOUT_MS = 10_000;
 const CONNECT_TIMEOUT_MS = 5_000;
+const INSUFFICIENT_PRIVILEGE = '42501';
 
 /**
  * Opens the journal of an adapter, and creates or updates its tables. Only one process at a time can use a journal. A second
@@ -30,7 +31,11 @@ export async function openJournal(options: LockOptions, logger: Logger): Promise
   const { databaseUrl, schema } = options;
   logSecretFilesTo(logger);
   // Before the lock, so that the process that has the journal keeps trading while a migration waits for a table.
-  await migrateJournal(databaseUrl, schema, logger);
+  await migrateJournal(databaseUrl, schema, logger).catch((cause: unknown) => {
+    if ((cause as { readonly code?: unknown }).code !== INSUFFICIENT_PRIVILEGE) throw cause;
+    const remedy = `put the adapter's own user into VENUE_DATABASE_URL, and run "tekil bootstrap --journal ${schema}"`;
+    throw new Error(`the database's user may not keep the journal ${schema}; ${remedy}`, { cause });
+  });
   const lock = new JournalLock(options, logger);
   await lock.acquire();
   const pool = createPool(

@@ -55,6 +55,7 @@ public class TestVenue {
     private final SocketChannel channel;
     private boolean isOpen = true;
     private boolean isFrozen = false;
+    private boolean isAdmitted = password.isEmpty();
 
     Session(SocketChannel channel, String version, long in, long out) {
       this.channel = channel;
@@ -70,7 +71,8 @@ public class TestVenue {
           if (!isFrozen && connection.receive() < 0) break;
           // Ends a session whose other side is silent, so that the next one can begin.
           if (!isFrozen) connection.keepAlive();
-          String[] order = ORDERS.poll(1, TimeUnit.MILLISECONDS);
+          if (!isAdmitted) Thread.sleep(1);
+          String[] order = isAdmitted ? ORDERS.poll(1, TimeUnit.MILLISECONDS) : null;
           if (order != null) obey(order);
         } catch (IOException error) {
           break;
@@ -114,6 +116,7 @@ public class TestVenue {
       }
       FIXValue reset = message.valueOf(141);
       connection.sendLogon(reset != null && reset.asBoolean());
+      isAdmitted = true;
     }
   }
 }
