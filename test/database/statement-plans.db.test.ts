@@ -42,7 +42,7 @@ import {
   wakeByFunds,
   wakeByPositions,
 } from '../../src/db/order-groups/wakes';
-import { repeatEarlyCancels } from '../../src/db/orders/cancels';
+import { recordCancels, repeatEarlyCancels } from '../../src/db/orders/cancels';
 import { listExpiredOrders } from '../../src/db/orders/expired-orders';
 import { DuplicateLog } from '../../src/db/orders/duplicates';
 import { listAccountsWithNews, numberEvents } from '../../src/db/orders/event-stream';
@@ -232,6 +232,7 @@ describe('no statement of a hot path scans a table:', () => {
     await numberEvents(pool);
     await listExpiredOrders(pool);
     await takeMassCancels(pool);
+    await recordCancels(pool, ['0']);
     await takeHandOvers(pool, 'cancels', 1, DEADLINE_RULES);
     await requireWritable(pool);
     await listAccountsWithNews(pool, 0);

@@ -23,7 +23,7 @@ const latestCancel = (order: string): string =>
 
 /** A restored database may have forgotten attempts, which adapters would ignore. There was at most one in each second. */
 const NEXT_ATTEMPT = `greatest(o.cancel_attempt + 1, (
-  select extract(epoch from now() - o.accepted_at)::integer from event_publication where ${booksState('event_publication')} <> 'complete'))`;
+  select extract(epoch from now() - o.accepted_at)::integer from event_publication where only_row and ${booksState('event_publication')} <> 'complete'))`;
 
 export interface RecordedCancel {
   readonly orderId: string;
@@ -48,8 +48,7 @@ export function recordCancels(
   orderIds: readonly string[],
   { sentBy, repeats, skipsLocked = false }: CancelOptions = {},
 ): Promise<RecordedCancel[]> {
-  return allRows<RecordedCancel>(queryable, {
-    text: `
+  const text = `
       with locked as (
         select id, status, cancel_attempt, unanswered_cancels, requested_quantity,
                case when ${isOpen('orders')} or (select coalesce(c.answer_by > now(), true) from ${latestCancel('orders')})
@@ -104,9 +103,14 @@ export function recordCancels(
         set attempt = excluded.attempt, sent_by = excluded.sent_by, requested_at = excluded.requested_at
         where early_cancels.attempt <> excluded.attempt or early_cancels.sent_by = '{}'
       )
-      select id::text as "orderId", cancel_attempt as "attempt" from pending`,
-    values: [orderIds, sentBy ?? {}, repeats],
-  });
+      select id::text as "orderId", cancel_attempt as "attempt" from pending`;
+  const values = [orderIds, sentBy ?? {}, repeats];
+  // Planning takes most of the time of a single cancel. That plan would not suit a batch.
+  const isSingle = orderIds.length === 1 && !skipsLocked;
+  return allRows<RecordedCancel>(
+    queryable,
+    isSingle ? { name: 'record-cancel', text, values } : { text, values },
+  );
 }
 
 /** Stores a cancel that the order's workflow has recorded. If that doesn't publish it at once, it is pursued like any other. */

@@ -39,8 +39,9 @@ const WORKFLOW_LEASE = `interval '3 s'`;
 
 export const keyOf = (command: string): string =>
   `(${command}.order_id, ${command}.command, ${command}.attempt)`;
-/** True if the key of the command `c` is among the parameters 1 to 3. */
-export const IS_GIVEN = `c.order_id = any ($1::bigint[]) and ${keyOf('c')} in (select * from unnest($1::bigint[], $2::text[], $3::integer[]))`;
+/** True if the key of the command `c` is among the parameters 1 to 3. A join would be planned for a single row, and compare all pairs. */
+export const IS_GIVEN = `
+  c.order_id = any ($1::bigint[]) and (${keyOf('c')} in (select * from unnest($1::bigint[], $2::text[], $3::integer[]))) is true`;
 
 export function keyValues(keys: readonly CommandKey<string>[]): unknown[] {
   return [keys.map((key) => key.orderId), keys.map((key) => key.command), keys.map((key) => key.attempt)];
