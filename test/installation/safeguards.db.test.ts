@@ -1,4 +1,4 @@
-import { Client } from 'pg';
+import { Client, Pool } from 'pg';
 import { loadConfig } from '../../src/config/config';
 import { listMarkets, listSessions, readTermFacts } from '../../src/db/operators/safety-facts';
 import { importInstruments } from '../../src/db/trading/instruments';
@@ -6,10 +6,11 @@ import { judgeSessions, judgeTemporalVersion } from '../../src/domain/safety/dep
 import type { Finding } from '../../src/domain/safety/finding';
 import { judgeQuotes, judgeVenue, type VenueFacts } from '../../src/domain/safety/market';
 import { judgeTerms } from '../../src/domain/safety/terms';
-import { judgeSettings } from '../../src/services/shared/safeguards';
+import { judgeInstallation, judgeSettings } from '../../src/services/shared/safeguards';
 import { INSTRUMENTS } from '../margin/market';
 import { aClient, pool, succeed } from '../plans/plan-desk';
 import { TESTER } from '../support/author';
+import { freeTestPort } from '../support/ports';
 
 const textsOf = (findings: readonly Finding[]): string[] =>
   findings.map(({ state, name, detail }) => `${state} ${name}: ${detail}`);
@@ -101,6 +102,22 @@ test('a process that connects as the owner is unsafe, and so is the simulated ve
     await Promise.all(clients.map((client) => client.end()));
   }
   expect(judgeSessions([{ program: 'venue adapter fix_adapter', isOwner: false }])).toEqual([]);
+});
+
+test("journals that don't answer fail the adapter's line, and hide no other", async () => {
+  const closed = `127.0.0.1:${await freeTestPort()}`;
+  const config = loadConfig({
+    DATABASE_URL: pool.options.connectionString,
+    KAFKA_BROKERS: closed,
+    TEMPORAL_ADDRESS: closed,
+    QUOTE_GATE_URL: `http://${closed}`,
+  });
+  const journals = new Pool({ connectionString: `postgres://${closed}/tekil` });
+  const lines = await judgeInstallation(config, pool, journals).finally(() => journals.end());
+  expect(lines.filter(({ name }) => name === 'adapter')).toEqual([
+    { state: 'FAILED', name: 'adapter', detail: expect.stringContaining('VENUE_DATABASE_URL') as string },
+  ]);
+  expect(lines.map(({ name }) => name)).toContain('checks');
 });
 
 test.each<[Record<string, string>, RegExp[]]>([

@@ -10,7 +10,8 @@ import type { Finding } from '../../domain/safety/finding';
 import { judgeQuotes, judgeVenue } from '../../domain/safety/market';
 import { judgeTerms } from '../../domain/safety/terms';
 import { venueTopics } from '../../kafka/topics';
-import type { NamedResult } from '../../platform/check-result';
+import type { CheckResult, NamedResult } from '../../platform/check-result';
+import { failureText } from '../../platform/failure-text';
 import { checkReadiness } from '../../venues/kit/readiness';
 import { readAllQuotes } from './gate-board';
 
@@ -45,7 +46,8 @@ async function judgeVenues(config: Config, pool: Pool, journals: Pool): Promise<
   const lines: StatusLine[] = [];
   for (const each of await listVenues(pool)) {
     const { venueCommands } = venueTopics(config.KAFKA_TOPIC_PREFIX, each.name);
-    const readiness = each.health === 'unknown' ? await checkReadiness(journals, venueCommands) : undefined;
+    const readiness =
+      each.health === 'unknown' ? await checkReadiness(journals, venueCommands).catch(unreadable) : undefined;
     if (readiness !== undefined)
       lines.push({ state: readiness.state, name: 'adapter', detail: readiness.detail });
     lines.push(
@@ -58,6 +60,13 @@ async function judgeVenues(config: Config, pool: Pool, journals: Pool): Promise<
     );
   }
   return lines;
+}
+
+function unreadable(error: unknown): CheckResult {
+  return {
+    state: 'FAILED',
+    detail: `the journals could not be read: ${failureText(error)}; check VENUE_DATABASE_URL`,
+  };
 }
 
 function linksOf(config: Config, given: typeof givenText): Link[] {

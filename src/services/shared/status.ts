@@ -79,16 +79,19 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<S
 
 /** A safeguard that can't be read may be missing, so that fails. */
 async function checkSafeguards(config: Config, pool: Pool, journals: Pool): Promise<StatusLine[]> {
-  const judge = async (): Promise<StatusLine[]> => {
-    const [findings, gaps] = await Promise.all([
-      judgeInstallation(config, pool, journals),
-      noteMissingPin(pool, config),
-    ]);
-    return [...findings, ...gaps.flatMap((gap) => unsafeIf(true, 'pin', gap)), ...judgeSettings(config)];
-  };
-  return judge().catch((error: unknown) => [
-    { state: 'FAILED', name: 'safeguards', detail: failureText(error) },
+  const failureOf =
+    (name: string) =>
+    (error: unknown): StatusLine[] => [
+      { state: 'FAILED', name, detail: `could not be checked: ${failureText(error)}` },
+    ];
+  const lines = await Promise.all([
+    judgeInstallation(config, pool, journals).catch(failureOf('safeguards')),
+    noteMissingPin(pool, config).then(
+      (gaps) => gaps.flatMap((gap) => unsafeIf(true, 'pin', gap)),
+      failureOf('pin'),
+    ),
   ]);
+  return [...lines.flat(), ...judgeSettings(config)];
 }
 
 /** Checks Tekil's database, and the sequences in it and in the adapters' journals. */
