@@ -113,7 +113,8 @@ test("journals that don't answer fail the adapter's line, and hide no other", as
     QUOTE_GATE_URL: `http://${closed}`,
   });
   const journals = new Pool({ connectionString: `postgres://${closed}/tekil` });
-  const lines = await judgeInstallation(config, pool, journals).finally(() => journals.end());
+  const lines = await judgeInstallation(config, pool, journals);
+  await journals.end();
   expect(lines.filter(({ name }) => name === 'adapter')).toEqual([
     { state: 'FAILED', name: 'adapter', detail: expect.stringContaining('VENUE_DATABASE_URL') as string },
   ]);
