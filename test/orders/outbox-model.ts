@@ -79,6 +79,7 @@ class Walk {
 
   async step(): Promise<void> {
     const order = this.#pick(this.#orders);
+    if (order === undefined) return this.#place();
     const often = [
       () => this.#claim('plans'),
       () => this.#claim('cancels'),
@@ -88,10 +89,12 @@ class Walk {
     const actions = [
       ...[...often, ...often],
       () => this.#place(),
-      () => order && this.#replace(order),
-      () => order && this.#replace(order),
-      () => order && this.#random() < 0.6 && this.#cancel(order),
-      () => order && this.#sendFromWorkflow(order),
+      () => this.#place(),
+      () => this.#replace(order),
+      () => this.#replace(order),
+      () => this.#cancelSome(),
+      () => this.#sendFromWorkflow(order),
+      () => this.#sendFromWorkflow(this.#pick(this.#flights)?.sent.of ?? order),
       () => this.#handOver(),
       () => this.#pass(this.#random() < 0.1 ? WINDOW_MS : 3 * MINUTE_MS),
       () => this.#random() < 0.08 && this.#recover(),
@@ -102,12 +105,14 @@ class Walk {
   /** Temporal stays down, and so does the partition of the first order. Everything else works again. */
   async calmDown(): Promise<void> {
     const [cutOff, ...others] = this.#orders;
+    if (this.#random() < 0.2) await this.#recover();
+    for (const each of others) if (this.#random() < 0.5) await this.#cancel(each);
     const owed = others.flatMap(({ commands }) => commands).filter((each) => this.#isOwed(each));
     const frozen = this.#flights.splice(0);
     const work = async (...pauses: number[]): Promise<void> => {
       for (const ms of pauses) {
         await this.#pass(ms);
-        for (const lane of ['plans', 'cancels'] as const) {
+        for (const lane of ['cancels', 'plans'] as const) {
           await this.#claim(lane);
           for (const { sent, record } of this.#flights.splice(0)) {
             if (sent.of !== cutOff) this.#arrive(sent);
@@ -117,7 +122,7 @@ class Walk {
         while (this.#reports.length > 0) await this.#book();
       }
     };
-    await work(3 * MINUTE_MS, 3 * MINUTE_MS);
+    await work(3 * MINUTE_MS, 3 * MINUTE_MS, 3 * MINUTE_MS);
     expect(owed.filter(({ hasArrived }) => !hasArrived)).toEqual([]);
     expect(others.filter((each) => each.isLive && lastOf(each, 'CANCEL'))).toEqual([]);
     for (const { sent } of frozen) this.#arrive(sent);
@@ -146,7 +151,7 @@ class Walk {
   }
 
   #isOwed({ of, isPlanned, sendByMs }: Command): boolean {
-    return isPlanned && !lastOf(of, 'CANCEL') && sendByMs > this.#nowMs + 10 * MINUTE_MS;
+    return isPlanned && !lastOf(of, 'CANCEL') && sendByMs > this.#nowMs + 15 * MINUTE_MS;
   }
 
   get #nowMs(): number {
@@ -199,6 +204,16 @@ class Walk {
     this.#orders.push(of);
     const sent = await this.#decide(of, 'NEW_ORDER', 1, sendByMs);
     if (!isPlanned) this.#flights.push({ sent, record: unrecorded });
+    if (this.#random() < 0.4) return;
+    // Most orders get to the venue without trouble, so that they can be replaced.
+    await this.#claim('plans');
+    const [flight] = this.#flights.splice(
+      this.#flights.findIndex((each) => each.sent === sent),
+      1,
+    );
+    this.#arrive(sent);
+    await flight!.record('published');
+    while (this.#reports.length > 0) await this.#book();
   }
 
   async #replace(of: Traded): Promise<void> {
@@ -209,6 +224,13 @@ class Walk {
     await of.order.replace(String(10 - attempt / 4));
     await this.#decide(of, 'REPLACE', attempt, this.#nowMs + WINDOW_MS);
     await (of.isPlanned ? this.#claim('plans') : this.#sendFromWorkflow(of));
+  }
+
+  /** It prefers an order whose command is under way. */
+  async #cancelSome(): Promise<void> {
+    const of =
+      this.#pick(this.#flights)?.sent.of ?? (this.#random() < 0.3 ? this.#pick(this.#orders) : undefined);
+    if (of !== undefined) await this.#cancel(of);
   }
 
   async #cancel(of: Traded): Promise<void> {
@@ -328,7 +350,7 @@ class Walk {
 
 export function testOutbox(seeds: readonly number[]): void {
   test.each(seeds)('the outbox keeps its rules in the walks of seed %i', async (seed) => {
-    for (let count = 0; count < 25; count += 1) {
+    for (let count = 0; count < 30; count += 1) {
       const walk = new Walk(100 * seed + count);
       try {
         for (let step = 0; step < STEPS; step += 1) await walk.step();
