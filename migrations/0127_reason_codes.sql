@@ -69,6 +69,8 @@ set progress = jsonb_set_lax(
   '{state,interruption}', to_jsonb(code_of_reason(progress #>> '{state,interruption}')), false, 'return_target')
 where progress -> 'attention' <> '[]' or progress -> 'state' ? 'interruption';
 
+comment on column order_groups.progress is 'The detail of the latest GROUP_CHANGED event, without its revision, and with codes as its reasons';
+
 update order_checks set difference = difference || jsonb_build_object('reason', code_of_reason(difference ->> 'reason'))
 where difference ->> 'reason' is not null;
 

@@ -1,9 +1,11 @@
+import type { GroupChange } from '../../src/contracts/order-groups';
 import { findFunds } from '../../src/db/money/balances';
 import { decideTransfer } from '../../src/db/money/transfers';
 import { countLateGroups, wakeByPositions, wakeByQuotes } from '../../src/db/order-groups/wakes';
 import { numberEvents, publishNextEvents } from '../../src/db/orders/event-stream';
 import { findOrder, listOrderEvents } from '../../src/db/orders/orders';
 import { findPosition } from '../../src/db/positions/positions';
+import { restoreGroupChange } from '../../src/db/recovery/lost-groups';
 import { changeVenue } from '../../src/db/venues/venues';
 import { REASONS } from '../../src/domain/attention';
 import { claimPlans } from '../support/outbox';
@@ -131,13 +133,28 @@ describe('a bracket', () => {
     expect(await stopAfter(105)).toEqual([false, '97.37']);
   });
 
-  test('is cancelled by a split', async () => {
-    const { pool, account, open, woken, settle, read } = await setup();
+  test('is cancelled by a split, publishes that reason as a sentence, and gets its code back from that event', async () => {
+    const { pool, accountId, account, open, woken, settle, read } = await setup();
     await open();
     await account.adjust({ kind: 'SPLIT', symbol: 'ACME', ratio: '2:1' });
     await wakeByPositions(pool);
     expect([await woken(), await settle()]).toEqual([['g'], []]);
     expect(await read()).toMatchObject({ status: 'CANCELLED', attention: REASONS.group_outdated });
+    const events = await listOrderEvents(
+      pool,
+      { accountId, clientOrderId: 'g:entry:1' },
+      { afterSequence: 0, limit: 50 },
+    );
+    const change = events.at(-1)!.detail as unknown as GroupChange;
+    expect(change).toMatchObject({
+      attention: [REASONS.group_outdated],
+      state: { interruption: REASONS.group_outdated },
+    });
+    await restoreGroupChange(pool, accountId, { ...change, revision: change.revision + 1 });
+    const { rows } = await pool.query('select progress from order_groups where account_id = $1', [accountId]);
+    expect(rows).toMatchObject([
+      { progress: { attention: ['group_outdated'], state: { interruption: 'group_outdated' } } },
+    ]);
   });
 
   test('goes to a venue that takes stops, and its exits follow it there', async () => {

@@ -996,7 +996,7 @@ CREATE INDEX order_groups_symbol ON public.order_groups USING btree (symbol COLL
 CREATE TRIGGER order_groups_list_open_bracket AFTER INSERT ON public.order_groups FOR EACH ROW WHEN ((new.request ?| '{stopLoss,takeProfit}'::text[])) EXECUTE FUNCTION list_open_bracket();
 comment on table order_groups is 'Brackets and TWAPs, each with its latest plan. Rows are never deleted';
 comment on column order_groups.venue is 'The venue of the first order. The exits of a bracket go there as well';
-comment on column order_groups.progress is 'The detail of the latest GROUP_CHANGED event, without its revision';
+comment on column order_groups.progress is 'The detail of the latest GROUP_CHANGED event, without its revision, and with codes as its reasons';
 comment on column order_groups.claimed_quantity is 'The part of the position that the exits of a live bracket are to close';
 comment on column order_groups.wake_price is 'The quote from which a trailing stop moves';
 

@@ -50,9 +50,7 @@ async function runRound(planning: Planning, key: CloseKey): Promise<void> {
   if (hasEnded && leavesOutdatedPosition(situation, plan)) await outdateBrackets(connection, close);
   const cancelled = await makeWay(connection, close, situation, plan);
   const isOverdue = await watchOrders(connection, close, situation, plan);
-  const { due } = await requestTotals(connection, plan.awaited, 'close');
-  // Marking it as seen settles nothing, so the reason comes back with each status request.
-  if (status !== 'OPEN' && due.length > 0) await markOrders(connection, close, plan.overdue, withReasons);
+  await askVenue(connection, close, plan);
   const reason = (await storeNewOrders(planning, close, situation, plan)) ?? plan.reason;
   if (hasEnded || reason !== close.reason || needsPlans(situation, plan))
     await wakeBrackets(connection, close);
@@ -73,6 +71,13 @@ function takesStops(situation: CloseSituation, plan: ClosePlan): boolean {
 
 function needsPlans(situation: CloseSituation, plan: ClosePlan): boolean {
   return takesStops(situation, plan) || situation.largeExits.some(({ needsPlan }) => needsPlan);
+}
+
+async function askVenue(connection: PoolClient, close: CloseRow, plan: ClosePlan): Promise<void> {
+  const { due } = await requestTotals(connection, plan.awaited, 'close');
+  // Marking an order as seen settles nothing, so the reason comes back with each status request.
+  if (plan.status !== 'OPEN' && due.length > 0)
+    await markOrders(connection, close, plan.overdue, withReasons);
 }
 
 /**

@@ -20,7 +20,6 @@ export async function requestTotals(
 ): Promise<PacedRequests> {
   if (orders.length === 0) return { due: [], nextAtMs: undefined, isUnanswered: false };
   const awaited = await allRows<AwaitedTotal & { readonly nowMs: number }>(connection, {
-    name: 'list-awaited-totals',
     text: `
       select id::text as "id", total_requests as "requests", ${millisecondsOf('total_requested_at')} as "requestedAtMs",
              ${reportsWait('orders.venue', 'now()')} as "areReportsWaiting", ${millisecondsOf('clock_timestamp()')} as "nowMs"
