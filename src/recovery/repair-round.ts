@@ -48,12 +48,14 @@ export async function repairStoppedRuns(parts: RoundParts): Promise<void> {
   );
   await forgetOldFailures(pool);
   await findWorkflowIds(parts);
-  await forEachOrder(parts, 'repairs', await takeRunsToInspect(pool, ROUND.inspections), (run) =>
-    inspect(parts, run),
-  );
+  const inspected = new Set<string>();
+  await forEachOrder(parts, 'repairs', await takeRunsToInspect(pool, ROUND.inspections), async (run) => {
+    await inspect(parts, run);
+    inspected.add(run.runId);
+  });
   await forEachOrder(parts, 'repairs', await listStoppedRuns(pool, ROUND.repairs), async (run) => {
-    // It may have gone on while it waited.
-    if ((await inspect(parts, run)) !== 'stopped') return;
+    // It may have gone on while it waited since an earlier round.
+    if (!inspected.has(run.runId) && (await inspect(parts, run)) !== 'stopped') return;
     const repair = await beginRepair(pool, run);
     if (typeof repair === 'object') await finishAndReport(parts, repair);
   });
