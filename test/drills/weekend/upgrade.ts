@@ -13,8 +13,6 @@ import { startVenue, type Venue } from './venue';
 
 /** Longer than the time in which a venue must answer, so that any question would have called somebody. */
 const WEEKEND_MS = 40_000;
-/** From the last order to the expiry of the good-till-date ones, which must come after the open. */
-const expiryMs = (count: number): number => 110_000 + 100 * count;
 const TEST_TIMEOUT_MS = 1_140_000;
 
 /** What happens to some of the resting orders. Each group has one order without a marker. */
@@ -99,7 +97,7 @@ async function upgradeOnWeekend(lifecycle: Lifecycle, count: number, repairs: bo
   if (!repairs) expect(await countMarkedRuns(system)).toBeGreaterThan(count * 0.7);
 
   venue.setOpen(true);
-  await tradeAtTheOpen(scene);
+  const stopMs = await tradeAtTheOpen(scene);
   expect(await desk.submit(REPLACED[1]!)).toMatchObject({ body: first.body, replayed: true });
   await timed('cancel all others', () => endEverything(scene));
   await desk.expectLedger();
@@ -107,16 +105,17 @@ async function upgradeOnWeekend(lifecycle: Lifecycle, count: number, repairs: bo
   const sent = venue.received.slice(sentBefore).map(({ command }) => command);
   const countOf = (name: string): number => sent.filter((command) => command === name).length;
   expect(countOf('NEW_ORDER')).toBe(0);
-  // A replacement that finds its run terminated starts the next one itself, and that asks. So does the timer of a stored expiry.
-  expect(countOf('STATUS_REQUEST')).toBeLessThanOrEqual(REPLACED.length + EXPIRING.length);
+  // A replacement that finds its run terminated starts the next one itself, and that asks.
+  expect(countOf('STATUS_REQUEST')).toBeLessThanOrEqual(REPLACED.length);
   expect(await alerts.ask('temporal_workflow_task_execution_failed_total')).not.toEqual([]);
+  expect(stopMs).toBeLessThan(LATE_AFTER_MS);
 }
 
 async function placeOrders({ desk, resting, brackets, system }: Scene): Promise<void> {
   const plain = [...EARLY, ...REPLACED, ...CANCELLED, ...resting];
   await desk.openBrackets(brackets);
   await desk.forEach(plain, (id) => desk.submit(id));
-  const expireAt = new Date(Date.now() + expiryMs(resting.length)).toISOString();
+  const expireAt = new Date(Date.now() + TEST_TIMEOUT_MS).toISOString();
   await desk.forEach(EXPIRING, (id) => desk.submit(id, { timeInForce: 'gtd', expireAt }));
   await desk.awaitStatus(
     [...plain, ...EXPIRING, ...brackets.flatMap((id) => [`${id}:sl:1`, `${id}:tp:1`])],
@@ -131,13 +130,14 @@ async function placeOrders({ desk, resting, brackets, system }: Scene): Promise<
   await waitFor('all questions to be answered', isAnswered, PATIENCE_MS);
 }
 
-async function tradeAtTheOpen({ desk, venue, resting, brackets }: Scene): Promise<void> {
+/** Returns the time from the first stop's fill to its booking. */
+async function tradeAtTheOpen({ system, desk, venue, resting, brackets }: Scene): Promise<number> {
   const fill = async (ids: readonly string[]): Promise<void> => {
     await venue.fill(ids);
     await desk.awaitStatus(ids, 'FILLED');
   };
   const [stop, ...stops] = brackets.map((id) => `${id}:sl:1`);
-  expect(await timed("book one stop's fill", () => fill([stop!]))).toBeLessThan(LATE_AFTER_MS);
+  const stopMs = await timed("book one stop's fill", () => fill([stop!]));
   const gap = [...stops, ...resting.slice(0, stops.length)];
   await timed(`book ${gap.length} fills at once, half of them of stops`, () => fill(gap));
   await desk.awaitStatus(
@@ -153,7 +153,10 @@ async function tradeAtTheOpen({ desk, venue, resting, brackets }: Scene): Promis
     await desk.forEach(CANCELLED, desk.cancel);
     await desk.awaitStatus(CANCELLED, 'CANCELLED');
   });
+  // However long the steps so far have taken, the expiry comes after the open.
+  await system.database.pool.query('update orders set expire_at = now() where expire_at is not null');
   await desk.awaitStatus(EXPIRING, 'CANCELLED');
+  return stopMs;
 }
 
 async function endEverything({ desk, system }: Scene): Promise<void> {
