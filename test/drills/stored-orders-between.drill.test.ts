@@ -3,7 +3,10 @@ import { isOfOuterRelease, keysOf, STORED_RECORDS, UNSENT_EXITS_RECORD } from '.
 import { openRecord, testStoredOrders, type Report } from '../releases/stored-orders';
 import { waitFor } from '../support/wait-for';
 
-testStoredOrders(STORED_RECORDS.filter((release) => !isOfOuterRelease(release)));
+testStoredOrders(
+  STORED_RECORDS.filter((release) => !isOfOuterRelease(release)),
+  'with',
+);
 
 test(`the positions of ${UNSENT_EXITS_RECORD} each get one stop, once the venue doesn't know the stored one`, async () => {
   const { temporal, system } = await openRecord(UNSENT_EXITS_RECORD);

@@ -1,7 +1,15 @@
-import { isOfOuterRelease, STORED_RECORDS } from './stored';
+import { isOfOuterRelease, STORED_RECORDS, STORED_RELEASES } from './stored';
 import { testStoredOrders } from './stored-orders';
 import { testStoredOutbox } from './stored-outbox';
 
-// `drills/stored-orders-between.drill` has the releases between the oldest and the newest one.
-testStoredOrders(STORED_RECORDS.filter(isOfOuterRelease));
+// The drills `stored-orders-between` and `stored-orders-unrepaired` have the other cases.
+const records = STORED_RECORDS.filter(isOfOuterRelease);
+testStoredOrders(
+  records.filter((record) => STORED_RELEASES.includes(record)),
+  'with',
+);
+testStoredOrders(
+  records.filter((record) => !STORED_RELEASES.includes(record)),
+  'without',
+);
 testStoredOutbox();

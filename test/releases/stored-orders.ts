@@ -7,8 +7,10 @@ import type { Pool } from '../../src/db/pool';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import type { TemporalServer } from '../../src/dev/temporal';
-import type { OrderStatus } from '../../src/domain/order';
+import { orderWorkflowId, type OrderStatus } from '../../src/domain/order';
 import { silentLogger } from '../../src/platform/logger';
+import { packageRoot } from '../../src/platform/package-root';
+import { runTekilOf } from '../cluster/versions';
 import { createTestTopics, type TestTopics } from '../support/kafka-topics';
 import { startSystem, type TestSystem } from '../support/system';
 import { temporalClient } from '../support/temporal-client';
@@ -65,7 +67,7 @@ const ENDS: Readonly<Record<string, End>> = {
     end: 'FILLED',
   },
   'being-cancelled': { reports: [{ type: 'CANCELLED' }], end: 'CANCELLED' },
-  'not-cancelled': { reports: [{ ...FILL, quantity: '10' }], end: 'FILLED' },
+  'not-cancelled': { reports: [{ ...FILL, quantity: '6' }], end: 'FILLED' },
   'good-till-date': { command: 'CANCEL', reports: [{ type: 'CANCELLED' }], end: 'CANCELLED' },
   day: { command: 'STATUS_REQUEST', reports: [{ type: 'EXPIRED' }], end: 'EXPIRED' },
   sent: {
@@ -94,11 +96,11 @@ const ROUTED_ENDS = { ...ENDS, resting: CANCELLED, 'resting-at-main': { ...CANCE
 /** Starts today's processes on the database and the workflows of a record. */
 export async function openRecord(
   release: string,
-  beforeMigration?: (pool: Pool) => Promise<void>,
+  beforeMigration?: (pool: Pool, temporal: TemporalServer) => Promise<void>,
 ): Promise<{ temporal: TemporalServer; system: TestSystem }> {
   const temporal = await startReleasedTemporal(release);
   const database = await createReleasedDatabase(release, 'plain');
-  await beforeMigration?.(database.pool);
+  await beforeMigration?.(database.pool, temporal);
   await migrate({ connectionString: database.url }, silentLogger());
   const system = await startSystem({
     services: ['order-worker', 'order-api', 'fill-bridge', 'quote-health'],
@@ -114,12 +116,25 @@ export async function openRecord(
 }
 
 /** Tests that the open orders of these records go on under today's processes. */
-export function testStoredOrders(releases: readonly string[]): void {
-  describe.each(releases)('the open orders of release %s', testRecord);
+export function testStoredOrders(releases: readonly string[], repair: 'with' | 'without'): void {
+  describe.each(releases)(`${repair} tekil order repair, the open orders of release %s`, (release) => {
+    testRecord(release, repair === 'with');
+  });
 }
 
-function testRecord(release: string): void {
+function testRecord(release: string, repairs: boolean): void {
   const venue = venueOf(release);
+  // In 0.10.0, the run of this order has the marker of a patch.
+  const unbooked = {
+    ...{
+      accountId: 'acme',
+      clientOrderId: 'not-cancelled',
+      symbol: 'EURUSD',
+      side: 'buy',
+      source: venue.source,
+    },
+    ...{ ...FILL, quantity: '4', executionId: 'unbooked', executedAt: new Date().toISOString() },
+  } as const;
   const ends = Object.entries<End>(venue === SECOND ? ROUTED_ENDS : ENDS);
   const headers = {
     authorization: `Bearer ${keysOf(release)['trader']}`,
@@ -130,7 +145,12 @@ function testRecord(release: string): void {
   let second: { readonly topics: TestTopics; readonly venue: TestVenue } | undefined;
   const sideOf = (at: Venue) => (at === SECOND ? second! : system);
   beforeAll(async () => {
-    ({ temporal, system } = await openRecord(release));
+    ({ temporal, system } = await openRecord(release, async (_pool, { address }) => {
+      const { client, close } = await temporalClient(address);
+      await client.workflow.getHandle(orderWorkflowId(unbooked)).signal('executions', [unbooked]);
+      await close();
+    }));
+    if (repairs) await runTekilOf(packageRoot(), system.env, 'order', 'repair', '--by', 'ann');
     if (venue === SECOND) {
       const topics = await createTestTopics(3, `${system.topics.prefix}${SECOND.name}.`);
       second = { topics, venue: await createTestVenue(topics) };
@@ -141,6 +161,18 @@ function testRecord(release: string): void {
     await second?.topics.close();
     await system.stop();
     await temporal.stop();
+  });
+
+  test('include one whose run has a fill that no worker of the release has booked', async () => {
+    const isBooked = async () =>
+      (await findOrder(system.database.pool, unbooked))?.cumulativeQuantity === '4';
+    await waitFor('the fill to be booked', isBooked);
+    const { rows } = await system.database.pool.query<{ type: string }>(
+      `select type from order_events where client_order_id = $1 and type in ('REPAIRED', 'FILL') order by sequence`,
+      [unbooked.clientOrderId],
+    );
+    const types = rows.map(({ type }) => type).join();
+    expect(types).toMatch(release.startsWith('0.10.0') ? /^REPAIRED,FILL$/ : /^(REPAIRED,)?FILL$/);
   });
 
   test('are not changed if the venue sends its executions again', async () => {
@@ -157,6 +189,7 @@ function testRecord(release: string): void {
     const { topics } = sideOf(venue);
     const group = `${system.topics.prefix}bridge${venue === SECOND ? `.${SECOND.name}.executions` : ''}`;
     await topics.publish(executionsOf(release));
+    await topics.publishEvents([unbooked]);
     await waitFor('fill-bridge to read them', async () => (await topics.lagOf(group)) === 0);
     expect(await readAll()).toEqual(before);
   });
@@ -184,6 +217,7 @@ function testRecord(release: string): void {
         const found = await findOrder(system.database.pool, key);
         return found?.status === end && found;
       });
+      expect(adapter.commands(clientOrderId)).not.toContain('NEW_ORDER');
       expect(order.cumulativeQuantity).toBe(end === 'FILLED' ? order.quantity : '0');
       const other = at === SECOND ? system : second;
       expect(other?.venue.commands(clientOrderId) ?? []).toEqual([]);

@@ -1,0 +1,4 @@
+import { STORED_RELEASES } from '../releases/stored';
+import { testStoredOrders } from '../releases/stored-orders';
+
+testStoredOrders(STORED_RELEASES, 'without');
