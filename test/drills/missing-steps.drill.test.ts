@@ -102,7 +102,7 @@ describeWith('curl')('an operator who follows docs/production.md', () => {
   test('is sent to the instruments, the plan and the default plan', async () => {
     await expectFinding('tekil instruments import');
     await run(leaveOut('instruments import'));
-    await expectRefusal(commandWith('plan default'), /no plan retail/);
+    await expectRefusal(commandWith('plan default'), /must be one of the plans: unchecked/);
     await expectFinding('tekil plan set');
     await run(leaveOut('plan set'));
     await expectFinding('tekil plan default');

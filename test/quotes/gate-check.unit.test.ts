@@ -39,3 +39,12 @@ test('a gate without quotes is a fault unless all markets are closed', async () 
     await server.close();
   }
 });
+
+test('the check names the process if no gate answers', async () => {
+  const server = await startGateServer({ host: '127.0.0.1', port: 0 }, new FakeQuotes(), silentLogger());
+  const config = { QUOTE_GATE_URL: `http://127.0.0.1:${server.port}` };
+  await server.close();
+  await expect(checkQuotes(config, () => Promise.resolve([]))).rejects.toThrow(
+    /ECONNREFUSED.*; start quote-health/,
+  );
+});

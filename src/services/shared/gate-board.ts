@@ -3,6 +3,7 @@ import { gateBoard, type GateBoard } from '../../contracts/quote-gate';
 import { nounFor } from '../../domain/noun-for';
 import type { Market } from '../../domain/safety/market';
 import { okIf, type CheckResult } from '../../platform/check-result';
+import { failureText } from '../../platform/failure-text';
 
 const BOARD_SYMBOLS = 100;
 /** The largest page of the gate. It answers orders between two pages. */
@@ -40,7 +41,9 @@ export async function checkQuotes(
   config: GateConfig,
   listMarkets: () => Promise<readonly Market[]>,
 ): Promise<CheckResult> {
-  const { symbols, next } = await readAllQuotes(config);
+  const { symbols, next } = await readAllQuotes(config).catch((cause: unknown) => {
+    throw new Error(`${failureText(cause)}; start quote-health, or correct QUOTE_GATE_URL`, { cause });
+  });
   const unusable = symbols.filter(({ verdict }) => verdict === 'closed');
   const open = symbols.length - unusable.length;
   const markets = open > 0 && unusable.length === 0 ? [] : await listMarkets();
