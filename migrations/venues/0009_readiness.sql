@@ -5,6 +5,7 @@
 create table readiness (
   only_row boolean primary key default true check (only_row),
   command_topic text not null,
+  admin_url text not null,
   fault text,
   reported_at timestamptz not null
 );

@@ -1,18 +1,27 @@
 import type { Command } from 'commander';
-import { loadSettings } from '../config/config';
+import { loadStandaloneConfig } from '../config/config';
 import type { FixSessionBody } from '../contracts/system-state';
 import { provideFixEngine } from '../dev/programs/fix-engine';
 import { findRunningSystem } from '../dev/running-system';
+import { topicNames } from '../kafka/topics';
+import { withDatabase } from '../platform/stored-pin';
 import { NoFixAdapterError, readFixSession } from '../services/shared/fix-sessions';
+import { findAdminUrl } from '../venues/kit/readiness';
 import { jsonOption, printOne, type OutputOptions } from './output';
 
-/** The ADMIN_PORT of Compose and Kubernetes. */
-const USUAL_PORT = 9464;
+/** With the ADMIN_PORT of Compose and Kubernetes. */
+const USUAL_URL = 'http://127.0.0.1:9464';
 
-function defaultAdminUrl(): string {
-  const local = findRunningSystem()?.services['fix-adapter']?.adminUrl;
-  const { FIX_ADAPTER_URLS: urls, ADMIN_PORT: port } = loadSettings('FIX_ADAPTER_URLS', 'ADMIN_PORT');
-  return local ?? urls[0] ?? `http://127.0.0.1:${port === 0 ? USUAL_PORT : port}`;
+async function findAdapter(): Promise<string> {
+  const config = loadStandaloneConfig();
+  const given = findRunningSystem()?.services['fix-adapter']?.adminUrl ?? config.FIX_ADAPTER_URLS[0];
+  if (given !== undefined) return given;
+  const databaseUrl = config.VENUE_DATABASE_URL ?? config.DATABASE_URL;
+  if (databaseUrl === undefined) return USUAL_URL;
+  const { venueCommands } = topicNames(config.KAFKA_TOPIC_PREFIX);
+  const reported = await withDatabase(databaseUrl, (journals) => findAdminUrl(journals, venueCommands));
+  if (reported === undefined) throw new Error(`no fix-adapter is running for the topic ${venueCommands}`);
+  return reported;
 }
 
 /** What `tekil fix status` prints. Values that the adapter doesn't know yet are left out. */
@@ -55,11 +64,11 @@ export function registerFix(program: Command): void {
     )
     .option(
       '--admin <url>',
-      'admin server of fix-adapter; default: that of the local system, or the first of FIX_ADAPTER_URLS',
+      'admin server of fix-adapter; default: the first of FIX_ADAPTER_URLS, or the one that the adapter has stored in its journal',
     )
     .addOption(jsonOption())
     .action(async ({ admin, json }: OutputOptions & { readonly admin?: string }) => {
-      const session = await readSession(admin ?? defaultAdminUrl());
+      const session = await readSession(admin ?? (await findAdapter()));
       const lines = rowsOf(session).map(([text, value]) => `${text.padEnd(30)}${value}`);
       printOne({ json }, session, () => lines.join('\n'));
       if (session.state !== 'up') process.exitCode = 1;
@@ -71,7 +80,7 @@ async function readSession(url: string): Promise<FixSessionBody> {
     return await readFixSession(url);
   } catch (error) {
     if (error instanceof NoFixAdapterError) throw error;
-    const remedy = `--admin names another address. Without an ADMIN_PORT, the adapter takes a random port, and "tekil status" says if it is ready`;
+    const remedy = 'run this on its machine, or name another address with --admin';
     throw new Error(`fix-adapter does not answer at ${url}; ${remedy}`, { cause: error });
   }
 }

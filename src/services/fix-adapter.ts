@@ -83,24 +83,24 @@ export async function runFixAdapter(): Promise<void> {
     const samples = [sampleOfLine(adapter, source, metrics), sampleOfJournal(adapter, source, metrics)];
     startSampler({ lifecycle, metrics, logger }, samples, SAMPLE_INTERVAL_MS);
     const checks = { line: () => adapter.line.checkReady() };
-    const { venueCommands: commandTopic } = topicNames(config.KAFKA_TOPIC_PREFIX);
-    const place = { databaseUrl, schema: schemaOf(options.groupId), commandTopic };
-    lifecycle.started(
-      'readiness',
-      keepReportingReadiness(place, { ...checks, ...adapter.checks }, logger).stop,
-    );
     // Outside the session's hours the process is ready, but orders would expire.
     const tradingChecks = {
       schedule: () =>
         adapter.line.isScheduled ? Promise.resolve() : Promise.reject(new Error('the session is closed')),
     };
     const { kafka, ...sending } = adapter.checks;
-    await openAdminServer(
+    const adminUrl = await openAdminServer(
       lifecycle,
       config,
       { logger, metrics, tradingChecks },
       { ...checks, ...sending },
       { kafka },
+    );
+    const { venueCommands: commandTopic } = topicNames(config.KAFKA_TOPIC_PREFIX);
+    const place = { databaseUrl, schema: schemaOf(options.groupId), commandTopic, adminUrl };
+    lifecycle.started(
+      'readiness',
+      keepReportingReadiness(place, { ...checks, ...adapter.checks }, logger).stop,
     );
   });
 }

@@ -97,6 +97,10 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
     expectTestedVersions(machine.folder);
   });
 
+  test('finds fix-adapter on its random port', async () => {
+    await waitFor('the line', async () => /^line +up$/m.test(await machine.run('tekil fix status')));
+  });
+
   test('buys once at the venue, and leaves one stop there', async () => {
     await waitFor('the stop to be confirmed', async () => {
       expect(await call('/v1/order-groups/first')).toMatchObject({

@@ -1,6 +1,6 @@
 import { createLogger } from '../../src/platform/logger';
 import { openJournal } from '../../src/venues/kit/open-journal';
-import { checkReadiness, keepReportingReadiness } from '../../src/venues/kit/readiness';
+import { checkReadiness, findAdminUrl, keepReportingReadiness } from '../../src/venues/kit/readiness';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 
@@ -13,7 +13,7 @@ beforeAll(async () => {
 afterAll(() => database.drop());
 
 async function startAdapter(schema: string, commandTopic: string, line: () => Promise<void>) {
-  const place = { databaseUrl: database.url, schema, commandTopic };
+  const place = { databaseUrl: database.url, schema, commandTopic, adminUrl: `http://${schema}:1` };
   const journal = await openJournal({ ...place, onFatal: () => undefined }, logger);
   await journal.close();
   return keepReportingReadiness(place, { line }, logger);
@@ -46,8 +46,10 @@ describe('the readiness of an adapter', () => {
       state: 'FAILED',
       detail: expect.stringContaining('it has not reported for 36') as string,
     });
+    expect(await findAdminUrl(database.pool, 'commands')).toBeUndefined();
     const successor = await startAdapter('two', 'commands', () => Promise.resolve());
     await awaitResult('commands', 'ok', 'two is ready');
+    expect(await findAdminUrl(database.pool, 'commands')).toBe('http://two:1');
     await successor.stop();
   });
 

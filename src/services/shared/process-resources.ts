@@ -1,3 +1,5 @@
+import { isIPv6 } from 'node:net';
+import { hostname } from 'node:os';
 /** Parts that several processes have in common. */
 import { certificateExpiries } from '../../config/certificates';
 import type { Config, StandaloneConfig } from '../../config/config';
@@ -23,6 +25,7 @@ import { ProcessGuard } from './installation-pin';
 const DATABASE_CHECK_INTERVAL_MS = 5_000;
 const MIGRATION_CHECK_INTERVAL_MS = 2_000;
 const CERTIFICATE_CHECK_INTERVAL_MS = 60_000;
+const ALL_ADDRESSES = ['0.0.0.0', '::'];
 
 /** The sum of the sizes of a process's pools. */
 const connections = new WeakMap<Lifecycle, number>();
@@ -190,6 +193,7 @@ async function watchMigrations(
  * Serves health checks and metrics on a port of their own.
  * @param otherChecks only show in the metrics: a process that can still do a part of its work must stay in the load balancer. There,
  * they replace a readiness check of the same name
+ * @returns the server's URL
  */
 export async function openAdminServer(
   lifecycle: Lifecycle,
@@ -197,7 +201,7 @@ export async function openAdminServer(
   parts: { readonly logger: Logger; readonly metrics: Metrics; readonly tradingChecks?: Checks },
   checks: Checks,
   otherChecks: Checks = {},
-): Promise<void> {
+): Promise<string> {
   const watch = watchChecks({ ...checks, ...otherChecks }, parts.metrics, parts.logger);
   lifecycle.started('checks', watch.stop);
   showCertificates(lifecycle, config, parts.metrics);
@@ -212,6 +216,8 @@ export async function openAdminServer(
     { host: config.ADMIN_HOST, port: server.port, maxDatabaseConnections: connections.get(lifecycle) },
     'admin server started',
   );
+  const host = ALL_ADDRESSES.includes(config.ADMIN_HOST) ? hostname() : config.ADMIN_HOST;
+  return `http://${isIPv6(host) ? `[${host}]` : host}:${server.port}`;
 }
 
 function showCertificates(lifecycle: Lifecycle, config: StandaloneConfig, metrics: Metrics): void {

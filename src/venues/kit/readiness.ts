@@ -1,4 +1,4 @@
-/** An adapter stores in its journal whether it can send, so that `tekil status` needs no address to ask it. */
+/** An adapter stores in its journal whether it can send, and its address, so that commands need no setting to ask it. */
 import { escapeIdentifier, type Pool } from 'pg';
 import { failureOf, type Checks } from '../../platform/admin-server';
 import type { CheckResult } from '../../platform/check-result';
@@ -16,17 +16,19 @@ interface Place {
   readonly databaseUrl: string;
   readonly schema: string;
   readonly commandTopic: string;
+  readonly adminUrl: string;
 }
 
 interface Report {
   readonly schema: string;
+  readonly adminUrl: string;
   readonly fault: string | null;
   readonly ageSeconds: number;
 }
 
 /** Stores the first fault of these checks again and again. Only the process that has the journal may call it. */
 export function keepReportingReadiness(
-  { databaseUrl, schema, commandTopic }: Place,
+  { databaseUrl, schema, commandTopic, adminUrl }: Place,
   checks: Checks,
   logger: Logger,
 ): { readonly stop: () => Promise<void> } {
@@ -44,10 +46,10 @@ export function keepReportingReadiness(
   const store = async (fault: string | undefined): Promise<void> => {
     try {
       await pool.query(
-        `insert into readiness (command_topic, fault, reported_at) values ($1::text, $2::text, now())
+        `insert into readiness (command_topic, admin_url, fault, reported_at) values ($1::text, $2::text, $3::text, now())
          on conflict (only_row) do update
-         set command_topic = excluded.command_topic, fault = excluded.fault, reported_at = excluded.reported_at`,
-        [commandTopic, fault],
+         set command_topic = excluded.command_topic, admin_url = excluded.admin_url, fault = excluded.fault, reported_at = excluded.reported_at`,
+        [commandTopic, adminUrl, fault],
       );
     } catch (error) {
       logger.warn({ err: error }, 'could not store whether the adapter is ready');
@@ -68,9 +70,7 @@ export function keepReportingReadiness(
 
 /** Judges the adapter that has last reported for this topic. Returns undefined if none has, in the journals that the user may read. */
 export async function checkReadiness(journals: Pool, commandTopic: string): Promise<CheckResult | undefined> {
-  const [latest] = (await readReports(journals, commandTopic)).toSorted(
-    (a, b) => a.ageSeconds - b.ageSeconds,
-  );
+  const latest = await findLatestReport(journals, commandTopic);
   if (latest === undefined) return undefined;
   const { schema, fault, ageSeconds } = latest;
   const reason = ageSeconds > MAX_AGE_SECONDS ? `it has not reported for ${Math.round(ageSeconds)} s` : fault;
@@ -79,19 +79,25 @@ export async function checkReadiness(journals: Pool, commandTopic: string): Prom
     : { state: 'FAILED', detail: `${schema} is not ready: ${reason}; read its log` };
 }
 
-async function readReports(journals: Pool, commandTopic: string): Promise<Report[]> {
+/** Returns the admin server of the adapter that reports for this topic. The port of a silent one may be another program's by now. */
+export async function findAdminUrl(journals: Pool, commandTopic: string): Promise<string | undefined> {
+  const latest = await findLatestReport(journals, commandTopic);
+  return latest !== undefined && latest.ageSeconds <= MAX_AGE_SECONDS ? latest.adminUrl : undefined;
+}
+
+async function findLatestReport(journals: Pool, commandTopic: string): Promise<Report | undefined> {
   const reports: Report[] = [];
   for (const { schema, isReadable } of await listJournals(journals)) {
     const table = `${escapeIdentifier(schema)}.readiness`;
     if (!isReadable || !(await mayRead(journals, table))) continue;
     const { rows } = await journals.query<Report>(
-      `select $1::text as "schema", fault, extract(epoch from now() - reported_at)::float8 as "ageSeconds"
+      `select $1::text as "schema", admin_url as "adminUrl", fault, extract(epoch from now() - reported_at)::float8 as "ageSeconds"
        from ${table} where command_topic = $2::text`,
       [schema, commandTopic],
     );
     reports.push(...rows);
   }
-  return reports;
+  return reports.toSorted((a, b) => a.ageSeconds - b.ageSeconds)[0];
 }
 
 /** The journal of an adapter with an earlier kit lacks the table. */
