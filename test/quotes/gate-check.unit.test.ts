@@ -45,6 +45,6 @@ test('the check names the process if no gate answers', async () => {
   const config = { QUOTE_GATE_URL: `http://127.0.0.1:${server.port}` };
   await server.close();
   await expect(checkQuotes(config, () => Promise.resolve([]))).rejects.toThrow(
-    /ECONNREFUSED.*; start quote-health/,
+    '; start quote-health, or correct QUOTE_GATE_URL',
   );
 });
