@@ -65,7 +65,7 @@ export async function readActions(
 
 /**
  * Sorts by time. That is the start of a transaction, which can be overtaken while it waits for a lock, so audit entries keep
- * the order in which they were published. An order-worker of version 0.3.0 publishes some entries a second time, without their ids.
+ * the order in which they were published. An order-worker of version 0.3.0 has published some entries a second time, without their ids.
  */
 function inOrder(actions: readonly PublishedAction[]): PublishedAction[] {
   const entries = actions.filter(({ id }) => id !== undefined);

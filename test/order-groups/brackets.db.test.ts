@@ -106,9 +106,9 @@ describe('a bracket', () => {
     expect([await countLateGroups(pool), await woken()]).toEqual([late + 1, ['g']]);
     await advance();
     expect(await woken()).toEqual([]);
-    // The stop is unacknowledged at its `sendBy`.
+    // The outbox and the order's workflow look after the unacknowledged stop.
     await wait();
-    expect(await woken()).toEqual(['g']);
+    expect(await woken()).toEqual([]);
   });
 
   test('trails its stop when the quote reaches its price, but not during a halt', async () => {

@@ -7,7 +7,7 @@ import { decimal } from '../../domain/decimal';
 import { isFinal, isOpen, OWN_REPLACEMENT, type Child } from '../../domain/order-groups/children';
 import { isExit, type GroupKey, type GroupRequest } from '../../domain/order-groups/group';
 import { needsTotal, planGroup, withTotalRequests } from '../../domain/order-groups/plan';
-import { earliest, type Placement, type Plan, type Step } from '../../domain/order-groups/situation';
+import type { Placement, Plan, Step } from '../../domain/order-groups/situation';
 import { findBooksState } from '../books';
 import { isClaimed } from './claims';
 import { recordCancels } from '../orders/cancels';
@@ -111,8 +111,7 @@ export async function planLockedGroup(
     first && storePlan(connection, group, plan, first.clientOrderId),
   ]);
   const wakesWorkflow = caller !== 'workflow' && (isNews(group, plan) || placed.length + strays.length > 0);
-  const dueMs = earliest([plan.wakeAtMs, nextLook(group, situation, rules)]);
-  await settleWakes(connection, group.request, { dueMs, wakesWorkflow });
+  await settleWakes(connection, group.request, { dueMs: plan.wakeAtMs, wakesWorkflow });
   return { plan, situation, strays };
 }
 
@@ -143,20 +142,6 @@ function newOrderOf({ request }: GroupRow, child: StoredChild, rules: DeadlineRu
   const terms = (child.role === 'entry' ? request.entry : undefined) ?? { timeInForce: 'gtc' };
   const { sendBy } = deadlinesOf(terms, child.placedAtMs, rules);
   return { orderId: child.id, command: 'NEW_ORDER', attempt: 1, sendBy };
-}
-
-/**
- * A group keeps a row in `group_wakes` while an order is unacknowledged: for its `sendBy`, and then with doubling pauses. After going
- * back to 0.5.0, nothing else would make it send the order.
- */
-function nextLook(
-  group: GroupRow,
-  { children, nowMs }: StoredSituation,
-  rules: DeadlineRules,
-): number | undefined {
-  const timeOf = (child: StoredChild): number =>
-    Math.max(Date.parse(newOrderOf(group, child, rules).sendBy), 2 * nowMs - child.placedAtMs);
-  return earliest(children.filter(({ status }) => status === 'PENDING_NEW').map(timeOf));
 }
 
 async function findStrays(connection: PoolClient, children: readonly StoredChild[]): Promise<StoredChild[]> {
