@@ -272,7 +272,6 @@ services:
       # The port isn't published, so only this project's containers reach it.
       QUOTE_FEED_HOST: 0.0.0.0
       QUOTE_FEED_SENDERS: any
-      QUOTE_FEED_SENDERS: any
       QUOTE_FEED_PORT: '9100'
 
   console:
