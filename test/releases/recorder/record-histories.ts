@@ -38,7 +38,7 @@ const SHAPES: Readonly<Record<string, Shape>> = {
     until: 'closed',
   },
   unacknowledged: { options: { answerTimeoutMs: 200 }, until: ['NEW_ORDER', 'STATUS_REQUEST'] },
-  'good-till-date': { expireAfterMs: 1_000, until: ['NEW_ORDER', 'CANCEL'] },
+  'day-ended': { options: { expireAfterMs: 1_000 }, until: ['NEW_ORDER', 'STATUS_REQUEST'] },
   'continued-as-new': {
     options: { maxSignalsPerRun: 2 },
     executions: ['NEW', 'FILL'],
@@ -48,7 +48,6 @@ const SHAPES: Readonly<Record<string, Shape>> = {
 
 interface Shape {
   readonly options?: StartOrderOptions;
-  readonly expireAfterMs?: number;
   readonly cancel?: boolean;
   readonly executions?: readonly ExecutionType[];
   /** When to record the history: after these venue commands, or when the run has ended in one of these ways. */
@@ -68,13 +67,9 @@ async function recordOrder(
   harness: TemporalHarness,
   folder: string,
   name: string,
-  { options, expireAfterMs, cancel = false, executions = [], until }: Shape,
+  { options, cancel = false, executions = [], until }: Shape,
 ): Promise<void> {
-  const expiry =
-    expireAfterMs === undefined
-      ? {}
-      : ({ timeInForce: 'gtd', expireAt: new Date(Date.now() + expireAfterMs).toISOString() } as const);
-  const order = await harness.startOrder({ ...options, request: { quantity: '2', ...expiry } });
+  const order = await harness.startOrder({ ...options, request: { quantity: '2' } });
   const { handle, recorded } = order;
   const { runId } = await handle.describe();
   const firstRun = harness.client.workflow.getHandle(handle.workflowId, runId);
