@@ -104,7 +104,7 @@ describe('the documentation', () => {
 
   test.each([
     { part: 'README.md', maxWords: 1_000 },
-    { part: 'ARCHITECTURE.md', maxWords: 4_400 },
+    { part: 'ARCHITECTURE.md', maxWords: 3_000 },
   ])('$part stays short enough to be read', ({ part, maxWords }) => {
     const text = pages
       .filter((page) => page.startsWith(part))

@@ -78,6 +78,7 @@ export const MENU: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   },
   'Change the code': {
     'ARCHITECTURE.md': 'Architecture',
+    'docs/decisions.md': 'Design decisions',
     'CONTRIBUTING.md': 'Contributing',
     'docs/testing.md': 'Testing',
     'SECURITY.md': 'Security policy',
