@@ -3,12 +3,15 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { migrate } from '../../src/db/migrations';
+import { Client } from 'pg';
+import { migrate, MIGRATIONS_DIRECTORY } from '../../src/db/migrations';
+import { listSessions } from '../../src/db/operators/safety-facts';
 import { findRoleFaults } from '../../src/db/roles/faults';
 import type { DatabaseUrls } from '../../src/db/roles/logins';
 import { prepareDatabase } from '../../src/db/roles/prepare-database';
 import { rolesOf } from '../../src/db/roles/server';
 import { startPostgres, type PostgresServer } from '../../src/dev/postgres';
+import { judgeSessions } from '../../src/domain/safety/deployment';
 import { failureText } from '../../src/platform/failure-text';
 import { silentLogger } from '../../src/platform/logger';
 import { withDatabase } from '../../src/platform/stored-pin';
@@ -71,6 +74,8 @@ async function installWithSharedRoles(database: string): Promise<void> {
     `do $$ begin create role tekil_service; create role tekil_analyst; exception when duplicate_object then null; end $$;
      grant select, insert, update on all tables in schema public to tekil_service;
      grant select on all tables in schema public to tekil_analyst;
+     grant update (is_published) on audit_log to tekil_service; grant select (key_id) on api_keys to tekil_analyst;
+     grant usage on schema public to tekil_service; grant select on all sequences in schema public to tekil_service;
      ${addUser(`${database}_app`, 'in role tekil_service')} ${addUser(`${database}_ann`, 'in role tekil_analyst')}
      ${addUser(`${database}_venue`)} grant ${database}_venue to current_user;
      create schema fix_adapter authorization ${database}_venue`,
@@ -108,6 +113,14 @@ describe('a new installation', () => {
       await Promise.all([run(), run()]);
       await startAdapter('live_venue', 'live');
       expect(await faultsOf('live_app', 'live')).toEqual([]);
+      const worker = new Client({
+        connectionString: urlOf('owner', 'live'),
+        application_name: 'tekil order-worker',
+      });
+      await worker.connect();
+      const sessions = await listSessions(worker);
+      await worker.end();
+      expect(judgeSessions(sessions)).toHaveLength(dedupLayout === 'plain' ? 1 : 0);
       const allowed = `${WRITE}; delete from processed_events; select from fix_adapter.reports, fix_adapter.reports_number_seq`;
       expect(await outcomeOf('live_app', 'live', allowed)).toBe('works');
       for (const text of [
@@ -204,6 +217,26 @@ describe('a new installation', () => {
       'works',
     );
   });
+});
+
+test('a database of an early release gets its roles, although its tables lack the columns of some grants', async () => {
+  await asDba('create database live owner owner');
+  const { runner } = await import('node-pg-migrate');
+  const early = {
+    dir: MIGRATIONS_DIRECTORY,
+    migrationsTable: 'pgmigrations',
+    direction: 'up',
+    count: 45,
+  } as const;
+  await runner({ ...early, databaseUrl: urlOf('owner', 'live'), log: jest.fn() });
+  await bootstrap(settingsOf('live'));
+  expect(await faultsOf('live_app', 'live')).toEqual([]);
+});
+
+test("a journal in another database gets no user in Tekil's", async () => {
+  await createMigrated('live');
+  await bootstrap({ ...settingsOf('live'), VENUE_DATABASE_URL: urlOf('live_venue', 'journals') });
+  expect((await asDba(`select from pg_roles where rolname = 'live_venue'`)).rowCount).toBe(0);
 });
 
 describe('two installations', () => {
@@ -325,6 +358,7 @@ test('the only installation of 0.10.0 keeps all its users, and its shared role g
   expect(await outcomeOf('temporal', 'live')).toContain(NO_CONNECT);
   expect(await faultsOf('live_app', 'live')).toEqual([]);
 
+  await asDba('begin; drop role tekil_service, tekil_analyst; rollback');
   await asOwner('live', addUser('late', 'in role tekil_service'));
   expect(await bootstrap({ DATABASE_URL: urlOf('owner', 'live') })).toEqual([]);
   expect(await outcomeOf('late', 'live')).toContain(NO_CONNECT);

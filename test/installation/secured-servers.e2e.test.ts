@@ -344,8 +344,13 @@ describeWith('openssl')('servers that demand TLS and logins', () => {
     const file = join(dataDir, 'kafka-password');
     writeFileSync(file, 'an old password\n');
     const login = { KAFKA_SASL_USERNAME: 'admin', KAFKA_SASL_PASSWORD_FILE: file };
-    const admin = createKafkaClient(loadConfig({ ...env, ...login }), silentLogger(), 'admin').admin();
+    const logger = silentLogger();
+    const warn = jest.spyOn(logger, 'warn');
+    const admin = createKafkaClient(loadConfig({ ...env, ...login }), logger, 'admin').admin();
     await expect(admin.connect()).rejects.toThrow(/authentication failed/i);
+    expect(warn.mock.calls.flat()).toContainEqual(
+      expect.objectContaining({ hint: expect.stringContaining(file) as string }),
+    );
     writeFileSync(file, `${PASSWORD}\n`);
     await admin.connect();
     await admin.disconnect();

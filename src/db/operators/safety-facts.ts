@@ -72,7 +72,11 @@ export function listSessions(queryable: Queryable): Promise<Session[]> {
   return allRows<Session>(queryable, {
     text: `
       select distinct substr(a.application_name, length('tekil ') + 1) as "program",
-             coalesce(pg_has_role(a.usesysid, c.relowner, 'member'), false) as "isOwner"
+             coalesce(pg_has_role(a.usesysid, c.relowner, 'member'), false) and not (
+               -- Only the owner can create and drop partitions.
+               a.application_name = 'tekil order-worker'
+               and exists (select from pg_partitioned_table where partrelid = to_regclass('public.processed_events'))
+             ) as "isOwner"
       from pg_stat_activity a
       left join pg_class c on c.relname = 'orders' and c.relnamespace = 'public'::regnamespace
       where a.datname = current_database()

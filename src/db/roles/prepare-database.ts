@@ -6,7 +6,7 @@ import { allRows, type Queryable } from '../pool';
 import type { DedupLayout } from '../retention/dedup-layout';
 import { findLogins, type DatabaseUrls } from './logins';
 import { OWNER } from './server';
-import { setUpRoles } from './set-up-roles';
+import { checkRoles, setUpRoles } from './set-up-roles';
 
 export interface DatabaseOptions {
   /** See `migrate`. */
@@ -35,9 +35,9 @@ export async function prepareDatabase(
       connectionString,
       dedupLayout,
       // A refusal must come before the migrations, which can stop the processes.
-      before: (client) => setUpRoles(client, options, 'rollback'),
+      before: (client) => checkRoles(client, options),
       after: async (client) => {
-        onNotes(await setUpRoles(client, options, 'commit'));
+        onNotes(await setUpRoles(client, options));
       },
     },
     logger,

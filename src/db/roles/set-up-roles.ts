@@ -27,27 +27,43 @@ interface RoleStatement {
   readonly shown?: string;
 }
 
+interface Members {
+  readonly server: ServerState;
+  readonly logins: readonly Login[];
+  readonly plan: MembershipPlan;
+  readonly adapter: string | undefined;
+}
+
 const ANALYST_LIMITS = { statement_timeout: '5min', idle_in_transaction_session_timeout: '1min' };
 /** A running adapter waits behind the change of its journal's owner. */
 const LOCK_TIMEOUT_MS = 1_500;
 const INSUFFICIENT_PRIVILEGE = '42501';
 const UNDEFINED_OBJECT = '42704';
 
+/** Finds out whether `setUpRoles` would be refused, and changes nothing. The tables may be those of any release. @throws {Error} with the remedy */
+export async function checkRoles(client: Client, options: RoleOptions): Promise<void> {
+  await transact(client, 'rollback', () => changeMembers(client, options));
+}
+
 /**
  * Creates the installation's users and roles, and aligns their rights. It is one transaction, so running processes never lack a right.
- * @param end `rollback` only finds out whether it would succeed
  * @returns notes for the operator
  */
-export async function setUpRoles(
-  client: Client,
-  options: RoleOptions,
-  end: 'commit' | 'rollback',
-): Promise<string[]> {
+export function setUpRoles(client: Client, options: RoleOptions): Promise<string[]> {
+  return transact(client, 'commit', async () => {
+    const members = await changeMembers(client, options);
+    // PostgreSQL cuts longer names.
+    const journals = options.journals.map((name) => name.slice(0, 63));
+    return members === undefined ? [] : changeRights(client, members, journals);
+  });
+}
+
+async function transact<T>(client: Client, end: 'commit' | 'rollback', work: () => Promise<T>): Promise<T> {
   await client.query(`begin; set local lock_timeout = ${LOCK_TIMEOUT_MS}`);
   try {
-    const notes = await changeRoles(client, options);
+    const result = await work();
     await client.query(end);
-    return notes;
+    return result;
   } catch (error) {
     // The connection may be what has failed.
     await client.query('rollback').catch(() => undefined);
@@ -55,13 +71,12 @@ export async function setUpRoles(
   }
 }
 
-async function changeRoles(client: Client, options: RoleOptions): Promise<string[]> {
-  // PostgreSQL cuts longer names.
-  const journals = options.journals.map((name) => name.slice(0, 63));
+/** Returns undefined if everything connects as an owner who can't create roles. */
+async function changeMembers(client: Client, options: RoleOptions): Promise<Members | undefined> {
   const server = await readServer(client);
   const logins = await withoutOwners(client, options.logins, server);
   const usesRoles = logins.length > 0 || server.roles.some(({ hasRightsHere }) => hasRightsHere);
-  if (!usesRoles && !server.mayCreateRoles && !options.knowsService) return [];
+  if (!usesRoles && !server.mayCreateRoles && !options.knowsService) return undefined;
   const plan = planOrRefuse(server, logins, options.knowsService);
   const adapter = logins.find(({ kind }) => kind === 'adapter')?.name;
   await runAllOrAsk(client, [
@@ -70,6 +85,15 @@ async function changeRoles(client: Client, options: RoleOptions): Promise<string
     ...(await revokeMemberships(client, plan.leaves)),
     ...(await joinAdapter(client, adapter)),
   ]);
+  return { server, logins, plan, adapter };
+}
+
+async function changeRights(
+  client: Client,
+  members: Members,
+  journals: readonly string[],
+): Promise<string[]> {
+  const { server, logins, plan, adapter } = members;
   const notes: string[] = [];
   if (adapter !== undefined)
     for (const journal of journals)
