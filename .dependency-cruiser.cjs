@@ -57,6 +57,7 @@ const DB_SUBJECTS = [
   'operators',
   'reconciliation',
   'recovery',
+  'roles',
 ];
 for (const entry of readdirSync('src/db', { withFileTypes: true })) {
   if (entry.isDirectory() && !DB_SUBJECTS.includes(entry.name))
