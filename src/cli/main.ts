@@ -1,7 +1,6 @@
 #!/usr/bin/env node
 import { preferPasswordInUrl, resolveDatabaseUrls } from '../config/secrets';
 import { findRunningSystem, useLocalSystem } from '../dev/running-system';
-import { withLoginRemedy } from '../platform/connection-failures';
 import { programFor } from './program';
 
 /** The commands that may be run as the database's owner. */
@@ -24,6 +23,6 @@ function messageOf(error: unknown): string {
 }
 
 main().catch((error: unknown) => {
-  console.error(`tekil: ${messageOf(withLoginRemedy(error))}`);
+  console.error(`tekil: ${messageOf(error)}`);
   process.exitCode = 1;
 });

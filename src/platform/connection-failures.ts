@@ -32,11 +32,3 @@ export function noteStatementFailure(address: string | undefined, error: unknown
 export function wasDiskFull(address: string | undefined): boolean {
   return performance.now() - (diskFullAtMs.get(address) ?? -Infinity) < DISK_FULL_MS;
 }
-
-/** Adds the remedy to a refused login. PostgreSQL gives the same answer for a wrong password and for a user that doesn't exist. */
-export function withLoginRemedy(error: unknown): unknown {
-  if (!(error instanceof Error && 'code' in error && REFUSED_LOGINS.has(error.code))) return error;
-  const remedy =
-    'check the URL; if its user is new, run "tekil bootstrap" with the owner in DATABASE_OWNER_URL';
-  return new Error(`${error.message}; ${remedy}`, { cause: error });
-}

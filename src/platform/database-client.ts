@@ -15,7 +15,7 @@ export class DatabaseClient extends Client {
     // These listeners come before pg's own, which pass the error on.
     this.connection.on('errorMessage', (error: Error & { readonly code?: string }) => {
       if (error.code !== INVALID_PASSWORD) return;
-      error.message += `; ${file === undefined ? 'if the user is new, run "tekil bootstrap"' : staleFileHint(file)}`;
+      error.message += `; ${file === undefined ? 'if the user is new, run "tekil bootstrap" with the owner in DATABASE_OWNER_URL' : staleFileHint(file)}`;
     });
     this.connection.on('error', (error: Error) => {
       if (error.message.includes('client password must be')) error.message = NO_PASSWORD;

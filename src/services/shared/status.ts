@@ -26,7 +26,6 @@ import {
 } from '../../kafka/topic-safety';
 import { movementTopics, topicConfigs, topicNames } from '../../kafka/topics';
 import type { CheckResult, NamedResult } from '../../platform/check-result';
-import { withLoginRemedy } from '../../platform/connection-failures';
 import { failureText } from '../../platform/failure-text';
 import { Lifecycle } from '../../platform/lifecycle';
 import { silentLogger } from '../../platform/logger';
@@ -170,9 +169,7 @@ function openTemporal(lifecycle: Lifecycle, config: Config): Client {
 }
 
 async function inspectPostgres(pool: Pool): Promise<CheckResult[]> {
-  const risks = await findRoleFaults(pool).catch((error: unknown) => {
-    throw withLoginRemedy(error);
-  });
+  const risks = await findRoleFaults(pool);
   const { length: pending } = await findPendingMigrations(pool);
   if (pending > 0)
     throw new Error(`the schema lacks ${pending} ${nounFor(pending, 'migration')}; run "tekil bootstrap"`);
