@@ -1,4 +1,11 @@
 import type { Pool } from '../../src/db/pool';
+import { sentenceOf, type Reason } from '../../src/domain/attention';
+
+/** Adds the sentence that the API shows. */
+function withAttention(row: { reasons?: Reason[] }): object {
+  if (row.reasons === undefined) return row;
+  return { ...row, attention: row.reasons.map(sentenceOf)[0] ?? null };
+}
 
 /** All rows of an account, to compare its state before and after a test step. */
 export async function accountRows(pool: Pool, accountId: string): Promise<Record<string, unknown[]>> {
@@ -15,7 +22,8 @@ export async function accountRows(pool: Pool, accountId: string): Promise<Record
   };
   const rows = await Promise.all(
     Object.entries(tables).map(
-      async ([name, text]) => [name, (await pool.query(text, [accountId])).rows] as const,
+      async ([name, text]) =>
+        [name, (await pool.query<object>(text, [accountId])).rows.map(withAttention)] as const,
     ),
   );
   return Object.fromEntries(rows);
