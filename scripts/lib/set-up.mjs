@@ -68,7 +68,7 @@ function pythonRemedy(minor) {
 /** Installs the npm packages that are missing. */
 export async function installPackages() {
   // Tekil loads ES modules with `require`, which 21 and the first releases of 22 can't.
-  if (process.features.require_module !== true)
+  if (!process.features.require_module)
     throw new Error(`Node.js ${process.versions.node} can't run Tekil. Install 20.19, or 22.12 or later.`);
   if (areInstalled()) return;
   say('installing the npm packages');
