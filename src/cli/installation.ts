@@ -3,7 +3,7 @@ import { loadConfig, loadSettings } from '../config/config';
 import type { Author } from '../db/audit-log';
 import { addressOf, type Pin } from '../platform/pin';
 import { findPin, withDatabase } from '../platform/stored-pin';
-import { extendPin, replacePin } from '../services/shared/installation-pin';
+import { extendPin, refuseForeignDatabases, replacePin } from '../services/shared/installation-pin';
 import { jsonOption, printOne, type OutputOptions, type ReadOptions } from './output';
 import { databaseUrlOption, operatorOption, optionalReasonOption } from './shared';
 
@@ -46,13 +46,11 @@ export function registerInstallation(program: Command): void {
     .addOption(operatorOption())
     .addOption(jsonOption())
     .action(async ({ json, by, reason }: OutputOptions & Author) => {
-      await replacePin(
-        loadSettings('DATABASE_URL', 'VENUE_DATABASE_URL'),
-        { removedBy: { by, reason } },
-        () => {
-          printPin({ json }, undefined);
-        },
-      );
+      const config = loadSettings('DATABASE_URL', 'VENUE_DATABASE_URL');
+      await refuseForeignDatabases(config, config.DATABASE_URL);
+      await replacePin(config, { removedBy: { by, reason } }, () => {
+        printPin({ json }, undefined);
+      });
     });
 }
 

@@ -135,6 +135,25 @@ describe('a command', () => {
     expect((await tekil('trading set --state HALTED --reason test', onCopy())).out).toContain('HALTED');
   });
 
+  test.each(['bootstrap', 'installation pin', 'installation unpin'])(
+    '%s refuses the journals of another installation, and changes neither database',
+    async (line) => {
+      const staging = await createTestDatabase();
+      lifecycle.started('staging', () => staging.drop());
+      const before = await findPin(database.pool);
+      const mixed = {
+        DATABASE_URL: staging.url,
+        VENUE_DATABASE_URL: database.url,
+        KAFKA_TOPIC_PREFIX: 'staging.',
+        TEMPORAL_NAMESPACE: 'staging',
+      };
+      await expect(tekil(line, mixed)).rejects.toThrow(
+        /^VENUE_DATABASE_URL leads to .* another installation/,
+      );
+      expect([await findPin(database.pool), await findPin(staging.pool)]).toEqual([before, undefined]);
+    },
+  );
+
   test("prints the pin once Tekil's database has it, and then names a journal that doesn't answer", async () => {
     const away = `127.0.0.1:${await freeTestPort()}/tekil`;
     const env = jest.replaceProperty(process, 'env', settings({ VENUE_DATABASE_URL: `postgres://${away}` }));

@@ -9,7 +9,7 @@ import { pollUntil } from '../../platform/repeat';
 import { withDatabase } from '../../platform/stored-pin';
 import { applySchedules, maintenanceTaskQueue, type AppliedSchedule } from '../../temporal/schedules';
 import { ensureSearchAttributes } from '../../temporal/search-attributes';
-import { guardCommand, pinInstallation } from './installation-pin';
+import { guardCommand, pinInstallation, refuseForeignDatabases } from './installation-pin';
 import { topicOptions } from './kafka-settings';
 import { markServers, refuseOtherOwners } from './server-owners';
 import { temporalServer } from './temporal-server';
@@ -34,6 +34,7 @@ export async function bootstrap(
   const temporal = temporalServer(config);
   const topics = topicOptions(config);
   await guardCommand(config, ownerUrl);
+  await refuseForeignDatabases(config, ownerUrl);
   await ensureSearchAttributes(temporal);
   if (!takeOver) await refuseOtherOwners(config, ownerUrl, logger);
   await prepareDatabase(config, options, logger);

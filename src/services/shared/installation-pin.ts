@@ -106,7 +106,45 @@ export async function extendPin(config: Config, named: readonly string[]): Promi
   // Otherwise an installation script that runs on a copy would remove the protection.
   if (earlier !== undefined && !known.includes(address))
     throw new PinError(explainPin(earlier, address, 'leave its pin as it is'));
+  await refuseForeignDatabases(config, config.DATABASE_URL, named);
   return { addresses: [...new Set([...known, ...urlsOf(config).map(addressOf)])], ...serversOf(config) };
+}
+
+/**
+ * Guards a command that writes through several URLs: none may lead to a database that is pinned without the one at `mainUrl`.
+ * A URL that can't be read yet, as before its user exists, can't be written either.
+ * @param named further addresses of this installation
+ * @throws {PinError}
+ */
+export async function refuseForeignDatabases(
+  config: Databases,
+  mainUrl: string,
+  named: readonly string[] = [],
+): Promise<void> {
+  const main = addressOf(mainUrl);
+  const pinned = [...((await withDatabase(mainUrl, findPin))?.addresses ?? []), ...named];
+  // A copy has the addresses of its original.
+  const own = pinned.includes(main) ? pinned : [main];
+  for (const name of ['DATABASE_URL', 'VENUE_DATABASE_URL'] as const) {
+    const url = config[name] ?? mainUrl;
+    const address = addressOf(url);
+    if (own.includes(address)) continue;
+    const pins = await withDatabase(url, listPins).catch(() => []);
+    if (
+      pins.some(
+        ({ addresses }) => addresses.includes(address) && !own.some((each) => addresses.includes(each)),
+      )
+    )
+      throw new PinError(
+        `${name} leads to ${address}, which belongs to another installation than ${main}. Give each its own three URLs: see docs/staging.md`,
+      );
+  }
+}
+
+async function listPins(pool: Pool): Promise<Pin[]> {
+  const pins = [];
+  for (const schema of await listPinSchemas(pool, 'select')) pins.push(await findPin(pool, schema));
+  return pins.filter((pin) => pin !== undefined);
 }
 
 /**
@@ -127,9 +165,8 @@ export async function pinInstallation(config: Config, ownerUrl: string): Promise
 async function refuseOtherCopy(url: string, ownerUrl: string): Promise<void> {
   const address = addressOf(url);
   await withDatabase(url, async (pool) => {
-    for (const schema of await listPinSchemas(pool, 'select')) {
-      const pin = await findPin(pool, schema);
-      if (pin === undefined || pin.addresses.includes(address)) continue;
+    for (const pin of await listPins(pool)) {
+      if (pin.addresses.includes(address)) continue;
       if ((await identifyDatabase(pool)) === (await withDatabase(ownerUrl, identifyDatabase))) return;
       throw new PinError(explainPin(pin, address, 'take it out of these settings'));
     }
