@@ -180,6 +180,8 @@ describe('after a restart, the adapter sends', () => {
     await waitFor('a full adapter', () => new Set(first.sent.map((command) => command.id)).size >= 1_000);
     await first.stop();
     const second = await stage.start({ groupId: first.groupId });
+    // The order of `catchUp` has a slot of its own, so it doesn't wait for the last 300.
+    await waitFor('all cancels', () => second.sent.length >= 1_300);
     await second.catchUp();
     expect(second.sent).toHaveLength(1_300);
   });
