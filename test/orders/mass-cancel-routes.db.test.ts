@@ -98,9 +98,14 @@ describe("a client's mass cancel", () => {
 
 describe('the cancel of an acknowledged order', () => {
   const cancel = (id: string) => client.call('POST', `/v1/orders/${id}/cancel`);
+  const publish = async () => {
+    const taken = await claimCancels(api.pool, { sendableMs: 0, timeoutMs: 60_000 });
+    await markCancelsPublished(api.pool, taken, 60_000);
+  };
 
   test('does not involve its workflow', async () => {
     const before = api.workflows.cancels.length;
+    publishCancels.mockImplementationOnce(publish);
     expect((await cancel(await submitted())).json).toHaveProperty('cancelRequestedAt');
     expect(api.workflows.cancels).toHaveLength(before);
   });
@@ -108,12 +113,41 @@ describe('the cancel of an acknowledged order', () => {
   test('does not involve its workflow if only other cancels have failed', async () => {
     const [id, before] = [await submitted(), api.workflows.cancels.length];
     publishCancels.mockImplementationOnce(async () => {
-      const taken = await claimCancels(api.pool, { sendableMs: 0, timeoutMs: 60_000 });
-      await markCancelsPublished(api.pool, taken, 60_000);
+      await publish();
       throw new Error('another partition has no leader');
     });
     expect(await cancel(id)).toMatchObject({ status: 202 });
     expect(api.workflows.cancels).toHaveLength(before);
+  });
+
+  test('goes to its workflow if another process has claimed it, and does not publish it', async () => {
+    const id = await submitted();
+    publishCancels.mockImplementationOnce(async () => {
+      await claimCancels(api.pool, { sendableMs: 0, timeoutMs: 60_000 });
+    });
+    expect(await cancel(id)).toMatchObject({ status: 202 });
+    expect(api.workflows.cancels.at(-1)).toMatchObject({ key: { clientOrderId: id }, attempt: 1 });
+  });
+
+  test("goes to the workflow of a group's order while it waits for a replacement", async () => {
+    await client.call('POST', '/v1/order-groups', {
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({
+        ...{ groupId: 'waits', symbol: 'EURUSD', side: 'buy', quantity: '10' },
+        entry: { type: 'limit', limitPrice: '1.08', timeInForce: 'gtc' },
+        takeProfit: { limitPrice: '1.1' },
+      }),
+    });
+    const id = 'waits:entry:1';
+    await setStatus(id, 'NEW');
+    await api.pool.query(
+      `update venue_commands set command = 'REPLACE', send_by = now() + interval '1 hour'
+       where order_id = (select id from orders where client_order_id = $1)`,
+      [id],
+    );
+    publishCancels.mockImplementationOnce(publish);
+    expect(await cancel(id)).toMatchObject({ status: 202 });
+    expect(api.workflows.cancels.at(-1)).toMatchObject({ key: { clientOrderId: id }, attempt: 1 });
   });
 
   test('goes to its workflow while Kafka is away, and is accepted if Temporal is away as well', async () => {

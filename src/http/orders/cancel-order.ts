@@ -5,11 +5,13 @@ import { isCancelWaiting } from '../../db/orders/outbox';
 import { mayBePlanned } from '../../db/orders/resumable-orders';
 import { isAcknowledged, orderWorkflowId } from '../../domain/order';
 import { withDeadline } from '../../platform/deadline';
+import { pollUntil } from '../../platform/repeat';
 import { requestStep } from '../../platform/tracing';
 import { TemporalUnavailableError } from '../../temporal/interfaces';
 import type { OperatorDeps } from '../dependencies';
 
 const PUBLISH_WAIT_MS = 1_000;
+const POLL_INTERVAL_MS = 20;
 
 /** The parts with which a request cancels. It doesn't wait for a database connection behind new orders. */
 export function forCancels(deps: OperatorDeps): OperatorDeps {
@@ -17,9 +19,9 @@ export function forCancels(deps: OperatorDeps): OperatorDeps {
 }
 
 /**
- * Records the cancel of an order, unless that has ended. From then on it is pursued, whichever server is away. If this process fails
- * to publish it, the order's workflow gets it before this returns, so that it also survives a restore of the database. A cancel that
- * another process has taken, or that follows a command of the order's group, is left to the background tasks.
+ * Records the cancel of an order, unless that has ended. From then on it is pursued, whichever server is away. If Kafka doesn't get it at
+ * once, the order's workflow does before this returns, so that it also survives a restore of the database. Only a planned order that
+ * can still be published has no workflow to tell.
  */
 export function cancelOrder(deps: OperatorDeps, order: OrderRow, sentBy: Sender): Promise<void> {
   return requestStep(orderWorkflowId(order), 'cancel order', () => recordAndPass(deps, order, sentBy));
@@ -28,7 +30,8 @@ export function cancelOrder(deps: OperatorDeps, order: OrderRow, sentBy: Sender)
 async function recordAndPass(deps: OperatorDeps, order: OrderRow, sentBy: Sender): Promise<void> {
   const [recorded] = await recordCancels(deps.pool, [order.id], { sentBy });
   if (recorded === undefined || (isSettled(order) && (await publish(deps, recorded)))) return;
-  if (mayBePlanned(order) && (await isCancelWaiting(deps.pool, order))) return;
+  if (mayBePlanned(order) && !isAcknowledged(order.status) && (await isCancelWaiting(deps.pool, order)))
+    return;
   try {
     await deps.workflows.requestCancel(order, recorded.attempt, sentBy);
   } catch (error) {
@@ -41,10 +44,17 @@ function isSettled({ status, replacement, role }: OrderRow): boolean {
   return isAcknowledged(status) && !(replacement?.status === 'PENDING' && role === null);
 }
 
-/** The publisher also fails or waits for the cancels of other partitions and venues. */
-function publish({ publishCancels, pool }: OperatorDeps, cancel: RecordedCancel): Promise<boolean> {
-  return withDeadline(publishCancels(), PUBLISH_WAIT_MS, 'publishing cancels').then(
-    () => true,
-    async () => !(await awaitsPublication(pool, cancel)),
+/**
+ * Returns true if Kafka has the cancel. Only its row tells: the publisher also fails for the cancels of other partitions, and succeeds
+ * if another process has claimed this one.
+ */
+async function publish({ publishCancels, pool }: OperatorDeps, cancel: RecordedCancel): Promise<boolean> {
+  const giveUpAt = performance.now() + PUBLISH_WAIT_MS;
+  const timeoutMs = await withDeadline(publishCancels(), PUBLISH_WAIT_MS, 'publishing cancels').then(
+    () => giveUpAt - performance.now(),
+    () => 0,
   );
+  const isPublished = async (): Promise<true | undefined> =>
+    (await awaitsPublication(pool, cancel)) ? undefined : true;
+  return (await pollUntil(isPublished, { timeoutMs, intervalMs: POLL_INTERVAL_MS })) === true;
 }
