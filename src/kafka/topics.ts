@@ -121,8 +121,8 @@ export async function ensureTopics(options: EnsureTopicsOptions, logger: Logger)
       });
       return true;
     } catch (error) {
+      if (cause === undefined) logger.warn({ err: error }, 'Kafka cannot create topics yet; retrying');
       cause = error;
-      logger.warn({ err: error }, 'Kafka cannot create topics yet; retrying');
       return undefined;
     }
   };

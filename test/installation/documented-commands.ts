@@ -26,6 +26,10 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/place_order\.py/, 'test/client/python-example.db runs it'],
   [/curl -N/, 'the stream does not end'],
   [/^tekil (run|status)/, 'test/installation/production.e2e runs them'],
+  [
+    /DATABASE_OWNER_URL|bootstrap --journal/,
+    'needs an owner; test/database/installations.db adds such users',
+  ],
   [/^tekil recover/, 'test/system/lost-stores runs it after a loss'],
   [/^tekil adapter-check/, 'shows a faulty adapter; test/installation/secured-servers.e2e runs the command'],
   [/--venues? (main,)?b |venues set b /, 'needs a second venue'],
