@@ -53,11 +53,12 @@ describeWith('git')('the rotation of the slowest files', () => {
   });
 
   test('keeps each file in its part when files are added between two landings', () => {
-    const added = ['a/new.e2e', 'orders/new.browser', 'z/new.fault'];
-    const before = [1, 2, 3].map((part) => land(part, rotated));
-    const after = [1, 2, 3].map((part) => land(part, [...added, ...rotated]));
-    expect(after.map(rotatedOf)).toEqual(before);
-    expect(after.flat().toSorted()).toEqual([...added, ...rotated].toSorted());
+    const added = [rotated[0]!, rotated[10]!, rotated.at(-1)!];
+    const withoutAdded = (files: readonly string[]) => files.filter((name) => !added.includes(name));
+    const before = [1, 2, 3].map((part) => land(part, withoutAdded(rotated)));
+    const after = [1, 2, 3].map((part) => land(part, rotated));
+    expect(after.map(withoutAdded)).toEqual(before);
+    expect(after.flat().toSorted()).toEqual(rotated.toSorted());
   });
 
   test.each([
