@@ -51,6 +51,7 @@ export async function serverPrelude(folder: string): Promise<string> {
       as_user pg_ctl start --options "-c listen_addresses=''"
       if healthy; then echo 'the health check passes before the first start has ended'; exit 1; fi
       createdb $POSTGRES_DB
+      psql --command "alter role $PGUSER password '$POSTGRES_PASSWORD'"
       for file in docker-entrypoint-initdb.d/*; do psql --set ON_ERROR_STOP=1 --file $file $POSTGRES_DB; done
       as_user pg_ctl stop
       as_user "$@"

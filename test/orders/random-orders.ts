@@ -237,19 +237,19 @@ async function historiesOf({ client }: TemporalHarness, { workflowId }: Workflow
 }
 
 async function replayErrors(harness: TemporalHarness, lives: readonly Life[]): Promise<string[]> {
-  const runs: { workflowId: string; history: History }[] = [];
+  const runs: { seed: number; workflowId: string; history: History }[] = [];
   for (const { seed, order } of lives)
     for (const history of await historiesOf(harness, order.handle))
-      runs.push({ workflowId: `order ${seed}`, history });
+      runs.push({ seed, workflowId: order.handle.workflowId, history });
   const options = { workflowBundle: { codePath: workflowBundlePath() } };
   const errors: string[] = [];
   let index = 0;
-  for (const { workflowId, error } of await replayHistories(options, runs)) {
-    const { history } = runs[index++]!;
+  for (const { error } of await replayHistories(options, runs)) {
+    const { seed, history } = runs[index++]!;
     if (error === undefined) continue;
     const file = join(tmpdir(), `tekil-history-${randomUUID()}.json`);
     writeFileSync(file, historyToJSON(history));
-    errors.push(`${workflowId}: ${error.message} (${file})`);
+    errors.push(`order ${seed}: ${error.message} (${file})`);
   }
   return errors;
 }

@@ -15,7 +15,7 @@ export async function withLocalSystem(
   settings: NodeJS.ProcessEnv,
   work: (output: string, tekil: (...words: readonly string[]) => Promise<string>) => Promise<void>,
 ): Promise<void> {
-  const env = { ...settings, TEKIL_HOME: programFolder() };
+  const env = { KAFKA_REPLICATION_FACTOR: '1', ...settings, TEKIL_HOME: programFolder() };
   const child = spawn(process.execPath, [TEKIL, 'start', '--venue', venue], { env });
   let output = '';
   for (const stream of [child.stdout, child.stderr])

@@ -63,7 +63,8 @@ const newColumn = (table: string, column: string, otherwise: string): string =>
 /** Every value is cast to text, so no number passes through a double. */
 export const QUERIES = {
   orders: `select account_id || '/' || client_order_id as "order", status, quantity::text, cumulative_quantity::text as cumulative,
-                  coalesce(reasons[1], '') as attention, coalesce(venue, '') as venue, coalesce(routed_by, '') as "routedBy",
+                  coalesce(to_jsonb(orders) #>> '{reasons,0}', ${newColumn('orders', 'attention', '')}) as attention,
+                  coalesce(venue, '') as venue, coalesce(routed_by, '') as "routedBy",
                   coalesce(quote_evidence->>'verdict', '') as verdict,
                   coalesce(quote_evidence->>'decidedAt', '') as "decidedAt", id::text as number, account_id as account, symbol, side,
                   ${newColumn('orders', 'closes_out', 'false')} as "closesOut", ${millisecondsOf('accepted_at')} as "acceptedMs"
