@@ -8,6 +8,7 @@ import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import type { TemporalServer } from '../../src/dev/temporal';
 import { orderWorkflowId, type OrderStatus } from '../../src/domain/order';
+import { canonicalTimestamp } from '../../src/domain/timestamp';
 import { silentLogger } from '../../src/platform/logger';
 import { packageRoot } from '../../src/platform/package-root';
 import { runTekilOf } from '../cluster/versions';
@@ -133,7 +134,9 @@ function testRecord(release: string, repairs: boolean): void {
       side: 'buy',
       source: venue.source,
     },
-    ...{ ...FILL, quantity: '4', executionId: 'unbooked', executedAt: new Date().toISOString() },
+    ...{ ...FILL, quantity: '4', executionId: 'unbooked' },
+    // The signal passes no parser, so it needs the form that fill-bridge gives a time.
+    executedAt: canonicalTimestamp(new Date().toISOString())!,
   } as const;
   const ends = Object.entries<End>(venue === SECOND ? ROUTED_ENDS : ENDS);
   const headers = {
