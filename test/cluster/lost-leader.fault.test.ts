@@ -139,7 +139,10 @@ describe('while a partition has no leader', () => {
   });
 
   test('a process can create its topics, and tekil status fails with its name', async () => {
-    await ensureTopics({ brokers: [cluster.first.brokers], prefix: '', partitions: 2 }, logger);
+    await ensureTopics(
+      { brokers: [cluster.first.brokers], prefix: '', partitions: 2, replicationFactor: 1 },
+      logger,
+    );
     const config = loadConfig({
       ...process.env,
       KAFKA_BROKERS: cluster.first.brokers,
