@@ -55,7 +55,7 @@ describe('an order whose local activity has outlived its workflow task', () => {
     await waitFor('a status request', () => recorded.commands.includes('STATUS_REQUEST'));
 
     const workflowBundle = { codePath: workflowBundlePath() };
-    await Worker.runReplayHistory({ workflowBundle }, await handle.fetchHistory());
+    await Worker.runReplayHistory({ workflowBundle }, await handle.fetchHistory(), handle.workflowId);
     await harness.replaceWorker();
     await report('FILL');
     expect(await handle.result()).toMatchObject({ status: 'FILLED' });
