@@ -48,7 +48,10 @@ export async function prepareUrgentCommands({ kafka: cluster, env }: Installatio
     const first = new Map<string, { readonly atMs: number; readonly partition: number }>();
     await readSince(kafka, topic, since, (messages, partition) => {
       for (const { value, timestamp } of messages) {
-        const { command, accountId, clientOrderId } = parseValue(venueCommand, value)!;
+        const parsed = parseValue(venueCommand, value);
+        // The topic also has the checks of open orders.
+        if (parsed === undefined) continue;
+        const { command, accountId, clientOrderId } = parsed;
         const key = `${command} ${accountId}/${clientOrderId}`;
         if (!first.has(key)) first.set(key, { atMs: Number(timestamp), partition });
       }
