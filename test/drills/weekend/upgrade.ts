@@ -13,6 +13,7 @@ import { startVenue, type Venue } from './venue';
 
 /** Longer than the time in which a venue must answer, so that any question would have called somebody. */
 const WEEKEND_MS = 40_000;
+const COUNT_INTERVAL_MS = 2_000;
 const TEST_TIMEOUT_MS = 1_140_000;
 
 /** What happens to some of the resting orders. Each group has one order without a marker. */
@@ -162,7 +163,17 @@ async function tradeAtTheOpen({ system, desk, venue, resting, brackets }: Scene)
 async function endEverything({ desk, system }: Scene): Promise<void> {
   await desk.cancelAll();
   await waitFor('all orders to end', async () => (await desk.count(`status = 'NEW'`)) === 0, PATIENCE_MS);
-  await waitFor('all runs to end', async () => (await countRuns(system)) === 0, PATIENCE_MS);
+  // Their end gives way to all other work, so only a standstill fails.
+  for (let left = await countRuns(system); left > 0;) {
+    const before = left;
+    await sleep(COUNT_INTERVAL_MS);
+    await waitFor(
+      `one of ${before} runs to end`,
+      async () => (await countRuns(system)) < before,
+      PATIENCE_MS,
+    );
+    left = await countRuns(system);
+  }
 }
 
 /** The SDK notes each patch in this search attribute. */
