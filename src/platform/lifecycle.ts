@@ -92,7 +92,8 @@ export async function runProcess(
     process.once('disconnect', () => {
       resolve(0);
     });
-    if (process.send !== undefined && !process.connected) resolve(0);
+    // Only a process that has had a channel has this property.
+    if ('connected' in process && !process.connected) resolve(0);
   });
   // A signal doesn't wait for the start: that of a standby lasts until it takes over.
   start(lifecycle, fail).then(() => {
