@@ -55,7 +55,10 @@ export async function startWatch(rig: Rig): Promise<Watch> {
   const trouble: Watch['trouble'] = async () => ({
     [TROUBLE.unprotected]: await countUnprotected(),
     [TROUBLE.rejected]: await orders(`status in ('REJECTED', 'REFUSED')`),
-    [TROUBLE.attention]: await orders(`reasons <> '{}'`),
+    // The build of `--against` may have `attention` instead.
+    [TROUBLE.attention]: await orders(
+      `coalesce(to_jsonb(orders) #>> '{reasons,0}', to_jsonb(orders) ->> 'attention') is not null`,
+    ),
     [TROUBLE.asked]: await commands(`command = 'STATUS_REQUEST'`),
   });
   return {
