@@ -4,8 +4,8 @@ import { CSPProvider } from '@base-ui/react/csp-provider';
 import { QueryCache, QueryClient, QueryClientProvider } from '@tanstack/react-query';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
-import { recordFailure } from './api';
-import { App } from './app';
+import { recordFailure } from './api/api';
+import { App } from './frame/app';
 
 const root = document.querySelector('#root');
 if (root === null) throw new Error('index.html has no #root');

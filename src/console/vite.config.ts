@@ -31,7 +31,7 @@ export default defineConfig({
     rolldownOptions: {
       input: {
         index: join(import.meta.dirname, 'index.html'),
-        reference: join(import.meta.dirname, 'reference-page.ts'),
+        reference: join(import.meta.dirname, 'manual/reference-page.ts'),
       },
       output: {
         entryFileNames: ({ name }) =>

@@ -1,4 +1,4 @@
-import { depositText } from '../../src/console/margin';
+import { depositText } from '../../src/console/positions/margin';
 
 test.each([
   ['9806', '9751', 'USD', '432.55 USD'],

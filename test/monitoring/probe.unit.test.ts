@@ -1,4 +1,4 @@
-import { causeTasks } from '../../src/console/faults';
+import { causeTasks } from '../../src/console/trading/faults';
 import { clockOffsetOf, faultOfError } from '../../src/platform/probe/findings';
 import { noticeOf, parseNotices, processName } from '../../src/platform/probe/notices';
 

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { entriesOf, findEntries, groupBySubject, type ApiDocument } from '../../src/console/reference';
+import { entriesOf, findEntries, groupBySubject, type ApiDocument } from '../../src/console/manual/reference';
 import { packageRoot } from '../../src/platform/package-root';
 
 const api = JSON.parse(readFileSync(join(packageRoot(), 'docs', 'openapi.json'), 'utf8')) as ApiDocument;
 const grouped = groupBySubject(api);
 const entries = entriesOf(grouped);
 
-test('each operation has a subject in src/console/reference.ts, and no subject is empty', () => {
+test('each operation has a subject in src/console/manual/reference.ts, and no subject is empty', () => {
   const subjects = new Set(grouped.tags.map(({ name }) => name));
   expect(entries.filter(({ subject }) => !subjects.has(subject))).toEqual([]);
   expect(new Set(entries.map(({ subject }) => subject))).toEqual(subjects);

@@ -1,4 +1,4 @@
-import { changesOf, changeText } from '../../src/console/changes';
+import { changesOf, changeText } from '../../src/console/format/changes';
 
 test.each([
   [null, null, []],

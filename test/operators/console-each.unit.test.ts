@@ -1,6 +1,6 @@
 import { OutcomeUnknownError, type Answered } from '../../src/client/outcome';
-import { doEach, doInBatches, type Counts } from '../../src/console/do-each';
-import type { Schemas } from '../../src/console/schemas';
+import { doEach, doInBatches, type Counts } from '../../src/console/actions/do-each';
+import type { Schemas } from '../../src/console/api/schemas';
 
 type Reply = 'done' | 'lost' | Schemas['Problem']['code'];
 

@@ -1,6 +1,6 @@
 import { OutcomeUnknownError } from '../../src/client/outcome';
 import * as connection from '../../src/client/connection';
-import { sendChange } from '../../src/console/retries';
+import { sendChange } from '../../src/console/actions/retries';
 
 jest.mock('../../src/client/connection', () => ({
   ...jest.requireActual<object>('../../src/client/connection'),

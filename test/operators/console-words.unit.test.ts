@@ -1,6 +1,6 @@
-import { csvOf } from '../../src/console/csv';
-import { decisionEffect, sourceDoubt } from '../../src/console/differences';
-import { faultTasks } from '../../src/console/faults';
+import { csvOf } from '../../src/console/tables/csv';
+import { decisionEffect, sourceDoubt } from '../../src/console/format/differences';
+import { faultTasks } from '../../src/console/trading/faults';
 import {
   amountOf,
   commaDoubt,
@@ -12,13 +12,13 @@ import {
   quantityText,
   roundedPrice,
   sumByCurrency,
-} from '../../src/console/figures';
-import { stepsOf, type Story } from '../../src/console/life';
-import { remarkOf } from '../../src/console/margin';
-import { marketText, withUnquoted } from '../../src/console/market';
-import { limitOf, ruleText } from '../../src/console/rules';
-import { stepText } from '../../src/console/times';
-import { effectText, priceQuestion } from '../../src/console/trades';
+} from '../../src/console/format/figures';
+import { stepsOf, type Story } from '../../src/console/orders/life';
+import { remarkOf } from '../../src/console/positions/margin';
+import { marketText, withUnquoted } from '../../src/console/quotes/market';
+import { limitOf, ruleText } from '../../src/console/trading/rules';
+import { stepText } from '../../src/console/format/times';
+import { effectText, priceQuestion } from '../../src/console/orders/trades';
 import {
   attentionText,
   fieldName,
@@ -27,7 +27,7 @@ import {
   orderOf,
   statusOf,
   waitingText,
-} from '../../src/console/words';
+} from '../../src/console/format/words';
 
 const EURUSD = {
   ...{ symbol: 'EURUSD', quoteCurrency: 'USD', tickSize: '0.00001' },

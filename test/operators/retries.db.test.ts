@@ -1,5 +1,5 @@
 import { OutcomeUnknownError, Tekil } from '../../src/client/tekil';
-import { sendChange } from '../../src/console/retries';
+import { sendChange } from '../../src/console/actions/retries';
 import { listApiKeys } from '../../src/db/operators/api-keys';
 import { findRule } from '../../src/db/trading/trading-rules';
 import { requirePrice } from '../../src/db/valuation/operator-prices';

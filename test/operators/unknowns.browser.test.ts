@@ -20,7 +20,7 @@ const SERVERS = ['DATABASE_URL', 'TEMPORAL_ADDRESS', 'KAFKA_BROKERS', 'QUOTE_GAT
 const DOUBT = /Loading|unknown|no price|no answer( in time)?$|does not answer|# (s|min) ago/i;
 
 /** Every route of the console, so that a new page is tested without being listed here. */
-const ROUTES = [...readFileSync('src/console/app.tsx', 'utf8').matchAll(/<Route path="([^"]+)"/g)].map(
+const ROUTES = [...readFileSync('src/console/frame/app.tsx', 'utf8').matchAll(/<Route path="([^"]+)"/g)].map(
   ([, route]) => route!,
 );
 const names: Record<string, string> = {

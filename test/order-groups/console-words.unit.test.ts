@@ -1,5 +1,5 @@
-import { groupStatusOf, shortfallOf, type GroupOutline } from '../../src/console/groups';
-import { priceQuestion } from '../../src/console/trades';
+import { groupStatusOf, shortfallOf, type GroupOutline } from '../../src/console/orders/groups';
+import { priceQuestion } from '../../src/console/orders/trades';
 
 test.each([
   [{ protectedQuantity: '100' }, 'open', undefined],

@@ -1,5 +1,11 @@
-import type { Order } from '../../src/console/schemas';
-import { ticketFacts, ticketOf, ticketText, workingQuantity, type Kind } from '../../src/console/tickets';
+import type { Order } from '../../src/console/api/schemas';
+import {
+  ticketFacts,
+  ticketOf,
+  ticketText,
+  workingQuantity,
+  type Kind,
+} from '../../src/console/orders/tickets';
 
 const ACME = {
   symbol: 'ACME',

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { flagOf } from '../../src/cli/shared';
 import { registerTrading } from '../../src/cli/trading';
-import { limitOf, limitsText } from '../../src/console/rules';
-import { fieldName } from '../../src/console/words';
+import { limitOf, limitsText } from '../../src/console/trading/rules';
+import { fieldName } from '../../src/console/format/words';
 import { OTHER_TERMS } from '../../src/contracts/trading';
 import { findTightestLimit } from '../../src/db/orders/allowed-quantity';
 import { firstRow } from '../../src/db/pool';

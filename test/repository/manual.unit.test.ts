@@ -1,6 +1,6 @@
 import { tekilProgram } from '../../src/cli/program';
 import { CONFIG_VARIABLES } from '../../src/config/config';
-import { HELP } from '../../src/console/help';
+import { HELP } from '../../src/console/frame/help';
 import { buildManual } from '../../src/console/manual/build';
 import { addressOf, MENU } from '../../src/console/manual/contents';
 import { renderPage } from '../../src/console/manual/render';

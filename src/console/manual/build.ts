@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { OUTAGE_HELP } from '../help';
+import { OUTAGE_HELP } from '../frame/help';
 import { addressOf, API_REFERENCE, MENU, SETTINGS } from './contents';
 import { documentOf, redirectTo } from './layout';
 import { renderPage, type Highlight, type Page } from './render';

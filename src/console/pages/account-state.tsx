@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
-import { Action } from '../action';
-import { api, useMayMoveMoney } from '../api';
-import { PATIENT, useAccount, type Client } from '../client';
+import { Action } from '../actions/action';
+import { api, useMayMoveMoney } from '../api/api';
+import { PATIENT, useAccount, type Client } from '../api/client';
 
 export const CLOSED_LABEL = { text: 'Closed', tone: 'end' } as const;
 

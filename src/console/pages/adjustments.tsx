@@ -1,15 +1,15 @@
 import type { ReactElement } from 'react';
-import { Action, amountIn, filledIn, textIn } from '../action';
-import { api, usePages, useMayMoveMoney, useSession } from '../api';
-import { usePeople, usePositions } from '../books';
-import { Amount, Options, Text } from '../fields';
-import { add, quantityText } from '../figures';
-import { useAwaited } from '../known';
-import { useOwnId } from '../own-id';
-import { Card, Clock, Data } from '../parts';
-import type { Schemas } from '../schemas';
-import { DataTable } from '../table';
-import { deedText, plainWords } from '../words';
+import { Action, amountIn, filledIn, textIn } from '../actions/action';
+import { api, usePages, useMayMoveMoney, useSession } from '../api/api';
+import { usePeople, usePositions } from '../api/books';
+import { Amount, Options, Text } from '../actions/fields';
+import { add, quantityText } from '../format/figures';
+import { useAwaited } from '../frame/known';
+import { useOwnId } from '../actions/own-id';
+import { Card, Clock, Data } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { DataTable } from '../tables/table';
+import { deedText, plainWords } from '../format/words';
 
 type Adjustment = Schemas['Adjustment'];
 type Request = Schemas['AdjustmentRequest'];

@@ -1,12 +1,12 @@
 import { Dialog } from '@base-ui/react/dialog';
 import { useState, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
-import { Action, amountIn, textIn } from '../action';
-import { api, dataOf, useLive, useMayMoveMoney, useSession, type Answer } from '../api';
-import { Amount, closeOutConsent, Options } from '../fields';
-import { Age, Card, Clock, Data } from '../parts';
-import type { Schemas } from '../schemas';
-import { DataTable } from '../table';
+import { Action, amountIn, textIn } from '../actions/action';
+import { api, dataOf, useLive, useMayMoveMoney, useSession, type Answer } from '../api/api';
+import { Amount, closeOutConsent, Options } from '../actions/fields';
+import { Age, Card, Clock, Data } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { DataTable } from '../tables/table';
 
 type Key = Pick<Schemas['ApiKey'], 'accountId' | 'keyId'>;
 

@@ -1,15 +1,15 @@
 import { Dialog } from '@base-ui/react/dialog';
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { orderPath, useFilter } from '../address';
-import { api, usePages } from '../api';
-import { usePeople } from '../books';
-import { changesOf, changeText, type Change } from '../changes';
-import { AccountChoice, FilterBar, TextFilter } from '../filters';
-import { Badge, Card, Clock, Data, Title } from '../parts';
-import type { Schemas } from '../schemas';
-import { DataTable } from '../table';
-import { capitalised, countText, TRADING_STATES, tradingStateText } from '../words';
+import { orderPath, useFilter } from '../frame/address';
+import { api, usePages } from '../api/api';
+import { usePeople } from '../api/books';
+import { changesOf, changeText, type Change } from '../format/changes';
+import { AccountChoice, FilterBar, TextFilter } from '../tables/filters';
+import { Badge, Card, Clock, Data, Title } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { DataTable } from '../tables/table';
+import { capitalised, countText, TRADING_STATES, tradingStateText } from '../format/words';
 
 type Entry = Schemas['LogEntry'];
 

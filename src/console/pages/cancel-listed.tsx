@@ -1,10 +1,10 @@
 import { useState, type ReactElement } from 'react';
-import { Action } from '../action';
-import type { Filter } from '../address';
-import { api, readAll, type Answer } from '../api';
-import { doEach } from '../do-each';
-import type { Order, Schemas } from '../schemas';
-import { countText, namesText } from '../words';
+import { Action } from '../actions/action';
+import type { Filter } from '../frame/address';
+import { api, readAll, type Answer } from '../api/api';
+import { doEach } from '../actions/do-each';
+import type { Order, Schemas } from '../api/schemas';
+import { countText, namesText } from '../format/words';
 
 type Count = Schemas['OrderCount'];
 

@@ -2,13 +2,13 @@ import type { ReactElement } from 'react';
 import type { Report } from '../../contracts/day-report';
 import { printedReport, type PrintedTable } from '../../contracts/printed-report';
 import { nextDay } from '../../domain/trading-day';
-import { useFilter } from '../address';
-import { api, useLive, useSession, type Reading } from '../api';
-import { useInstruments } from '../books';
-import { PATIENT, SLOWLY, useAccount, type Client } from '../client';
-import { useToday } from '../clock';
-import { DayFilter, useDay } from '../filters';
-import { Card, Data, Title } from '../parts';
+import { useFilter } from '../frame/address';
+import { api, useLive, useSession, type Reading } from '../api/api';
+import { useInstruments } from '../api/books';
+import { PATIENT, SLOWLY, useAccount, type Client } from '../api/client';
+import { useToday } from '../api/clock';
+import { DayFilter, useDay } from '../tables/filters';
+import { Card, Data, Title } from '../frame/parts';
 
 const OFFERED_MONTHS = 24;
 

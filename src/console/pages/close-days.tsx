@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useRef, useState, type ReactElement } from 'react';
-import { api, type Answer } from '../api';
-import { countsText, doEach, type Counts } from '../do-each';
-import { recordNotes } from '../notes';
+import { api, type Answer } from '../api/api';
+import { countsText, doEach, type Counts } from '../actions/do-each';
+import { recordNotes } from '../api/notes';
 
 /** Closes a day for one account after another, while its dialog is open. */
 

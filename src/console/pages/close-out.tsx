@@ -1,13 +1,20 @@
 import type { ReactElement } from 'react';
 import type { OrderKey } from '../../domain/order';
-import { api, readAll, useLive, useRead } from '../api';
-import { useInstruments } from '../books';
-import { Chart } from '../chart';
-import { SLOWLY } from '../client';
-import { amountText, compareTexts, placesOf, quantityText, roundedPrice, type Instrument } from '../figures';
-import { useAwaited } from '../known';
-import type { Order, Schemas } from '../schemas';
-import { priceTerms, sideName, statusName } from '../words';
+import { api, readAll, useLive, useRead } from '../api/api';
+import { useInstruments } from '../api/books';
+import { Chart } from '../quotes/chart';
+import { SLOWLY } from '../api/client';
+import {
+  amountText,
+  compareTexts,
+  placesOf,
+  quantityText,
+  roundedPrice,
+  type Instrument,
+} from '../format/figures';
+import { useAwaited } from '../frame/known';
+import type { Order, Schemas } from '../api/schemas';
+import { priceTerms, sideName, statusName } from '../format/words';
 import { Letterhead, Print, Table } from './client-statement';
 
 type Closing = Extract<Schemas['MarginHistoryEntry'], { type: 'CLOSING_ORDER' }>;

@@ -1,12 +1,12 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { useClosures, type Closure } from '../books';
-import { useNow } from '../clock';
-import { useAwaited } from '../known';
-import { Card, Clock, Data } from '../parts';
-import { DataTable } from '../table';
-import { durationText } from '../times';
-import { countText, refusalText } from '../words';
+import { useClosures, type Closure } from '../api/books';
+import { useNow } from '../api/clock';
+import { useAwaited } from '../frame/known';
+import { Card, Clock, Data } from '../frame/parts';
+import { DataTable } from '../tables/table';
+import { durationText } from '../format/times';
+import { countText, refusalText } from '../format/words';
 
 const HOUR_MS = 3_600_000;
 

@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { ORDER_LIMITS } from '../../domain/trading-rules';
-import { Action, filledIn, textIn } from '../action';
-import { api, usePages } from '../api';
+import { Action, filledIn, textIn } from '../actions/action';
+import { api, usePages } from '../api/api';
 import {
   useCurrencies,
   useFeatures,
@@ -11,15 +11,15 @@ import {
   useStates,
   useSymbols,
   useVenueChoice,
-} from '../books';
-import { AccountField, AllowCloseOut, Amount, Options, Text } from '../fields';
-import { changeRule, CloseOuts, Seen } from '../halt';
-import { useAwaited } from '../known';
-import { Age, Badge, Card, Data, Title, FundsHint } from '../parts';
-import { appliedTo, limitOf, limitsText, reasonText, restricts, ruleText, venuesOf } from '../rules';
-import type { Schemas } from '../schemas';
-import { DataTable } from '../table';
-import { fieldName, TRADING_STATES, tradingStateLabel, tradingStateText } from '../words';
+} from '../api/books';
+import { AccountField, AllowCloseOut, Amount, Options, Text } from '../actions/fields';
+import { changeRule, CloseOuts, Seen } from '../trading/halt';
+import { useAwaited } from '../frame/known';
+import { Age, Badge, Card, Data, Title, FundsHint } from '../frame/parts';
+import { appliedTo, limitOf, limitsText, reasonText, restricts, ruleText, venuesOf } from '../trading/rules';
+import type { Schemas } from '../api/schemas';
+import { DataTable } from '../tables/table';
+import { fieldName, TRADING_STATES, tradingStateLabel, tradingStateText } from '../format/words';
 import { ApiKeys } from './api-keys';
 import { Venues } from './venues';
 

@@ -1,15 +1,15 @@
 import { useState, type ReactElement } from 'react';
 import { Link } from 'wouter';
 import { MOVEMENT_TYPE } from '../../domain/movement';
-import { Action, textIn } from '../action';
-import { orderPath } from '../address';
-import { api, useLive, useMayMoveMoney } from '../api';
-import { useInstruments, usePeople } from '../books';
-import { difference, isNegative, priceText, quantityText, type Instrument } from '../figures';
-import { useAwaited } from '../known';
-import { Card, Data, Facts, Title, FundsHint } from '../parts';
-import type { Schemas } from '../schemas';
-import { capitalised, deedText, orderOf, plainWords, setAsideText, sideName } from '../words';
+import { Action, textIn } from '../actions/action';
+import { orderPath } from '../frame/address';
+import { api, useLive, useMayMoveMoney } from '../api/api';
+import { useInstruments, usePeople } from '../api/books';
+import { difference, isNegative, priceText, quantityText, type Instrument } from '../format/figures';
+import { useAwaited } from '../frame/known';
+import { Card, Data, Facts, Title, FundsHint } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { capitalised, deedText, orderOf, plainWords, setAsideText, sideName } from '../format/words';
 
 type Content = Schemas['SetAsideExecutionContent'];
 type Report = Readonly<Record<string, unknown>>;

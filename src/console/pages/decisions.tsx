@@ -1,14 +1,14 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { orderPath, useFilter } from '../address';
-import { api, useLive, usePages } from '../api';
-import { usePeople, useSources } from '../books';
-import { AccountChoice, Check, Choice } from '../filters';
-import { Age, Card, Data, Title } from '../parts';
-import type { Schemas } from '../schemas';
-import { ShortTable } from '../rows';
-import { DataTable } from '../table';
-import { deedText, orderOf, plainWords, SET_ASIDE_REASONS, setAsideText } from '../words';
+import { orderPath, useFilter } from '../frame/address';
+import { api, useLive, usePages } from '../api/api';
+import { usePeople, useSources } from '../api/books';
+import { AccountChoice, Check, Choice } from '../tables/filters';
+import { Age, Card, Data, Title } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { ShortTable } from '../tables/rows';
+import { DataTable } from '../tables/table';
+import { deedText, orderOf, plainWords, SET_ASIDE_REASONS, setAsideText } from '../format/words';
 
 type Execution = Schemas['SetAsideExecution'];
 

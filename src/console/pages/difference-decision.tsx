@@ -1,8 +1,8 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { Action, textIn } from '../action';
-import { api, useLive, useMayMoveMoney, useSession } from '../api';
-import { usePeople } from '../books';
+import { Action, textIn } from '../actions/action';
+import { api, useLive, useMayMoveMoney, useSession } from '../api/api';
+import { usePeople } from '../api/books';
 import {
   canAdopt,
   decisionEffect,
@@ -13,11 +13,11 @@ import {
   mayAdopt,
   type DecisionName,
   type Difference,
-} from '../differences';
-import { AccountField, Amount, Options, Text } from '../fields';
-import { amountOf } from '../figures';
-import type { Schemas } from '../schemas';
-import { plainWords, setAsideText } from '../words';
+} from '../format/differences';
+import { AccountField, Amount, Options, Text } from '../actions/fields';
+import { amountOf } from '../format/figures';
+import type { Schemas } from '../api/schemas';
+import { plainWords, setAsideText } from '../format/words';
 
 type Body = Schemas['DifferenceDecision'];
 

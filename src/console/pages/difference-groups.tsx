@@ -1,14 +1,20 @@
 import type { ReactElement } from 'react';
-import { Action } from '../action';
-import { api, useLive, useMayMoveMoney, useSession, type Answer } from '../api';
-import { usePeople } from '../books';
-import { causeText, decisionEffect, mayAdopt, type DecisionName, type DifferenceGroup } from '../differences';
-import { doInBatches } from '../do-each';
-import { quantityText } from '../figures';
-import { Age } from '../parts';
-import { ShortTable } from '../rows';
-import type { Schemas } from '../schemas';
-import { capitalised } from '../words';
+import { Action } from '../actions/action';
+import { api, useLive, useMayMoveMoney, useSession, type Answer } from '../api/api';
+import { usePeople } from '../api/books';
+import {
+  causeText,
+  decisionEffect,
+  mayAdopt,
+  type DecisionName,
+  type DifferenceGroup,
+} from '../format/differences';
+import { doInBatches } from '../actions/do-each';
+import { quantityText } from '../format/figures';
+import { Age } from '../frame/parts';
+import { ShortTable } from '../tables/rows';
+import type { Schemas } from '../api/schemas';
+import { capitalised } from '../format/words';
 
 /** The API decides this many differences in one request. */
 const MAX_DECIDED = 100;

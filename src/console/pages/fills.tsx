@@ -1,12 +1,12 @@
 import type { ReactElement } from 'react';
-import { useFilter } from '../address';
-import { api, usePages } from '../api';
-import { boundsOf, useToday } from '../clock';
-import { useFillColumns } from '../fill-columns';
-import { AccountChoice, DayFilter, FilterBar, SymbolChoice, useDay } from '../filters';
-import { Card, Data, Title } from '../parts';
-import type { Schemas } from '../schemas';
-import { DataTable } from '../table';
+import { useFilter } from '../frame/address';
+import { api, usePages } from '../api/api';
+import { boundsOf, useToday } from '../api/clock';
+import { useFillColumns } from '../orders/fill-columns';
+import { AccountChoice, DayFilter, FilterBar, SymbolChoice, useDay } from '../tables/filters';
+import { Card, Data, Title } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { DataTable } from '../tables/table';
 
 type Fill = Schemas['AccountFill'];
 type FillFilter = Partial<Record<'accountId' | 'symbol' | 'clientOrderId' | 'from' | 'to', string>>;

@@ -1,12 +1,12 @@
 import type { ReactElement } from 'react';
-import { groupPath, useFilter } from '../address';
-import { api, usePages } from '../api';
-import { AccountChoice, Choice, FilterBar, SymbolChoice } from '../filters';
-import { GROUP_COLUMNS } from '../group-columns';
-import { GROUP_STATUSES, groupStatusName } from '../groups';
-import { Card, Data, Title } from '../parts';
-import { DataTable } from '../table';
-import { NewOrder } from '../ticket';
+import { groupPath, useFilter } from '../frame/address';
+import { api, usePages } from '../api/api';
+import { AccountChoice, Choice, FilterBar, SymbolChoice } from '../tables/filters';
+import { GROUP_COLUMNS } from '../orders/group-columns';
+import { GROUP_STATUSES, groupStatusName } from '../orders/groups';
+import { Card, Data, Title } from '../frame/parts';
+import { DataTable } from '../tables/table';
+import { NewOrder } from '../orders/ticket';
 
 const FILTERS = new Set(['accountId', 'symbol', 'status']);
 

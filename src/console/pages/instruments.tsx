@@ -1,17 +1,17 @@
 import type { ReactElement } from 'react';
-import { Action, amountIn, filledIn, textIn } from '../action';
-import { api, useMayMoveMoney } from '../api';
-import { useHasRates, useInstrumentList, useQuotes } from '../books';
-import { AllowCloseOut, Amount, Options, Text } from '../fields';
-import { quantityText } from '../figures';
-import { useAwaited } from '../known';
-import { lacksQuote } from '../market';
-import { Badge, Card, Data, FundsHint, Title } from '../parts';
-import type { Column } from '../rows';
-import { rateText } from '../rules';
-import type { Schemas } from '../schemas';
-import { DataTable } from '../table';
-import { fieldName } from '../words';
+import { Action, amountIn, filledIn, textIn } from '../actions/action';
+import { api, useMayMoveMoney } from '../api/api';
+import { useHasRates, useInstrumentList, useQuotes } from '../api/books';
+import { AllowCloseOut, Amount, Options, Text } from '../actions/fields';
+import { quantityText } from '../format/figures';
+import { useAwaited } from '../frame/known';
+import { lacksQuote } from '../quotes/market';
+import { Badge, Card, Data, FundsHint, Title } from '../frame/parts';
+import type { Column } from '../tables/rows';
+import { rateText } from '../trading/rules';
+import type { Schemas } from '../api/schemas';
+import { DataTable } from '../tables/table';
+import { fieldName } from '../format/words';
 
 type Instrument = Schemas['InstrumentList']['instruments'][number];
 

@@ -1,11 +1,11 @@
 import { useMemo, type ReactElement } from 'react';
 import { Link } from 'wouter';
-import { Chart } from '../chart';
-import { useNow } from '../clock';
-import { quantityText } from '../figures';
-import { Known } from '../known';
-import type { Schemas } from '../schemas';
-import { countText, refusalText } from '../words';
+import { Chart } from '../quotes/chart';
+import { useNow } from '../api/clock';
+import { quantityText } from '../format/figures';
+import { Known } from '../frame/known';
+import type { Schemas } from '../api/schemas';
+import { countText, refusalText } from '../format/words';
 import { GateBar } from './closures';
 
 type Minute = Schemas['Overview']['minutes'][number];

@@ -1,12 +1,12 @@
 import { useState, type ReactElement, type ReactNode } from 'react';
 import { CHARGE_KINDS, WRITE_OFF_PREFIX } from '../../domain/money';
 import { boundedMoney } from '../../domain/money-text';
-import { Action, amountIn, filledIn, textIn } from '../action';
-import { api, sendTransfer, useLive, useMayMoveMoney, type Answer, type Booking } from '../api';
-import { useCurrencies, usePositions } from '../books';
-import { PATIENT, useMargin, type Client } from '../client';
-import { useToday } from '../clock';
-import { AccountField, Amount, closeOutConsent, Options, Text } from '../fields';
+import { Action, amountIn, filledIn, textIn } from '../actions/action';
+import { api, sendTransfer, useLive, useMayMoveMoney, type Answer, type Booking } from '../api/api';
+import { useCurrencies, usePositions } from '../api/books';
+import { PATIENT, useMargin, type Client } from '../api/client';
+import { useToday } from '../api/clock';
+import { AccountField, Amount, closeOutConsent, Options, Text } from '../actions/fields';
 import {
   add,
   availableText,
@@ -17,11 +17,11 @@ import {
   isNegative,
   isZero,
   type Money,
-} from '../figures';
-import { Known, useAwaited } from '../known';
-import type { Schemas } from '../schemas';
-import { minuteText } from '../times';
-import { plainWords } from '../words';
+} from '../format/figures';
+import { Known, useAwaited } from '../frame/known';
+import type { Schemas } from '../api/schemas';
+import { minuteText } from '../format/times';
+import { plainWords } from '../format/words';
 
 const MAX_CURRENCIES = 200;
 const MAX_ENTRIES = 200;

@@ -1,9 +1,9 @@
 import { useState, type ReactElement } from 'react';
-import { Action, amountIn, filledIn, textIn } from '../action';
-import { api, ApiError, dataOf, messageOf, sendTransfer, useMayMoveMoney, type Answer } from '../api';
-import { useCurrencies } from '../books';
-import { PATIENT, usePlans } from '../client';
-import { Amount, Text } from '../fields';
+import { Action, amountIn, filledIn, textIn } from '../actions/action';
+import { api, ApiError, dataOf, messageOf, sendTransfer, useMayMoveMoney, type Answer } from '../api/api';
+import { useCurrencies } from '../api/books';
+import { PATIENT, usePlans } from '../api/client';
+import { Amount, Text } from '../actions/fields';
 import { Secret, type CreatedKey } from './api-keys';
 import { moneyDoubt } from './move-money';
 import { PlanField, planText } from './plans';

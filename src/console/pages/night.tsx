@@ -1,19 +1,19 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { Action, amountIn } from '../action';
-import { api, useLive, useMayMoveMoney } from '../api';
-import { useInstruments, useNightState } from '../books';
-import { moneyColumn, NoPrice } from '../columns';
-import { Amount, closeOutConsent, Consent } from '../fields';
-import { priceText } from '../figures';
-import { DayFilter, useDay } from '../filters';
-import { useAwaited } from '../known';
-import { Card, Data, FundsHint, Title } from '../parts';
-import { ShortTable } from '../rows';
-import { DataTable } from '../table';
-import { nightTasks } from '../tasks';
-import type { Schemas } from '../schemas';
-import { namesText } from '../words';
+import { Action, amountIn } from '../actions/action';
+import { api, useLive, useMayMoveMoney } from '../api/api';
+import { useInstruments, useNightState } from '../api/books';
+import { moneyColumn, NoPrice } from '../tables/columns';
+import { Amount, closeOutConsent, Consent } from '../actions/fields';
+import { priceText } from '../format/figures';
+import { DayFilter, useDay } from '../tables/filters';
+import { useAwaited } from '../frame/known';
+import { Card, Data, FundsHint, Title } from '../frame/parts';
+import { ShortTable } from '../tables/rows';
+import { DataTable } from '../tables/table';
+import { nightTasks } from '../trading/tasks';
+import type { Schemas } from '../api/schemas';
+import { namesText } from '../format/words';
 
 export function NightPage(): ReactElement | null {
   const state = useAwaited(useNightState());

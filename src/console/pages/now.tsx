@@ -1,17 +1,24 @@
 import { keepPreviousData } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { orderPath } from '../address';
-import { api, useLive, useRead } from '../api';
-import { useFeatures, useKnownQuotes, useNightState, useOpenCount, useOverview, useRisks } from '../books';
-import { useOrderColumns } from '../columns';
-import { causeTasks, faultTasks } from '../faults';
-import { quantityText } from '../figures';
-import { useAwaited } from '../known';
-import { Age, Card, Data, Figure, Title } from '../parts';
-import type { Schemas } from '../schemas';
-import { ShortTable } from '../rows';
-import { CALLS, closedAccountTasks, nightTasks, readTasks, RISKS, riskTasks } from '../tasks';
+import { orderPath } from '../frame/address';
+import { api, useLive, useRead } from '../api/api';
+import {
+  useFeatures,
+  useKnownQuotes,
+  useNightState,
+  useOpenCount,
+  useOverview,
+  useRisks,
+} from '../api/books';
+import { useOrderColumns } from '../tables/columns';
+import { causeTasks, faultTasks } from '../trading/faults';
+import { quantityText } from '../format/figures';
+import { useAwaited } from '../frame/known';
+import { Age, Card, Data, Figure, Title } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { ShortTable } from '../tables/rows';
+import { CALLS, closedAccountTasks, nightTasks, readTasks, RISKS, riskTasks } from '../trading/tasks';
 import { LastHour } from './last-hour';
 
 type RiskKind = Schemas['Risk']['kind'];

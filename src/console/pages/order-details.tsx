@@ -1,14 +1,14 @@
 import type { ReactElement, ReactNode } from 'react';
 import { REASONS } from '../../domain/attention';
-import { api, messageOf, useLive, type Reading } from '../api';
-import { useInstruments } from '../books';
-import { venueOf } from '../columns';
-import { isZero, roundedPrice } from '../figures';
-import { commissionText, Fees } from '../fill-columns';
-import { useAwaited } from '../known';
-import { Age, Card } from '../parts';
-import type { Schemas } from '../schemas';
-import { isLive } from '../words';
+import { api, messageOf, useLive, type Reading } from '../api/api';
+import { useInstruments } from '../api/books';
+import { venueOf } from '../tables/columns';
+import { isZero, roundedPrice } from '../format/figures';
+import { commissionText, Fees } from '../orders/fill-columns';
+import { useAwaited } from '../frame/known';
+import { Age, Card } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { isLive } from '../format/words';
 import { RunLink } from './order-records';
 
 type Life = Schemas['OrderLife'];

@@ -1,6 +1,6 @@
 import { useState, type ReactElement } from 'react';
-import type { Step } from '../life';
-import { dayOf } from '../times';
+import type { Step } from '../orders/life';
+import { dayOf } from '../format/times';
 
 /** The beginning and the end of a long life, until somebody wants to see all of it. */
 const SHOWN_FIRST = 40;

@@ -1,8 +1,8 @@
 import type { ReactElement } from 'react';
-import type { Point } from '../chart';
-import { Card, Data } from '../parts';
-import { PriceChart } from '../price-chart';
-import type { Schemas } from '../schemas';
+import type { Point } from '../quotes/chart';
+import { Card, Data } from '../frame/parts';
+import { PriceChart } from '../quotes/price-chart';
+import type { Schemas } from '../api/schemas';
 import type { Fills } from './fills';
 
 type Life = Schemas['OrderLife'];

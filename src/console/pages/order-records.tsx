@@ -1,10 +1,10 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { useSession, type Reading } from '../api';
-import { Age, Clock, Data, Facts, textOf } from '../parts';
-import type { Schemas } from '../schemas';
-import { ShortTable } from '../rows';
-import { setAsideText } from '../words';
+import { useSession, type Reading } from '../api/api';
+import { Age, Clock, Data, Facts, textOf } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { ShortTable } from '../tables/rows';
+import { setAsideText } from '../format/words';
 
 type Life = Schemas['OrderLife'];
 type Run = Schemas['WorkflowRun'];

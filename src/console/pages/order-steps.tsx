@@ -1,11 +1,11 @@
 import type { ReactElement } from 'react';
 import type { OrderKey } from '../../domain/order';
 import { longestStep, partiesText } from '../../domain/order-steps';
-import { api, useLive } from '../api';
-import { Card, Data } from '../parts';
-import type { Schemas } from '../schemas';
-import { stepText } from '../times';
-import { capitalised } from '../words';
+import { api, useLive } from '../api/api';
+import { Card, Data } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { stepText } from '../format/times';
+import { capitalised } from '../format/words';
 
 type Step = Schemas['OrderStep'];
 

@@ -3,21 +3,21 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { REASONS } from '../../domain/attention';
 import { isCancellable } from '../../domain/old-reports';
-import { Action } from '../action';
-import { groupPath, orderPath, useFilter } from '../address';
-import { api, ApiError, dataOf, useLive, useRead, useMayMoveMoney } from '../api';
-import { useInstruments, useKnownQuotes, usePeople } from '../books';
-import { useNow } from '../clock';
-import { OrderStatus } from '../columns';
-import { percentOf, quantityText, roundedPrice, type Instrument } from '../figures';
-import { ROLE_NAMES } from '../groups';
-import { Known, useAwaited } from '../known';
-import { stepsOf } from '../life';
-import { marketText } from '../market';
-import { Badge, Card, Data, Title, FundsHint } from '../parts';
-import type { Schemas } from '../schemas';
-import { durationText } from '../times';
-import { ChangeOrder } from '../trade';
+import { Action } from '../actions/action';
+import { groupPath, orderPath, useFilter } from '../frame/address';
+import { api, ApiError, dataOf, useLive, useRead, useMayMoveMoney } from '../api/api';
+import { useInstruments, useKnownQuotes, usePeople } from '../api/books';
+import { useNow } from '../api/clock';
+import { OrderStatus } from '../tables/columns';
+import { percentOf, quantityText, roundedPrice, type Instrument } from '../format/figures';
+import { ROLE_NAMES } from '../orders/groups';
+import { Known, useAwaited } from '../frame/known';
+import { stepsOf } from '../orders/life';
+import { marketText } from '../quotes/market';
+import { Badge, Card, Data, Title, FundsHint } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { durationText } from '../format/times';
+import { ChangeOrder } from '../orders/trade';
 import {
   attentionText,
   capitalised,
@@ -28,7 +28,7 @@ import {
   sideName,
   timeInForceText,
   waitingText,
-} from '../words';
+} from '../format/words';
 import { CloseOut } from './close-out';
 import { FillTable, useFills } from './fills';
 import { OrderDetails } from './order-details';

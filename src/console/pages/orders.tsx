@@ -1,14 +1,22 @@
 import { keepPreviousData } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { orderPath, useFilter, type Filter } from '../address';
-import { api, useLive, usePages, type Reading } from '../api';
-import { useOrderColumns } from '../columns';
-import { AccountChoice, Check, Choice, FilterBar, SymbolChoice, TextFilter, TimeFilter } from '../filters';
-import { Card, Data, Title } from '../parts';
-import type { Schemas } from '../schemas';
-import { DataTable } from '../table';
-import { NewOrder } from '../ticket';
-import { REFUSAL_CODES, refusalText, statusName } from '../words';
+import { orderPath, useFilter, type Filter } from '../frame/address';
+import { api, useLive, usePages, type Reading } from '../api/api';
+import { useOrderColumns } from '../tables/columns';
+import {
+  AccountChoice,
+  Check,
+  Choice,
+  FilterBar,
+  SymbolChoice,
+  TextFilter,
+  TimeFilter,
+} from '../tables/filters';
+import { Card, Data, Title } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { DataTable } from '../tables/table';
+import { NewOrder } from '../orders/ticket';
+import { REFUSAL_CODES, refusalText, statusName } from '../format/words';
 import { CancelListed } from './cancel-listed';
 
 const STATUSES = [

@@ -1,17 +1,17 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { UNCHECKED } from '../../domain/plans';
-import { Action, amountIn, filledIn, textIn } from '../action';
-import { api, useMayMoveMoney } from '../api';
-import { useCurrencies, useOwnRules } from '../books';
-import { usePlans, type Client } from '../client';
-import { AllowCloseOut, Amount, Options, Text } from '../fields';
-import { useAwaited } from '../known';
-import { Badge, Card, FundsHint, Title } from '../parts';
-import { Preview } from '../preview';
-import { limitsText, rateText } from '../rules';
-import type { Schemas } from '../schemas';
-import { capitalised, countText, namesText } from '../words';
+import { Action, amountIn, filledIn, textIn } from '../actions/action';
+import { api, useMayMoveMoney } from '../api/api';
+import { useCurrencies, useOwnRules } from '../api/books';
+import { usePlans, type Client } from '../api/client';
+import { AllowCloseOut, Amount, Options, Text } from '../actions/fields';
+import { useAwaited } from '../frame/known';
+import { Badge, Card, FundsHint, Title } from '../frame/parts';
+import { Preview } from '../actions/preview';
+import { limitsText, rateText } from '../trading/rules';
+import type { Schemas } from '../api/schemas';
+import { capitalised, countText, namesText } from '../format/words';
 import { commissionFacts, SetCommission, useOwnSchedules } from './commissions';
 
 type Plan = Schemas['Plan'];

@@ -1,16 +1,16 @@
 import type { ReactElement } from 'react';
 import { Link, Redirect } from 'wouter';
-import { positionPath, useFilter } from '../address';
-import { api, PAGE_SIZE, usePages } from '../api';
-import { useInstruments, useKnownQuotes, usePositions, useProfits, type Position } from '../books';
-import { useToday } from '../clock';
-import { closingPrice, positionColumns, usePriceDoubts } from '../columns';
-import { currencyOf, openProfit, sumByCurrency, type Money } from '../figures';
-import { AccountChoice, DayFilter, useDay } from '../filters';
-import { Known, useAwaited } from '../known';
-import { Age, Card, Money as MoneyText, Title } from '../parts';
-import type { Column } from '../rows';
-import { DataTable } from '../table';
+import { positionPath, useFilter } from '../frame/address';
+import { api, PAGE_SIZE, usePages } from '../api/api';
+import { useInstruments, useKnownQuotes, usePositions, useProfits, type Position } from '../api/books';
+import { useToday } from '../api/clock';
+import { closingPrice, positionColumns, usePriceDoubts } from '../tables/columns';
+import { currencyOf, openProfit, sumByCurrency, type Money } from '../format/figures';
+import { AccountChoice, DayFilter, useDay } from '../tables/filters';
+import { Known, useAwaited } from '../frame/known';
+import { Age, Card, Money as MoneyText, Title } from '../frame/parts';
+import type { Column } from '../tables/rows';
+import { DataTable } from '../tables/table';
 import { Adjustments } from './adjustments';
 
 interface Holding extends Position {

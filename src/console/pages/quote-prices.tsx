@@ -1,10 +1,10 @@
 import type { ReactElement } from 'react';
-import { useFilter } from '../address';
-import { useKnownQuotes } from '../books';
-import { boundsOf, useToday } from '../clock';
-import { Choice } from '../filters';
-import { Card } from '../parts';
-import { PriceChart } from '../price-chart';
+import { useFilter } from '../frame/address';
+import { useKnownQuotes } from '../api/books';
+import { boundsOf, useToday } from '../api/clock';
+import { Choice } from '../tables/filters';
+import { Card } from '../frame/parts';
+import { PriceChart } from '../quotes/price-chart';
 
 /** The price of a symbol during the trading day. The address names the symbol. */
 export function QuotePrices(): ReactElement | null {

@@ -1,15 +1,15 @@
 import type { ReactElement } from 'react';
-import { useFilter } from '../address';
-import { useInstruments, useQuotes, type Quote } from '../books';
-import { useNow } from '../clock';
-import { roundedPrice } from '../figures';
-import { TextFilter } from '../filters';
-import { priceTimeOf } from '../market';
-import { Badge, Card, Data, Title } from '../parts';
-import type { Column } from '../rows';
-import { DataTable } from '../table';
-import { durationText } from '../times';
-import { refusalText } from '../words';
+import { useFilter } from '../frame/address';
+import { useInstruments, useQuotes, type Quote } from '../api/books';
+import { useNow } from '../api/clock';
+import { roundedPrice } from '../format/figures';
+import { TextFilter } from '../tables/filters';
+import { priceTimeOf } from '../quotes/market';
+import { Badge, Card, Data, Title } from '../frame/parts';
+import type { Column } from '../tables/rows';
+import { DataTable } from '../tables/table';
+import { durationText } from '../format/times';
+import { refusalText } from '../format/words';
 import { Closures } from './closures';
 import { QuotePrices } from './quote-prices';
 

@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
-import type { Schemas } from '../schemas';
-import { assignmentOf, type Answers, type FileColumn, type FileTable } from '../statement-answers';
-import { countText } from '../words';
+import type { Schemas } from '../api/schemas';
+import { assignmentOf, type Answers, type FileColumn, type FileTable } from '../format/statement-answers';
+import { countText } from '../format/words';
 
 const TRADE_FIELDS = {
   executionId: 'Execution id',

@@ -1,8 +1,8 @@
 import type { ReactElement } from 'react';
-import { exactMoney, multiply, priceText, quantityText } from '../figures';
-import { ShortTable } from '../rows';
-import type { Schemas } from '../schemas';
-import type { FileTable } from '../statement-answers';
+import { exactMoney, multiply, priceText, quantityText } from '../format/figures';
+import { ShortTable } from '../tables/rows';
+import type { Schemas } from '../api/schemas';
+import type { FileTable } from '../format/statement-answers';
 import { FIELDS } from './statement-columns';
 
 type Preview = Schemas['StatementPreview'];

@@ -1,12 +1,12 @@
 import { useRef, useState, type ReactElement, type SubmitEvent } from 'react';
-import { textIn } from '../action';
-import { api, dataOf, messageOf, useRefresh } from '../api';
-import { useSources } from '../books';
-import { sourceDoubt } from '../differences';
-import { Card } from '../parts';
-import type { Schemas } from '../schemas';
-import { formatOf, type Answers } from '../statement-answers';
-import { countText } from '../words';
+import { textIn } from '../actions/action';
+import { api, dataOf, messageOf, useRefresh } from '../api/api';
+import { useSources } from '../api/books';
+import { sourceDoubt } from '../format/differences';
+import { Card } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { formatOf, type Answers } from '../format/statement-answers';
+import { countText } from '../format/words';
 import { FileColumns, Usage } from './statement-columns';
 import { CONFIRM, Confirmation, FirstLines } from './statement-reading';
 

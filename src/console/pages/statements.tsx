@@ -1,12 +1,12 @@
 import type { ReactElement } from 'react';
-import { Action } from '../action';
-import { api, usePages } from '../api';
-import { usePeople } from '../books';
-import { Card, Clock, Data } from '../parts';
-import type { Schemas } from '../schemas';
-import { DataTable } from '../table';
-import { minuteText } from '../times';
-import { countText, deedText } from '../words';
+import { Action } from '../actions/action';
+import { api, usePages } from '../api/api';
+import { usePeople } from '../api/books';
+import { Card, Clock, Data } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { DataTable } from '../tables/table';
+import { minuteText } from '../format/times';
+import { countText, deedText } from '../format/words';
 
 type Statement = Schemas['Statement'];
 

@@ -1,15 +1,15 @@
 import type { ReactElement } from 'react';
 import { TRIPLE_DAYS } from '../../domain/nights/swap';
-import { Action, amountIn, filledIn, textIn } from '../action';
-import { api, useLive, useMayMoveMoney } from '../api';
-import { useSymbols } from '../books';
-import { Amount, closeOutConsent, Consent, Options, Text } from '../fields';
-import { quantityText } from '../figures';
-import { Card, Data, FundsHint, Title } from '../parts';
-import type { Column } from '../rows';
-import type { Schemas } from '../schemas';
-import { DataTable } from '../table';
-import { fieldName } from '../words';
+import { Action, amountIn, filledIn, textIn } from '../actions/action';
+import { api, useLive, useMayMoveMoney } from '../api/api';
+import { useSymbols } from '../api/books';
+import { Amount, closeOutConsent, Consent, Options, Text } from '../actions/fields';
+import { quantityText } from '../format/figures';
+import { Card, Data, FundsHint, Title } from '../frame/parts';
+import type { Column } from '../tables/rows';
+import type { Schemas } from '../api/schemas';
+import { DataTable } from '../tables/table';
+import { fieldName } from '../format/words';
 
 type Rate = Schemas['SwapRate'];
 

@@ -1,16 +1,16 @@
 import type { ReactElement } from 'react';
-import { Action } from '../action';
-import { api, useLive, useMayMoveMoney } from '../api';
-import { useOverview, usePeople } from '../books';
-import { doEach } from '../do-each';
-import { findingOf } from '../faults';
-import { quantityText } from '../figures';
-import { Age, Badge, Card, Data, Title, FundsHint } from '../parts';
-import type { Schemas } from '../schemas';
-import { ShortTable, type Column } from '../rows';
-import { DataTable } from '../table';
-import { minuteText } from '../times';
-import { capitalised, inWords, type Label } from '../words';
+import { Action } from '../actions/action';
+import { api, useLive, useMayMoveMoney } from '../api/api';
+import { useOverview, usePeople } from '../api/books';
+import { doEach } from '../actions/do-each';
+import { findingOf } from '../trading/faults';
+import { quantityText } from '../format/figures';
+import { Age, Badge, Card, Data, Title, FundsHint } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { ShortTable, type Column } from '../tables/rows';
+import { DataTable } from '../tables/table';
+import { minuteText } from '../format/times';
+import { capitalised, inWords, type Label } from '../format/words';
 
 type Recovery = Schemas['Recovery'];
 type Session = Schemas['FixSession'];

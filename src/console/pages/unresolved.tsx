@@ -1,9 +1,9 @@
 import type { ReactElement } from 'react';
 import { unresolvedAccount, unresolvedOf, unresolvedText } from '../../domain/unresolved';
-import { api, useLive } from '../api';
-import { useAwaited } from '../known';
-import type { Schemas } from '../schemas';
-import { namesText } from '../words';
+import { api, useLive } from '../api/api';
+import { useAwaited } from '../frame/known';
+import type { Schemas } from '../api/schemas';
+import { namesText } from '../format/words';
 
 type Unresolved = Schemas['Unresolved']['accounts'][number];
 

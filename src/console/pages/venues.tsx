@@ -1,14 +1,14 @@
 import type { ReactElement } from 'react';
-import { Action, filledIn, textIn } from '../action';
-import { api } from '../api';
-import { useVenues, type Position } from '../books';
-import { closeOutConsent, Options } from '../fields';
-import { isZero } from '../figures';
-import { Age, Badge, Card, Data, SignedQuantity } from '../parts';
-import type { Schemas } from '../schemas';
-import { DataTable } from '../table';
-import { PositionActions } from '../close-position';
-import { countText, TRADING_STATES, tradingStateLabel, tradingStateText, type Label } from '../words';
+import { Action, filledIn, textIn } from '../actions/action';
+import { api } from '../api/api';
+import { useVenues, type Position } from '../api/books';
+import { closeOutConsent, Options } from '../actions/fields';
+import { isZero } from '../format/figures';
+import { Age, Badge, Card, Data, SignedQuantity } from '../frame/parts';
+import type { Schemas } from '../api/schemas';
+import { DataTable } from '../tables/table';
+import { PositionActions } from '../positions/close-position';
+import { countText, TRADING_STATES, tradingStateLabel, tradingStateText, type Label } from '../format/words';
 
 type Venue = Schemas['Venue'];
 

@@ -1,0 +1,366 @@
+import { isLateCancel } from '../../domain/execution';
+import {
+  amountText,
+  difference,
+  priceText,
+  quantityText,
+  roundedPrice,
+  type Instrument,
+} from '../format/figures';
+import { groupStatusName } from './groups';
+import { levelLabel } from '../positions/margin';
+import type { Schemas } from '../api/schemas';
+import { inWords, plainWords, refusalText, reportNoun, setAsideText, timesText } from '../format/words';
+
+type Life = Schemas['OrderLife'];
+type OrderEvent = Life['events'][number];
+
+/** A step in the life of an order, in words. */
+export interface Step {
+  readonly key: string;
+  readonly at: string;
+  readonly kind: 'step' | 'fill' | 'repeat' | 'warn';
+  /** Printed in bold before the rest of the title. */
+  readonly strong?: string;
+  readonly title: string;
+  readonly detail?: string;
+  /** The venue's id and time of an execution. */
+  readonly origin?: string;
+  /** The execution that it is about. */
+  readonly executionId?: string;
+}
+
+export interface Story extends Pick<Life, 'order' | 'answer' | 'quote' | 'events' | 'duplicates'> {
+  readonly instrument?: Instrument | undefined;
+  /** What operators have done about the order. */
+  readonly actions: readonly Schemas['LogEntry'][];
+  /** The name of whoever has done something. */
+  readonly nameOf: (by: string) => string;
+  /** What the venue was told, if that is known. */
+  readonly commands?: Schemas['VenueMessages']['commands'] | undefined;
+}
+
+/** The life of an order: everything that has happened to it, and what arrived again and changed nothing. */
+export function stepsOf(story: Story): readonly Step[] {
+  const steps = [...requestStep(story), ...inOrder(story.events).map((event) => eventStep(event, story))];
+  for (const sent of sentSteps(story)) {
+    steps.splice(steps.findLastIndex(({ at }) => at <= sent.at) + 1, 0, sent);
+  }
+  for (const repeat of repeatSteps(story)) {
+    // A copy may be counted before its original is booked.
+    const original = steps.findIndex(
+      ({ executionId = '' }) => executionId !== '' && executionId === repeat.executionId,
+    );
+    const last = steps.findLastIndex(({ at }) => at <= repeat.at);
+    const place = Math.max(original, last) + 1;
+    const before = steps[place - 1]?.at ?? '';
+    steps.splice(place, 0, { ...repeat, at: before > repeat.at ? before : repeat.at });
+  }
+  return steps;
+}
+
+/** Tekil may book a fill a moment before the acknowledgement that the venue had sent first. */
+function inOrder(events: readonly OrderEvent[]): readonly OrderEvent[] {
+  const acknowledgement = events.find(({ type }) => type === 'NEW');
+  const isLater = (event: OrderEvent): boolean =>
+    event.type === 'FILL' && timeAtVenue(event) >= timeAtVenue(acknowledgement);
+  const firstFill = events.findIndex(isLater);
+  if (acknowledgement === undefined || firstFill === -1) return events;
+  const place = events.indexOf(acknowledgement);
+  return place < firstFill ? events : events.toSpliced(place, 1).toSpliced(firstFill, 0, acknowledgement);
+}
+
+function timeAtVenue(event: OrderEvent | undefined): number {
+  return Date.parse(textAt(event?.detail, 'executedAt'));
+}
+
+function requestStep({ order, answer, duplicates, actions, nameOf }: Story): readonly Step[] {
+  if (order.closeOut === true) {
+    const title = 'Placed by Tekil to close out the account';
+    const detail = actions.find(({ action }) => action === 'close out')?.reason ?? '';
+    return [{ key: 'request', at: order.acceptedAt, kind: 'warn', title, detail }];
+  }
+  const closed = actions.find(({ action }) => action === 'close position');
+  if (closed !== undefined) {
+    const title = `Sent by ${nameOf(closed.by)} to close the position of ${order.accountId}`;
+    return [{ key: 'request', at: closed.at, kind: 'step', title, detail: closed.reason }];
+  }
+  if (answer?.receivedAt == null) return [];
+  const sent = actions.find(({ action }) => action === 'send order');
+  if (sent !== undefined) {
+    const title = `Sent by ${nameOf(sent.by)} for ${order.accountId}`;
+    return [{ key: 'request', at: answer.receivedAt, kind: 'step', title, detail: sent.reason }];
+  }
+  const retries = sumOf(duplicates.filter(({ type }) => type === 'RETRY'));
+  const detail =
+    retries === 0
+      ? {}
+      : { detail: `the client sent it ${retries + 1} times and got the same answer each time` };
+  return [
+    {
+      key: 'request',
+      at: answer.receivedAt,
+      kind: 'step',
+      title: order.groupId === undefined ? `Submitted by ${order.accountId}` : 'Placed by its group',
+      ...detail,
+    },
+  ];
+}
+
+/** The order on its way to the venue, at the time when Tekil gave it to Kafka. Other commands have events of their own. */
+function sentSteps({ commands = [] }: Story): readonly Step[] {
+  return commands
+    .filter(({ content }) => content['command'] === 'NEW_ORDER')
+    .map(({ sentAt, content }) => ({
+      key: `sent ${textAt(content, 'attempt')}`,
+      at: sentAt,
+      kind: 'step',
+      title: 'Published for the adapter',
+      detail: `may be sent until ${textAt(content, 'sendBy').slice(11, 19)}`,
+    }));
+}
+
+/** One step for everything that the same sender has repeated, in whatever minute it did. */
+function repeatSteps({ duplicates }: Story): readonly Step[] {
+  const repeats = new Map<string, Life['duplicates']>();
+  for (const copy of duplicates) {
+    const key = [copy.source, copy.type, copy.executionId].join(' ');
+    if (copy.type !== 'RETRY') repeats.set(key, [...(repeats.get(key) ?? []), copy]);
+  }
+  return [...repeats].map(([key, copies]) => {
+    const [{ type, executionId } = { type: '', executionId: null }] = copies;
+    const times = timesText(sumOf(copies));
+    const at = copies.at(-1)?.lastAt ?? '';
+    return type === 'KEY_REUSED'
+      ? { key, at, kind: 'warn', title: `Another order under the same id, ${times}`, detail: 'was refused' }
+      : {
+          key,
+          at,
+          kind: 'repeat',
+          title: `The same ${reportNoun(type)} again, ${times}`,
+          detail: 'changed nothing',
+          executionId: executionId ?? '',
+        };
+  });
+}
+
+function sumOf(copies: Life['duplicates']): number {
+  return copies.reduce((sum, { count }) => sum + count, 0);
+}
+
+type Words = Omit<Step, 'key' | 'at' | 'kind'> & { readonly kind?: Step['kind'] };
+
+function eventStep(event: OrderEvent, story: Story): Step {
+  const words = (WORDS[event.type] ?? otherWords)(event, story);
+  const executionId = textAt(event.detail, 'executionId');
+  return {
+    kind: 'step',
+    key: String(event.sequence),
+    at: event.recordedAt,
+    executionId,
+    ...originOf(event),
+    ...words,
+  };
+}
+
+/** The time beside a step is that of its booking, which may be hours after the trade. */
+function originOf(event: OrderEvent): Pick<Step, 'origin'> {
+  const atMs = timeAtVenue(event);
+  if (!['FILL', 'BUST', 'CORRECT'].includes(event.type) || Number.isNaN(atMs)) return {};
+  const at = new Date(atMs).toISOString();
+  const time = at.slice(at.startsWith(event.recordedAt.slice(0, 10)) ? 11 : 0, 23).replace('T', ' ');
+  return { origin: `execution ${textAt(event.detail, 'executionId')}, ${time} at the venue` };
+}
+
+/** The text of a member of an event, or nothing. */
+function textAt(detail: OrderEvent['detail'] | undefined, ...path: readonly string[]): string {
+  const value = path.reduce<unknown>(
+    (found, name) => (found as OrderEvent['detail'] | undefined)?.[name],
+    detail,
+  );
+  return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
+}
+
+function withReason(title: string, { detail }: OrderEvent, kind: Step['kind'] = 'step'): Words {
+  const reason = textAt(detail, 'reason');
+  return { title, kind, ...(reason === '' ? {} : { detail: reason }) };
+}
+
+/** Adds the calling workflow, if the order came through Temporal. */
+function withCaller(text: string, { detail }: OrderEvent): string {
+  const workflowId = textAt(detail, 'workflowId');
+  if (workflowId === '') return text;
+  return `${text === '' ? '' : `${text}; `}sent by the workflow ${workflowId}`;
+}
+
+const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>> = {
+  ACCEPTED: (event, { order, quote, instrument }) => {
+    const price = textAt(quote ?? {}, order.side === 'buy' ? 'ask' : 'bid');
+    const age = textAt(quote ?? {}, 'sourceAgeMs');
+    const detail = withCaller(age === '' ? '' : `quote ${age} ms old, within all limits`, event);
+    return {
+      title: price === '' ? 'Accepted' : `Accepted at ${roundedPrice(price, instrument)}`,
+      ...(detail === '' ? {} : { detail }),
+    };
+  },
+  REFUSED: (event) => ({
+    kind: 'warn',
+    title: `Refused: ${refusalText(textAt(event.detail, 'code'))}`,
+    detail: withCaller(inWords(textAt(event.detail, 'detail')), event),
+  }),
+  NEW: ({ detail }) => {
+    const id = textAt(detail, 'venueOrderId');
+    return {
+      title: 'At the venue',
+      ...(id === '' ? {} : { detail: `${textAt(detail, 'source')} calls it ${id}` }),
+    };
+  },
+  FILL: ({ detail }, story) => ({
+    kind: 'fill',
+    strong: `Filled ${quantityText(textAt(detail, 'quantity'))}`,
+    title: `at ${priceText(textAt(detail, 'price'), story.instrument)}`,
+    ...positionAfter(detail, story, textAt(detail, 'quantity')),
+  }),
+  BUST: ({ detail }, story) => ({
+    kind: 'warn',
+    title: `The venue has busted the fill ${textAt(detail, 'refExecutionId')}`,
+    ...positionAfter(detail, story),
+  }),
+  CORRECT: ({ detail }, story) => ({
+    kind: 'warn',
+    title: `The venue has corrected the fill ${textAt(detail, 'refExecutionId')}: ${quantityText(textAt(detail, 'quantity'))} at ${priceText(textAt(detail, 'price'), story.instrument)}`,
+    ...positionAfter(detail, story),
+  }),
+  CANCEL_REQUESTED: (event, story) =>
+    textAt(event.detail, 'repeats') === ''
+      ? { title: 'Cancel sent to the venue', ...whoAsked('cancel', event, story) }
+      : { title: 'Cancel sent again' },
+  CANCEL_REJECTED: (event) =>
+    isLateCancel({ type: 'CANCEL_REJECTED', reason: textAt(event.detail, 'reason') })
+      ? { kind: 'warn', title: 'The cancel reached the venue adapter too late' }
+      : withReason('The venue has refused the cancel', event, 'warn'),
+  CANCEL_UNANSWERED: () => ({ kind: 'warn', title: 'The venue has not answered the cancel' }),
+  CANCEL_UNSENT: () => ({ kind: 'warn', title: 'The cancel could not be sent in time' }),
+  CANCELLED: (event, { events, order }) =>
+    events.some((each) => each.sequence < event.sequence && isExpiry(each, order))
+      ? { title: 'Cancelled at its expiry' }
+      : withReason('Cancelled', event),
+  EXPIRED: (event) => withReason('Expired', event),
+  REJECTED: (event) => withReason('Rejected by the venue', event, 'warn'),
+  UNACKNOWLEDGED: () => ({
+    kind: 'warn',
+    title: 'No answer from the venue',
+    detail: 'status requests continue until it answers',
+  }),
+  REPLACE_REQUESTED: (event, story) => ({
+    title: `Change sent: ${termsText(event.detail, story.instrument)}`,
+    ...whoAsked('replace', event, story),
+  }),
+  REPLACE_REFUSED: ({ detail }) => ({
+    kind: 'warn',
+    title: 'The change was refused',
+    detail: inWords(textAt(detail, 'reason')),
+  }),
+  REPLACE_REJECTED: (event) => withReason('The venue has refused the change', event, 'warn'),
+  REPLACE_UNANSWERED: () => ({ kind: 'warn', title: 'The venue has not answered the change' }),
+  REPLACE_UNSENT: () => ({ kind: 'warn', title: 'The change could not be sent in time' }),
+  REPLACED: () => ({ title: 'The venue has made the change' }),
+  STATUS: ({ detail }) => ({
+    title: `Status at the venue: ${plainWords(textAt(detail, 'orderStatus')).toLowerCase()}`,
+  }),
+  STATUS_REQUEST_UNANSWERED: () => ({ kind: 'warn', title: 'The venue has not answered the status request' }),
+  QUARANTINED: ({ detail }) => ({
+    kind: 'warn',
+    title: `A ${reportNoun(textAt(detail, 'type'))} was quarantined: ${textAt(detail, 'executionId')}`,
+    detail: setAsideText(textAt(detail, 'reason')),
+  }),
+  REPORT_SET_ASIDE: () => ({
+    kind: 'warn',
+    title: 'A venue report was quarantined',
+    detail: 'it was not booked; see Decisions',
+  }),
+  REPAIRED: ({ detail }) => ({
+    kind: 'warn',
+    title: 'The workflow had stopped and was repaired',
+    detail: `a new run replaces the run ${textAt(detail, 'runId')}`,
+  }),
+  GROUP_CHANGED: ({ detail }) => ({
+    title: `Its group: ${groupStatusName(textAt(detail, 'status')).toLowerCase()}`,
+    detail: `${quantityText(textAt(detail, 'filledQuantity'))} filled, ${quantityText(textAt(detail, 'openQuantity'))} open`,
+  }),
+  MARGIN_CHANGED: ({ detail }, { order }) => {
+    const [level, currency] = [textAt(detail, 'level'), textAt(detail, 'currency')];
+    const figures = ['equity', 'initialMargin', 'maintenanceMargin']
+      .filter((name) => textAt(detail, name) !== '')
+      .map((name) => `${plainWords(name).toLowerCase()} ${amountText(textAt(detail, name), currency)}`);
+    const { text, tone } = levelLabel(level, textAt(detail, 'equity'));
+    return {
+      kind: tone === 'done' ? 'step' : 'warn',
+      title: `Margin level of its account${order.closeOut === true ? ' afterwards' : ''}: ${text}`,
+      detail: figures.join(', '),
+    };
+  },
+  OPERATOR_DECISION: ({ detail }) => ({
+    title: `Decided: ${textAt(detail, 'decision')} the ${reportNoun(textAt(detail, 'event', 'type'))} ${textAt(detail, 'event', 'executionId')}`,
+    detail: plainWords(textAt(detail, 'outcome')).toLowerCase(),
+  }),
+};
+
+function otherWords(event: OrderEvent): Words {
+  return withReason(plainWords(event.type), event);
+}
+
+/** What an execution has made of the position; of a fill, also what it was before. */
+function positionAfter(
+  detail: OrderEvent['detail'],
+  { order }: Story,
+  filled?: string,
+): Pick<Step, 'detail'> {
+  const after = textAt(detail, 'position', 'quantity');
+  if (after === '') return {};
+  if (filled === undefined)
+    return { detail: `position of ${order.accountId} is then ${quantityText(after)}` };
+  const before = difference(after, order.side === 'buy' ? filled : `-${filled}`);
+  return { detail: `position of ${order.accountId} ${quantityText(before)} → ${quantityText(after)}` };
+}
+
+function termsText(detail: OrderEvent['detail'], instrument?: Instrument): string {
+  const quantity = textAt(detail, 'quantity');
+  const price = textAt(detail, 'limitPrice');
+  const stop = textAt(detail, 'stopPrice');
+  return [
+    ...(quantity === '' ? [] : [quantityText(quantity)]),
+    ...(price === '' ? [] : [`at ${priceText(price, instrument)}`]),
+    ...(stop === '' ? [] : [`stop ${priceText(stop, instrument)}`]),
+  ].join(' ');
+}
+
+/** True for the cancel that Tekil sends when a good-till-date order has expired. The venue can't tell it from a client's. */
+function isExpiry({ type, detail, recordedAt }: OrderEvent, { expireAt = '' }: Life['order']): boolean {
+  const isOwn = type === 'CANCEL_REQUESTED' && textAt(detail, 'keyId') + textAt(detail, 'repeats') === '';
+  return isOwn && Date.parse(recordedAt) >= Date.parse(expireAt);
+}
+
+/** Operators give a reason, which the log records a moment after the request. */
+const LOGGED_WITHIN_MS = 30_000;
+
+function whoAsked(
+  what: 'cancel' | 'replace',
+  event: OrderEvent,
+  { order, actions, nameOf }: Story,
+): Pick<Step, 'detail'> {
+  const { recordedAt, detail } = event;
+  if (isExpiry(event, order)) return { detail: 'by Tekil, because the order has expired' };
+  const action = actions.find(({ at, action: name }) => {
+    const delayMs = Date.parse(at) - Date.parse(recordedAt);
+    return name.startsWith(what) && Math.abs(delayMs) < LOGGED_WITHIN_MS;
+  });
+  if (action !== undefined) return { detail: `${nameOf(action.by)}: ${action.reason}` };
+  if ('workflowId' in detail) return { detail: `asked by the workflow ${textAt(detail, 'workflowId')}` };
+  // Somebody may have cancelled all orders, which has no reason of its own here.
+  const keyId = textAt(detail, 'keyId');
+  // Only the staff's keys have names. Any other key can only act in its own account.
+  const name = nameOf(`api-key:${keyId}`).replace(/^api-key:[\da-f]{16}$/, order.accountId);
+  if (keyId !== '') return { detail: `asked by ${name.replace('api-key:', '')}` };
+  return order.groupId === undefined ? {} : { detail: 'by its group' };
+}

@@ -1,0 +1,152 @@
+import type { ReactElement } from 'react';
+import { useLocation } from 'wouter';
+import { Action, amountIn, filledIn, ORDER_REASONS } from '../actions/action';
+import { groupPath, orderPath } from '../frame/address';
+import { api, dataOf, useRead, type Answer } from '../api/api';
+import { useInstruments, useKnownQuotes, usePositions, useStates } from '../api/books';
+import { useNow } from '../api/clock';
+import { Amount } from '../actions/fields';
+import type { Parts } from './groups';
+import { useAwaited } from '../frame/known';
+import { useOwnId } from '../actions/own-id';
+import { appliedTo } from '../trading/rules';
+import type { Order, Schemas } from '../api/schemas';
+import { effectText, priceQuestion, type Market, type Terms } from './trades';
+
+/** Tekil answers within ten seconds, also while it is busy. */
+const PATIENT = { timeoutMs: 20_000 };
+
+/** Collects what the preview of an order needs. */
+export function useMarket({ accountId, symbol }: Pick<Terms, 'accountId' | 'symbol'>): Market {
+  const positions = usePositions(accountId).data;
+  // The form must not vanish while the account is typed, so its own rules are not awaited.
+  const [general, own] = [useAwaited(useStates()), useStates(accountId).data];
+  return {
+    instrument: useInstruments()(symbol),
+    quote: useKnownQuotes(symbol).find((quote) => quote.symbol === symbol),
+    nowMs: useNow(),
+    held: positions && (positions.find((each) => each.symbol === symbol)?.quantity ?? '0'),
+    state: appliedTo(own ?? general, accountId, symbol).state,
+  };
+}
+
+/** The preview and the question of every dialog that sends or changes an order. */
+export function previewOf(
+  termsIn: (form: FormData) => Terms,
+  marketOf: (terms: Terms) => Market,
+): {
+  readonly effect: (form: FormData) => string;
+  readonly question: (form: FormData) => string | undefined;
+} {
+  return {
+    effect: (form) => effectText(termsIn(form), marketOf(termsIn(form))),
+    question: (form) => priceQuestion(termsIn(form), marketOf(termsIn(form))),
+  };
+}
+
+/** Returns a function that sends an order, and then shows it. */
+export function useSendOrder(): (terms: Terms, reason: string) => Promise<Answer<Order>> {
+  const [, navigate] = useLocation();
+  const withOwnId = useOwnId();
+  return async (terms, reason) => {
+    const answer = await withOwnId((clientOrderId) => {
+      const type = terms.limitPrice === undefined ? 'market' : 'limit';
+      const body = { ...terms, side: terms.side as Order['side'], type, clientOrderId, reason } as const;
+      return api.POST('/v1/operator/orders', { body }, PATIENT);
+    });
+    if (answer.data !== undefined) navigate(orderPath(answer.data));
+    return answer;
+  };
+}
+
+/** Like `useSendOrder`, for a group. */
+export function useSendGroup(): (
+  terms: Omit<Terms, 'timeInForce'>,
+  parts: Parts,
+  reason: string,
+) => Promise<Answer<Schemas['OrderGroup']>> {
+  const [, navigate] = useLocation();
+  const withOwnId = useOwnId();
+  return async ({ accountId, symbol, side, quantity, venue }, parts, reason) => {
+    const order = {
+      accountId,
+      symbol,
+      side: side as Order['side'],
+      quantity,
+      ...(venue === undefined ? {} : { venue }),
+    };
+    const answer = await withOwnId((groupId) =>
+      api.POST('/v1/operator/order-groups', { body: { ...order, ...parts, groupId, reason } }, PATIENT),
+    );
+    if (answer.data !== undefined) navigate(groupPath(answer.data));
+    return answer;
+  };
+}
+
+export const AMOUNTS = ['quantity', 'limitPrice', 'stopPrice'] as const;
+
+/** The present price of the stop loss, if an order is the entry of a bracket that has one. */
+function useStopLoss({ accountId, groupId = '', role }: Order): Pick<Terms, 'stopLoss'> {
+  const path = { accountId, groupId };
+  const { data } = useRead({
+    queryKey: ['group', path],
+    queryFn: () => dataOf(api.GET('/v1/operator/order-groups/{accountId}/{groupId}', { params: { path } })),
+    enabled: role === 'entry',
+  });
+  const stopLoss = data?.currentPrices?.stopLoss ?? data?.stopLoss?.stopPrice;
+  return role === 'entry' && stopLoss !== undefined ? { stopLoss } : {};
+}
+
+/** Asks the venue to change the quantity or the prices of an order. */
+export function ChangeOrder({
+  order,
+  isOffered,
+}: {
+  readonly order: Order;
+  readonly isOffered: boolean;
+}): ReactElement {
+  const { accountId, clientOrderId, quantity, limitPrice, stopPrice } = order;
+  const market = { ...useMarket(order), filled: order.cumulativeQuantity };
+  const stopLoss = useStopLoss(order);
+  const termsIn = (form: FormData): Terms => ({
+    ...order,
+    ...stopLoss,
+    ...filledIn(form, AMOUNTS, amountIn),
+  });
+  const withOwnId = useOwnId();
+  return (
+    <Action
+      name="Change"
+      title="Change the order"
+      verb="Send the change"
+      reasons={ORDER_REASONS}
+      isOffered={isOffered}
+      {...previewOf(termsIn, () => market)}
+      run={(reason, form) =>
+        withOwnId((replaceId) => {
+          const changed = AMOUNTS.filter((name) => amountIn(form, name) !== order[name]);
+          const body = { ...filledIn(form, changed, amountIn), replaceId, reason };
+          const params = { path: { accountId, clientOrderId } };
+          return api.POST(
+            '/v1/operator/orders/{accountId}/{clientOrderId}/replace',
+            { params, body },
+            PATIENT,
+          );
+        })
+      }
+    >
+      <p className="quiet">The present terms apply until the venue confirms the change.</p>
+      <div className="filters">
+        {order.groupId === undefined ? (
+          <Amount label="Total quantity" name="quantity" initial={quantity} required />
+        ) : null}
+        {limitPrice === undefined ? null : (
+          <Amount label="Limit price" name="limitPrice" initial={limitPrice} required />
+        )}
+        {stopPrice === undefined ? null : (
+          <Amount label="Stop price" name="stopPrice" initial={stopPrice} required />
+        )}
+      </div>
+    </Action>
+  );
+}

@@ -1,0 +1,262 @@
+import { useState, type ReactElement } from 'react';
+import { Action, filledIn, textIn } from '../actions/action';
+import { api, dataOf, useLive, type Answer } from '../api/api';
+import {
+  readOwnRules,
+  useOverview,
+  usePeople,
+  usePositions,
+  useRisks,
+  useStates,
+  type RuleScope,
+} from '../api/books';
+import { causeTasks } from './faults';
+import { AccountField, closeOutConsent } from '../actions/fields';
+import { quantityText } from '../format/figures';
+import type { Schemas } from '../api/schemas';
+import { Age } from '../frame/parts';
+import { isExempt, ruleText, scopeName } from './rules';
+import { countText, namesText } from '../format/words';
+
+type Rule = Schemas['TradingRule'];
+type Change = Schemas['TradingRuleChange'];
+
+/**
+ * Changes a rule, but only if nobody has changed it since the operator has opened the dialog.
+ * Otherwise two people could undo each other without noticing.
+ */
+export async function changeRule(form: FormData, body: Change): Promise<Answer<Rule>> {
+  const [present] = (await dataOf(readOwnRules(body))).rules;
+  // Halting never has to wait for a second look, unless it would replace somebody else's reason for a halt.
+  const halts = body.state === 'HALTED' && present?.state !== 'HALTED';
+  if (present !== undefined && !halts && present.changedAt > textIn(form, SEEN)) {
+    throw new Error(
+      `somebody has changed this since you have opened the dialog: ${ruleText(present)}. Cancel, and look again`,
+    );
+  }
+  return api.PATCH('/v1/operator/trading-rules', {
+    body: { ...body, ...closeOutConsent(form), ...filledIn(form, ['note']) },
+  });
+}
+
+/** The rule with exactly this scope. */
+export function ruleOf(rules: readonly Rule[], { accountId, symbol }: RuleScope): Rule | undefined {
+  return rules.find((rule) => rule.accountId === (accountId ?? null) && rule.symbol === (symbol ?? null));
+}
+
+const SEEN = 'seen';
+
+/** A field with the time of the latest change when the dialog was opened. */
+export function Seen(): ReactElement {
+  const [latest] = useState(useStates().data?.lastChangedAt ?? '');
+  return <input type="hidden" name={SEEN} value={latest} />;
+}
+
+/** Stops all trading, or resumes it. It is on every page. */
+export function HaltButton(): ReactElement | null {
+  const { data } = useStates();
+  if (data === undefined) return null;
+  const general = ruleOf(data.rules, {});
+  return (
+    <>
+      <Halt isOffered={general?.state !== 'HALTED'} />
+      {general === undefined ? null : <Resume rule={general} isOffered={general.state === 'HALTED'} />}
+    </>
+  );
+}
+
+interface Offered {
+  readonly isOffered: boolean;
+}
+
+function Halt({ isOffered }: Offered): ReactElement {
+  const exempt = (useStates().data?.rules ?? []).filter(isExempt).map(scopeName);
+  const others = exempt.length === 0 ? '' : `, except ${exempt.join(', ')}`;
+  const chosen = (form: FormData): string => textIn(form, 'accountId') || 'all accounts';
+  const halt = async (reason: string, form: FormData): Promise<Answer<Rule>> => {
+    const accountId = textIn(form, 'accountId');
+    const scope = accountId === '' ? {} : { accountId };
+    const rule = await dataOf(changeRule(form, { ...scope, state: 'HALTED', reason }));
+    if (form.get('cancels') !== null) {
+      const spared = form.get('keepReducing') === null ? {} : { keepReducing: true };
+      const body = { ...scope, ...spared, reason };
+      await dataOf(api.POST('/v1/operator/cancel-all', { body }));
+    }
+    return { data: rule };
+  };
+  return (
+    <Action
+      name="Halt trading"
+      verb="Halt now"
+      isDangerous
+      hasPublicReason
+      hasNote
+      isOffered={isOffered}
+      effect={(form) =>
+        `Kill switch: new orders of ${chosen(form)} are refused until somebody resumes trading.`
+      }
+      question={(form) =>
+        `This stops ${chosen(form)} at once${textIn(form, 'accountId') === '' ? others : ''}. Halt?`
+      }
+      run={halt}
+    >
+      {(form) => (
+        <>
+          <HaltFields accountId={textIn(form, 'accountId')} />
+          <Causes />
+        </>
+      )}
+    </Action>
+  );
+}
+
+/** Shows what may hold up the halt. The dialog can stop waiting before the server's own answer names it. */
+function Causes(): ReactElement[] {
+  return causeTasks(useOverview().data?.checks ?? []).map(({ title, about }) => (
+    <p key={title + about} className="fault">
+      {title}: {about}
+    </p>
+  ));
+}
+
+function HaltFields({ accountId }: { readonly accountId: string }): ReactElement {
+  const [cancels, setCancels] = useState(false);
+  const [spares, setSpares] = useState(false);
+  const query = accountId === '' ? {} : { accountId };
+  // The kill switch doesn't wait for this.
+  const { data, error } = useLive(['open orders', query], () =>
+    api.GET('/v1/operator/cancel-all', { params: { query } }),
+  );
+  const count = error === null ? data : undefined;
+  return (
+    <>
+      <Seen />
+      <AccountField label="Whose trading" hint="all accounts" />
+      <CloseOuts {...query} halts />
+      <label className="check choice">
+        <input
+          type="checkbox"
+          name="cancels"
+          onChange={({ target }) => {
+            setCancels(target.checked);
+          }}
+        />
+        <span>
+          Also cancel the open orders and groups
+          {count === undefined
+            ? ''
+            : ` (${countText(count.openOrders, 'order')}, with ${stopsText(count.protectiveStops)})`}
+        </span>
+      </label>
+      <label className="check choice">
+        <input
+          type="checkbox"
+          name="keepReducing"
+          disabled={!cancels}
+          onChange={({ target }) => {
+            setSpares(target.checked);
+          }}
+        />
+        <span>Spare the stops, and other orders that only reduce a position</span>
+      </label>
+      {!cancels || spares || count?.protectiveStops === 0 ? null : (
+        <p className="question">
+          This removes{' '}
+          {count === undefined ? 'all stops that protect positions' : stopsText(count.protectiveStops)}. The
+          positions stay open.
+        </p>
+      )}
+    </>
+  );
+}
+
+function stopsText(count: number): string {
+  return count === 1
+    ? '1 stop that protects a position'
+    : `${quantityText(String(count))} stops that protect positions`;
+}
+
+function Resume({ rule, isOffered }: Offered & { readonly rule: Rule }): ReactElement {
+  const nameOf = usePeople();
+  return (
+    <Action
+      name="Resume trading"
+      verb="Resume now"
+      isOffered={isOffered}
+      effect="New orders are accepted again, as far as the limits allow."
+      run={(reason, form) => changeRule(form, { state: 'ACTIVE', reason })}
+    >
+      <Seen />
+      <p className="quiet">
+        {ruleText(rule)}, <Age at={rule.changedAt} /> ago by {nameOf(rule.changedBy)}
+      </p>
+      <CloseOuts halts={false} />
+    </Action>
+  );
+}
+
+/** What a halt, or its end, means for margin accounts. The dialog doesn't wait for it. */
+export function CloseOuts({ halts, ...scope }: RuleScope & { readonly halts: boolean }): ReactElement | null {
+  const { data, error } = useRisks({ ...scope, only: 'levels' });
+  const isKnown = error === null && data !== undefined;
+  const risks = isKnown ? data.risks : [];
+  const overview = useOverview().data;
+  if (overview !== undefined && overview.margin === undefined && risks.length === 0) return null;
+  const states = {
+    CLOSING: halts ? 'Due for a close-out' : 'Closed out at once',
+    MARGIN_CALL: 'In a margin call',
+    UNKNOWN: 'Level unknown',
+  };
+  return (
+    <div className="question">
+      {halts ? 'Close-outs wait, too, however far prices move.' : 'Close-outs go on.'}
+      {risks.length > 0
+        ? null
+        : isKnown
+          ? ' No account is in a margin call.'
+          : ' Whom that affects is not known yet.'}
+      {risks.map(
+        ({ kind, count, first }) =>
+          kind in states && (
+            <div key={kind}>
+              {states[kind as keyof typeof states]}:{' '}
+              {namesText(
+                first.map(({ accountId, displayName }) => displayName ?? accountId),
+                count,
+              )}
+              .
+              {kind === 'CLOSING' &&
+                !halts &&
+                first.map(({ accountId }) => (
+                  <Holdings key={accountId} accountId={accountId} resumed={scope} />
+                ))}
+            </div>
+          ),
+      )}
+    </div>
+  );
+}
+
+function Holdings({
+  accountId,
+  resumed,
+}: {
+  readonly accountId: string;
+  readonly resumed: RuleScope;
+}): ReactElement | null {
+  const rules = useStates(accountId).data?.rules ?? [];
+  const others = rules.filter(
+    (rule) => rule !== ruleOf(rules, resumed) && (rule.state === 'HALTED' || isExempt(rule)),
+  );
+  // The API only knows the present state.
+  const staysHalted = (symbol: string): boolean =>
+    others.findLast((rule) => [null, symbol].includes(rule.symbol))?.state === 'HALTED';
+  const held = usePositions(accountId).data?.filter(({ quantity }) => quantity !== '0') ?? [];
+  if (held.length === 0) return null;
+  return (
+    <p>
+      {accountId} holds {namesText(held.map(({ quantity, symbol }) => `${quantityText(quantity)} ${symbol}`))}
+      {held.some(({ symbol }) => staysHalted(symbol)) ? ', but another halt still applies.' : '.'}
+    </p>
+  );
+}
