@@ -18,13 +18,17 @@ interface Call extends RequestOptions {
   readonly clientOrderId?: string | undefined;
   /** Like `idempotencyKey`, if no attempt with that key has been answered. */
   readonly unansweredKey?: string | undefined;
+  /** Stops further attempts. One that is under way still gets its answer. */
+  readonly signal?: AbortSignal;
+  /** Gets each answer that isn't final. `isRefused` is true while nothing was done for certain. */
+  readonly onRetry?: (answer: Answer | NoAnswer, isRefused: boolean) => void;
 }
 
 /** Sends a request until its outcome is known, or the time is over. */
 export async function call<T>(
   connection: Connection,
   message: Message,
-  { timeoutMs, onNotes, clientOrderId, idempotencyKey = '', unansweredKey }: Call,
+  { timeoutMs, onNotes, clientOrderId, idempotencyKey = '', unansweredKey, signal, onRetry }: Call,
 ): Promise<Outcome<T>> {
   const route = `${message.method} ${message.path}`;
   const isKeyed = KEYED_ROUTES.includes(route);
@@ -32,19 +36,24 @@ export async function call<T>(
   const ownsKey = idempotencyKey === '';
   if (isKeyed) outcome.idempotencyKey = ownsKey ? (unansweredKey ?? newId()) : idempotencyKey;
   else if (!ownsKey && message.method !== 'GET') outcome.idempotencyKey = idempotencyKey;
+  const take = (answer: Answer | NoAnswer): number | undefined => {
+    const waitMs = outcome.take(answer);
+    if (waitMs !== undefined) onRetry?.(answer, outcome.isRefused);
+    return waitMs;
+  };
   const attempt = async (leftMs: number): Promise<number | undefined> => {
     const endsAtMs = performance.now() + leftMs;
     const answer = await send(withKey(connection, outcome.idempotencyKey), message, leftMs);
     const keyId = ownsKey ? issuedKeyOf(answer) : undefined;
     if (keyId === undefined) {
       if ('notes' in answer) onNotes?.(answer.notes);
-      return outcome.take(answer);
+      return take(answer);
     }
     // Nobody else has sent this request, so nobody has that secret. The next attempt asks for another one.
     if (await revoke(connection, keyId, endsAtMs - performance.now())) outcome.idempotencyKey = newId();
-    return outcome.take({ cause: `the answer with the secret of the API key ${keyId} was lost` });
+    return take({ cause: `the answer with the secret of the API key ${keyId} was lost` });
   };
-  await repeatFor(timeoutMs, attempt, () => outcome.isRefused && message.method !== 'GET');
+  await repeatFor(timeoutMs, attempt, () => outcome.isRefused && message.method !== 'GET', signal);
   return outcome;
 }
 

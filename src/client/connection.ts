@@ -102,11 +102,13 @@ export function attemptMsWithin(timeoutMs: number): number {
  * Calls `attempt` until it returns undefined or the time is over. It returns how long to wait at least before the next
  * attempt.
  * @param isRefused true while nothing was done for certain. An attempt that is cut off would turn that into an unknown outcome
+ * @param signal stops further attempts, but not one that is under way
  */
 export async function repeatFor(
   timeoutMs: number,
   attempt: (leftMs: number) => Promise<number | undefined>,
   isRefused = (): boolean => false,
+  signal?: AbortSignal,
 ): Promise<void> {
   const endsAtMs = performance.now() + timeoutMs;
   const pauses = new Pauses();
@@ -117,6 +119,7 @@ export async function repeatFor(
     const pauseMs = Math.max(waitMs, pauses.next());
     leftMs = endsAtMs - performance.now() - pauseMs;
     if (!hasTime(leftMs)) return;
-    await sleep(pauseMs);
+    await sleep(pauseMs, signal);
+    if (signal?.aborted === true) return;
   }
 }

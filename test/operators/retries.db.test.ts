@@ -1,5 +1,5 @@
 import { OutcomeUnknownError, Tekil } from '../../src/client/tekil';
-import { sendChange } from '../../src/console/actions/retries';
+import { Sender } from '../../src/console/actions/sender';
 import { listApiKeys } from '../../src/db/operators/api-keys';
 import { findRule } from '../../src/db/trading/trading-rules';
 import { requirePrice } from '../../src/db/valuation/operator-prices';
@@ -181,7 +181,8 @@ describe('a halt', () => {
     const body = { accountId: await anAccount(), state: 'HALTED', reason };
     const headers = { authorization: `Bearer ${operator.key}` };
     const connection = { url: `http://127.0.0.1:${desk.api.port}`, headers };
-    const press = () => sendChange(connection, { method: 'PATCH', path: RULES, body }, { timeoutMs: 60_000 });
+    const sender = new Sender(connection, new AbortController().signal, () => undefined);
+    const press = () => sender.send({ message: { method: 'PATCH', path: RULES, body }, timeoutMs: 60_000 });
     const resume = () => desk.run('changeTradingRule', { ...body, state: 'ACTIVE' });
     await expect(losingAnswer(press, resume)).rejects.toThrow('NOT IN FORCE');
     await press();

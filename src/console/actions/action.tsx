@@ -1,13 +1,27 @@
 import { Dialog } from '@base-ui/react/dialog';
-import { useEffect, useRef, useState, type ReactElement, type ReactNode, type SubmitEvent } from 'react';
-import { dataOf, isUnanswered, messageOf, useMayAct, useRefresh, type Answer } from '../api/api';
+import {
+  useCallback,
+  useEffect,
+  useMemo,
+  useRef,
+  useState,
+  type ReactElement,
+  type ReactNode,
+  type SubmitEvent,
+} from 'react';
+import { flushSync } from 'react-dom';
+import { useLocation } from 'wouter';
+import { ApiError, messageOf, useMayAct } from '../api/api';
 import { AllowCloseOut } from './fields';
 import { amountOf, commaDoubt } from '../format/figures';
 import { Known } from '../frame/known';
-import { recordNotes } from '../api/notes';
-import { forgetKeys } from './retries';
+import { useNotes } from '../api/notes';
 import type { Deal } from '../orders/trades';
-import { capitalised } from '../format/words';
+import { DialogContext } from './dialog-context';
+import { isUnsettled, type State } from './life-cycle';
+import { PhaseText, SendButton } from './phase';
+import type { Sender } from './sender';
+import { SINGLE_PRESSES, useLifeCycle, type Work } from './use-life-cycle';
 
 /** The text of a form's field. */
 export function textIn(form: FormData, name: string): string {
@@ -48,8 +62,12 @@ interface ActionProps<T> {
   readonly effect: string | ((form: FormData) => string);
   /** A question that has to be answered before something that is hard to undo. It names what it concerns. */
   readonly question?: ((form: FormData) => string | undefined) | undefined;
-  readonly run: (reason: string, form: FormData) => Promise<Answer<T>>;
+  /** Returns the change, or sends several with `sender`. It goes on after the dialog is closed, so it must not touch the page. */
+  readonly run: (reason: string, form: FormData, sender: Sender) => Work<T>;
+  /** Only called while the dialog is open. */
   readonly onDone?: (data: T) => void;
+  /** What the operator has to know if it is done after the dialog was closed. */
+  readonly ifDoneLate?: string;
   readonly isDangerous?: boolean;
   /** False if there is nothing to do now. A dialog that is open stays, with everything that was typed. */
   readonly isOffered?: boolean;
@@ -68,21 +86,33 @@ interface ActionProps<T> {
 /** A button that says what it will do and asks for a reason, before it does anything. Who may only read doesn't see it. */
 export function Action<T>(props: ActionProps<T>): ReactElement | null {
   const mayAct = useMayAct();
-  const [isOpen, setIsOpen] = useState(false);
+  const [here] = useLocation();
+  // A dialog belongs to the page on which it was opened, also if its button is on every page.
+  const [openedAt, setOpenedAt] = useState<string>();
+  const isOpen = openedAt === here;
+  if (!isOpen && openedAt !== undefined) setOpenedAt(undefined);
   if (!mayAct || !(isOpen || (props.isOffered ?? true))) return null;
   return (
-    <Dialog.Root open={isOpen} onOpenChange={setIsOpen}>
+    <Dialog.Root
+      open={isOpen}
+      onOpenChange={(opens, { event }) => {
+        // The second click of a double click may hit the backdrop.
+        if (!(event instanceof MouseEvent && event.detail > 1)) setOpenedAt(opens ? here : undefined);
+      }}
+    >
       <Dialog.Trigger className={`button ${lookOf(props)}`}>{props.name}</Dialog.Trigger>
       <Dialog.Portal>
         <Dialog.Backdrop className="backdrop" />
         <Dialog.Popup className={props.preview === undefined ? 'dialog' : 'dialog ticket'}>
           <Dialog.Title>{props.title ?? props.name}</Dialog.Title>
-          <ActionForm
-            {...props}
-            onClose={() => {
-              setIsOpen(false);
-            }}
-          />
+          {isOpen ? (
+            <ActionForm
+              {...props}
+              onClose={() => {
+                setOpenedAt(undefined);
+              }}
+            />
+          ) : null}
         </Dialog.Popup>
       </Dialog.Portal>
     </Dialog.Root>
@@ -95,103 +125,100 @@ function lookOf<T>({ isDangerous = false, isMain = false }: ActionProps<T>): str
 
 type FormProps<T> = ActionProps<T> & { readonly onClose: () => void };
 
-/** True if the strict guard has refused a change whose form doesn't offer the consent yet. */
-function lacksConsent(error: unknown, form: HTMLFormElement): boolean {
-  return messageOf(error).includes('Allow close-outs') && form.elements.namedItem('allowCloseOut') === null;
+/** True once the strict guard has refused a change whose form doesn't offer the consent. */
+function useNeedsConsent(error: unknown, form: HTMLFormElement | null): boolean {
+  const [needsConsent, setNeedsConsent] = useState(false);
+  const isLacking =
+    messageOf(error).includes('Allow close-outs') && form?.elements.namedItem('allowCloseOut') === null;
+  if (isLacking && !needsConsent) setNeedsConsent(true);
+  return needsConsent;
 }
 
-/** Asks the question if there is one, runs the action, and says what went wrong. */
-function useRun<T>({ name, question, run, onDone, onClose }: FormProps<T>) {
-  const refresh = useRefresh();
-  const [asked, setAsked] = useState('');
-  const [fault, setFault] = useState('');
-  const [isRunning, setIsRunning] = useState(false);
-  const [needsConsent, setNeedsConsent] = useState(false);
+const fieldsOf = (form: FormData): string => JSON.stringify([...form]);
+
+function effectOf<T>({ effect }: ActionProps<T>, form: FormData): string {
+  return typeof effect === 'string' ? effect : effect(form);
+}
+
+/** Joins a form to its life cycle. */
+function useActionForm<T>(props: FormProps<T>) {
+  const { name, title = name, question, run, onDone, onClose, ifDoneLate } = props;
+  const { state, error, edit, press } = useLifeCycle<T>();
+  const element = useRef<HTMLFormElement>(null);
+  const [form, setForm] = useState(() => new FormData());
+  const reread = useCallback(() => {
+    if (element.current !== null) setForm(new FormData(element.current));
+  }, []);
+  // The fields may begin with values.
+  useEffect(reread, [reread]);
+  const refusal = error instanceof ApiError ? error.problem : undefined;
+  const dialog = useMemo(() => ({ refusal, reread }), [refusal, reread]);
+  const onEdit = (): void => {
+    const edited = new FormData(element.current ?? undefined);
+    setForm(edited);
+    edit(fieldsOf(edited));
+  };
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
-    const form = event.currentTarget;
-    const given = new FormData(form);
-    const doubts = amountFields(form).map(({ value }) => commaDoubt(value));
-    const toAsk = [...doubts, question?.(given)].filter(Boolean).join(' ');
-    if (toAsk !== asked) {
-      setAsked(toAsk);
-      return;
-    }
-    setIsRunning(true);
-    setFault('');
-    dataOf(run(textIn(given, 'reason'), given))
-      .then((data) => {
+    // The fields are locked while they are sent, and would lose the focus.
+    event.nativeEvent.submitter?.focus();
+    const given = new FormData(event.currentTarget);
+    const doubts = amountFields(event.currentTarget).map(({ value }) => commaDoubt(value));
+    press({
+      fields: fieldsOf(given),
+      question: [...doubts, question?.(given)].filter(Boolean).join(' '),
+      subject: `${title}: ${effectOf(props, given)}`,
+      ifDoneLate,
+      run: (sender) => run(textIn(given, 'reason'), given, sender),
+      onDone: (data) => {
         onDone?.(data);
         onClose();
-        return refresh();
-      })
-      .catch((error: unknown) => {
-        const doubt = isUnanswered(error)
-          ? '. It may be done all the same, so look before you repeat it'
-          : '';
-        setFault(capitalised(messageOf(error)) + doubt);
-        if (lacksConsent(error, form)) setNeedsConsent(true);
-        // The dialog was closed in the meantime.
-        if (!form.isConnected)
-          recordNotes([`${name}: ${messageOf(error)}${doubt}`], { request: name, page: undefined });
-        setIsRunning(false);
-        // A part of it may have happened.
-        return refresh();
-      });
+      },
+    });
   };
-  return { asked, setAsked, fault, needsConsent, isRunning, submit };
+  return { state, error, dialog, element, form, onEdit, submit };
 }
 
 /** It exists only while the dialog is open, so nothing of an earlier action is left in its fields. */
 function ActionForm<T>(props: FormProps<T>): ReactElement {
-  const { effect, preview, children } = props;
-  const { asked, setAsked, fault, needsConsent, isRunning, submit } = useRun(props);
-  const element = useRef<HTMLFormElement>(null);
-  const [form, setForm] = useState(() => new FormData());
-  useEffect(() => {
-    forgetKeys();
-    // The fields may begin with values.
-    if (element.current !== null) setForm(new FormData(element.current));
-  }, []);
+  const { preview, children } = props;
+  const { state, error, dialog, element, form, onEdit, submit } = useActionForm(props);
+  const needsConsent = useNeedsConsent(error, element.current);
   const unreadable = amountFields(element.current).find(({ validity }) => validity.customError);
   const description = (
     <Dialog.Description className={unreadable === undefined ? '' : 'fault'}>
-      {unreadable?.validationMessage ?? (typeof effect === 'string' ? effect : effect(form))}
+      {unreadable?.validationMessage ?? effectOf(props, form)}
     </Dialog.Description>
   );
   return (
-    <form
-      ref={element}
-      onSubmit={submit}
-      onChange={({ currentTarget }) => {
-        setForm(new FormData(currentTarget));
-        setAsked('');
-        forgetKeys();
-      }}
-    >
-      {preview === undefined ? description : null}
-      <Known>{typeof children === 'function' ? children(form) : children}</Known>
-      {preview === undefined ? null : (
-        <div className="preview">
-          {description}
-          {preview(form)}
-        </div>
-      )}
-      {needsConsent ? <AllowCloseOut /> : null}
-      <Reason {...props} />
-      <div className="decision">
-        {asked === '' ? null : (
-          <p role="alert" className="question">
-            {asked}
-          </p>
+    <form ref={element} data-phase={state.phase} onSubmit={submit} onChange={onEdit} {...SINGLE_PRESSES}>
+      <div className="fields" inert={state.phase === 'sending'}>
+        {preview === undefined ? description : null}
+        <DialogContext value={dialog}>
+          <Known>{typeof children === 'function' ? children(form) : children}</Known>
+        </DialogContext>
+        {preview === undefined ? null : (
+          <div className="preview">
+            {description}
+            {preview(form)}
+          </div>
         )}
-        <p role="alert" className="fault">
-          {fault}
-        </p>
-        <Buttons {...lastButtonOf(props, form)} isAsked={asked !== ''} isRunning={isRunning} />
+        {needsConsent ? <AllowCloseOut /> : null}
+        <Reason {...props} onEdit={onEdit} />
+      </div>
+      <div className="decision">
+        <LeftOpen title={props.title ?? props.name} />
+        <PhaseText state={state} />
+        <Buttons {...lastButtonOf(props, form)} state={state} />
       </div>
     </form>
   );
+}
+
+/** The dialog covers the page's notes, so it repeats the latest one about its own action. */
+function LeftOpen({ title }: { readonly title: string }): ReactElement | null {
+  const note = useNotes().findLast(({ isLeftOpen, text }) => isLeftOpen && text.includes(` ${title}: `));
+  return note === undefined ? null : <p className="quiet">Earlier, at {note.text}</p>;
 }
 
 export const ORDER_REASONS = ['Client’s instruction', 'Reducing risk', 'Correcting an error'];
@@ -201,7 +228,8 @@ function Reason<T>({
   hasNote = false,
   deal,
   reasons = deal === undefined ? [] : ORDER_REASONS,
-}: ActionProps<T>): ReactElement {
+  onEdit,
+}: ActionProps<T> & { readonly onEdit: () => void }): ReactElement {
   const [reason, setReason] = useState('');
   return (
     <>
@@ -225,7 +253,10 @@ function Reason<T>({
             type="button"
             aria-pressed={each === reason}
             onClick={() => {
-              setReason(each);
+              flushSync(() => {
+                setReason(each);
+              });
+              onEdit();
             }}
           >
             {each}
@@ -256,19 +287,13 @@ function lastButtonOf<T>(
   return { text: verb, look: isDangerous ? 'main danger' : 'main' };
 }
 
-function Buttons({
-  text,
-  look,
-  isAsked,
-  isRunning,
-}: LastButton & { readonly isAsked: boolean; readonly isRunning: boolean }): ReactElement {
+function Buttons({ text, look, state }: LastButton & { readonly state: State }): ReactElement {
+  // Closing takes nothing back that was sent. Beside "Cancel the order", "Cancel" would mean its opposite.
+  const leave = isUnsettled(state) ? 'Stop and close' : /cancel/i.test(text) ? 'Keep' : 'Cancel';
   return (
     <footer>
-      {/* Beside "Cancel the order", "Cancel" would mean its opposite. */}
-      <Dialog.Close className="button">{/cancel/i.test(text) ? 'Keep' : 'Cancel'}</Dialog.Close>
-      <button type="submit" className={`button ${look}`} aria-busy={isRunning} disabled={isRunning}>
-        {isAsked ? `Yes, ${text.charAt(0).toLowerCase()}${text.slice(1)}` : text}
-      </button>
+      <Dialog.Close className="button">{leave}</Dialog.Close>
+      <SendButton state={state} text={text} look={look} />
     </footer>
   );
 }

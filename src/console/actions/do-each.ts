@@ -1,6 +1,7 @@
 import { OutcomeUnknownError, type Answered } from '../../client/outcome';
 import { quantityText } from '../format/figures';
 import { inWords, namesText, problemText } from '../format/words';
+import { UnsettledError } from './sender';
 
 /** After this many requests in a row that the server hasn't served, the cause is unlikely to be in the rows. */
 const MAX_UNSERVED = 3;
@@ -73,10 +74,11 @@ export async function doInBatches<R>(
   rows: readonly R[],
   size: number,
   run: (batch: R[]) => Promise<Answered<'data', { readonly refusals: readonly { detail: string }[] }>>,
+  signal?: AbortSignal,
 ): Promise<Answered<'data', number>> {
   const reasons: string[] = [];
   let [done, unknown] = [0, 0];
-  for (let start = 0; start < rows.length; start += size) {
+  for (let start = 0; start < rows.length && signal?.aborted !== true; start += size) {
     const batch = rows.slice(start, start + size);
     const answer = await run(batch).catch(asUnanswered);
     if (answer === undefined) {
@@ -117,7 +119,7 @@ function countUnserved<R>(
 }
 
 function asUnanswered(error: unknown): undefined {
-  if (!(error instanceof OutcomeUnknownError)) throw error;
+  if (!(error instanceof OutcomeUnknownError || error instanceof UnsettledError)) throw error;
 }
 
 function isServed(answer: Answered<'data', unknown> | undefined): boolean {

@@ -16,16 +16,15 @@ import {
   OutcomeUnknownError,
   Tekil,
   type Answered,
-  type CallOptions,
   type Method,
   type PathOf,
   type Rest,
 } from '../../client/tekil';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { reasonInDetail } from '../../domain/outage-detail';
-import { recordAnswer, recordDayEnd, recordTime, serverTimeMs } from './clock';
+import { recordAnswer, recordDayEnd, recordTime } from './clock';
 import { recordNotes } from './notes';
-import { sendChange } from '../actions/retries';
+import type { Change } from '../actions/sender';
 import type { Schemas } from './schemas';
 import { recordSignOn } from '../frame/sign-on';
 import { problemText } from '../format/words';
@@ -37,7 +36,7 @@ const SESSION_TIMEOUT_MS = 20_000;
 const REFRESH_INTERVAL_MS = 3_000;
 /** The server refuses requests with a session that lack this header. */
 const HEADERS = { 'x-tekil-console': '1' };
-const CONNECTION = { url: '', headers: HEADERS };
+export const CONNECTION = { url: '', headers: HEADERS };
 
 const tekil = new Tekil({ headers: HEADERS, timeoutMs: TIMEOUT_MS });
 
@@ -75,27 +74,32 @@ async function read<T>(
   return outcome.result();
 }
 
-function calls<M extends Method>(method: M) {
-  return async <P extends PathOf<M>>(path: P, ...[input, options]: Rest<M, P>) => {
-    const origin = {
-      request: JSON.stringify([method, path, input]),
-      page: method === 'GET' ? window.location.href : undefined,
-    };
-    const onNotes = (notes: readonly string[]): void => {
-      recordNotes(notes, origin, (input as AnyInput | undefined)?.body);
-    };
-    // After a click, the browser draws the page first.
-    await new Promise((resolve) => setTimeout(resolve));
-    const answer = await (method === 'GET'
-      ? read<Output<M, P>>(path, input, { ...options, onNotes })
-      : sendChange<Output<M, P>>(
-          CONNECTION,
-          { ...(input as AnyInput), method, path },
-          { timeoutMs: TIMEOUT_MS, ...options, onNotes },
-        ));
-    recordAnswer();
-    return answer;
+function notesOf(method: Method, path: string, input: AnyInput | undefined) {
+  const origin = {
+    request: JSON.stringify([method, path, input]),
+    page: method === 'GET' ? window.location.href : undefined,
   };
+  return (notes: readonly string[]): void => {
+    recordNotes(notes, origin, input?.body);
+  };
+}
+
+async function get<P extends PathOf<'GET'>>(path: P, ...[input, options]: Rest<'GET', P>) {
+  const onNotes = notesOf('GET', path, input);
+  // After a click, the browser draws the page first.
+  await new Promise((resolve) => setTimeout(resolve));
+  const answer = await read<Output<'GET', P>>(path, input, { ...options, onNotes });
+  recordAnswer();
+  return answer;
+}
+
+function changes<M extends Method>(method: M) {
+  return <P extends PathOf<M>>(path: P, ...[input, options]: Rest<M, P>): Change<Output<M, P>> => ({
+    message: { ...(input as AnyInput), method, path },
+    timeoutMs: TIMEOUT_MS,
+    ...options,
+    onNotes: notesOf(method, path, input),
+  });
 }
 
 /** The events of all orders as they happen. */
@@ -103,27 +107,10 @@ export function allEvents(signal: AbortSignal): AsyncIterable<Schemas['StreamedE
   return tekil.events({ allAccounts: true, signal });
 }
 
-/** The operations of the operators' API. */
-export const api = { GET: calls('GET'), POST: calls('POST'), PATCH: calls('PATCH') };
+/** The operations of the operators' API. `POST` and `PATCH` only describe a change, which its action sends. */
+export const api = { GET: get, POST: changes('POST'), PATCH: changes('PATCH') };
 
 export type Answer<T> = Answered<'data', T>;
-
-export type Booking = Pick<Schemas['Transfer'], 'transferId' | 'at'> & { readonly wasBookedBefore: boolean };
-
-/** Moves money, and reports whether an earlier request had already done so. */
-export async function sendTransfer(
-  body: Schemas['TransferRequest'] | Schemas['ChargeRequest'],
-  options: CallOptions,
-): Promise<Answer<Booking>> {
-  const sentAtMs = serverTimeMs();
-  const answer = await ('chargeId' in body ? tekil.charge(body, options) : tekil.transfer(body, options));
-  recordAnswer();
-  if (answer.refusal !== undefined) return { refusal: answer.refusal };
-  const { transferId, at } =
-    'charge' in answer ? { ...answer.charge, transferId: answer.charge.chargeId } : answer.transfer;
-  // The client's own retry after a lost or pending answer is also replayed, but then this call has moved the money.
-  return { data: { transferId, at, wasBookedBefore: answer.replayed && Date.parse(at) < sentAtMs } };
-}
 
 /** The API has refused a request. The message is meant for people. */
 export class ApiError extends Error {

@@ -1,7 +1,8 @@
-import { api, dataOf, useLive, useRead, type Answer, type Reading } from './api';
+import { api, dataOf, useLive, useRead, type Reading } from './api';
 import type { Position } from './books';
 import { useAwaited } from '../frame/known';
 import type { Schemas } from './schemas';
+import type { Change } from '../actions/sender';
 
 /** What several pages read about one account. */
 
@@ -37,7 +38,7 @@ export function useCloseOutPrice(
 }
 
 /** An empty name removes it. */
-export function nameAccount(accountId: string, name: string, reason: string): Promise<Answer<unknown>> {
+export function nameAccount(accountId: string, name: string, reason: string): Change<unknown> {
   const body = { displayName: name || null, reason };
   return api.PATCH('/v1/operator/accounts/{accountId}', { params: { path: { accountId } }, body });
 }

@@ -14,6 +14,8 @@ interface Note {
   readonly request: string;
   /** The address of the page that has read something. The warning about a change is shown on every page. */
   readonly page: string | undefined;
+  /** True for a request whose dialog was closed before its outcome was known. */
+  readonly isLeftOpen?: boolean;
   /** The halt that it is about, and ends with. */
   readonly halt?: Halt;
 }

@@ -1,7 +1,7 @@
 import { keepPreviousData } from '@tanstack/react-query';
 import { useEffect, useState, type ReactElement } from 'react';
 import { Action, amountIn, filledIn, textIn } from '../actions/action';
-import { api, dataOf, useLive, useRead, type Answer, type Reading } from '../api/api';
+import { api, dataOf, useLive, useRead, type Reading } from '../api/api';
 import { useSymbols, useVenueChoice, useInstrumentList } from '../api/books';
 import { AccountField, Amount, Options } from '../actions/fields';
 import { difference, isNegative, isZero, quantityText } from '../format/figures';
@@ -20,9 +20,10 @@ import {
   type Kind,
   type Ticket,
 } from './tickets';
-import { AMOUNTS, useMarket, useSendGroup, useSendOrder } from './trade';
+import { AMOUNTS, groupChange, orderChange, useMarket, useShowPlaced, type Placed } from './trade';
 import { dealOf, expectedPrice, faultIn, obstacleTo, priceQuestion, type Market, type Terms } from './trades';
 import { refusalName, sideName, timeInForceText, TIMES_IN_FORCE } from '../format/words';
+import type { Change } from '../actions/sender';
 
 /** What the ticket begins with: the filters of its page. */
 interface Suggested {
@@ -47,7 +48,6 @@ function termsIn(form: FormData): Terms {
 export function NewOrder({ kind = 'order', ...suggested }: Suggested): ReactElement {
   const [chosen, setChosen] = useState({ accountId: '', symbol: '' });
   const market = useMarket(chosen);
-  const [send, sendGroup] = [useSendOrder(), useSendGroup()];
   const kindIn = (form: FormData): Kind => (textIn(form, 'kind') || kind) as Kind;
   const ticketIn = (form: FormData): Ticket =>
     ticketOf(kindIn(form), termsIn(form), filledIn(form, GROUP_AMOUNTS, amountIn));
@@ -60,10 +60,11 @@ export function NewOrder({ kind = 'order', ...suggested }: Suggested): ReactElem
       preview={(form) => <Figures kind={kindIn(form)} ticket={ticketIn(form)} market={market} />}
       question={(form) => priceQuestion(checkedTerms(ticketIn(form)), market)}
       deal={(form) => dealOf(termsIn(form))}
-      run={(reason, form): Promise<Answer<unknown>> => {
+      onDone={useShowPlaced()}
+      run={(reason, form, { id }): Change<Placed> => {
         const { terms, parts } = ticketIn(form);
-        if (typeof parts === 'string') return Promise.reject(new Error('nothing was sent; see above'));
-        return parts === undefined ? send(terms, reason) : sendGroup(terms, parts, reason);
+        if (typeof parts === 'string') throw new Error('nothing was sent; see above');
+        return parts === undefined ? orderChange(terms, reason, id) : groupChange(terms, parts, reason, id);
       }}
     >
       {(form) => (

@@ -2,13 +2,13 @@ import type { ReactElement } from 'react';
 import { useLocation } from 'wouter';
 import { Action, amountIn, filledIn, ORDER_REASONS } from '../actions/action';
 import { groupPath, orderPath } from '../frame/address';
-import { api, dataOf, useRead, type Answer } from '../api/api';
+import { api, dataOf, useRead } from '../api/api';
 import { useInstruments, useKnownQuotes, usePositions, useStates } from '../api/books';
 import { useNow } from '../api/clock';
 import { Amount } from '../actions/fields';
 import type { Parts } from './groups';
 import { useAwaited } from '../frame/known';
-import { useOwnId } from '../actions/own-id';
+import type { Change } from '../actions/sender';
 import { appliedTo } from '../trading/rules';
 import type { Order, Schemas } from '../api/schemas';
 import { effectText, priceQuestion, type Market, type Terms } from './trades';
@@ -44,42 +44,37 @@ export function previewOf(
   };
 }
 
-/** Returns a function that sends an order, and then shows it. */
-export function useSendOrder(): (terms: Terms, reason: string) => Promise<Answer<Order>> {
-  const [, navigate] = useLocation();
-  const withOwnId = useOwnId();
-  return async (terms, reason) => {
-    const answer = await withOwnId((clientOrderId) => {
-      const type = terms.limitPrice === undefined ? 'market' : 'limit';
-      const body = { ...terms, side: terms.side as Order['side'], type, clientOrderId, reason } as const;
-      return api.POST('/v1/operator/orders', { body }, PATIENT);
-    });
-    if (answer.data !== undefined) navigate(orderPath(answer.data));
-    return answer;
-  };
+/** A new order with this id. */
+export function orderChange(terms: Terms, reason: string, clientOrderId: string): Change<Order> {
+  const type = terms.limitPrice === undefined ? 'market' : 'limit';
+  const body = { ...terms, side: terms.side as Order['side'], type, clientOrderId, reason } as const;
+  return api.POST('/v1/operator/orders', { body }, PATIENT);
 }
 
-/** Like `useSendOrder`, for a group. */
-export function useSendGroup(): (
-  terms: Omit<Terms, 'timeInForce'>,
+/** A new group with this id. */
+export function groupChange(
+  { accountId, symbol, side, quantity, venue }: Omit<Terms, 'timeInForce'>,
   parts: Parts,
   reason: string,
-) => Promise<Answer<Schemas['OrderGroup']>> {
+  groupId: string,
+): Change<Schemas['OrderGroup']> {
+  const order = {
+    accountId,
+    symbol,
+    side: side as Order['side'],
+    quantity,
+    ...(venue === undefined ? {} : { venue }),
+  };
+  return api.POST('/v1/operator/order-groups', { body: { ...order, ...parts, groupId, reason } }, PATIENT);
+}
+
+export type Placed = Order | Schemas['OrderGroup'];
+
+/** Returns a function that opens the page of an order or a group. */
+export function useShowPlaced(): (placed: Placed) => void {
   const [, navigate] = useLocation();
-  const withOwnId = useOwnId();
-  return async ({ accountId, symbol, side, quantity, venue }, parts, reason) => {
-    const order = {
-      accountId,
-      symbol,
-      side: side as Order['side'],
-      quantity,
-      ...(venue === undefined ? {} : { venue }),
-    };
-    const answer = await withOwnId((groupId) =>
-      api.POST('/v1/operator/order-groups', { body: { ...order, ...parts, groupId, reason } }, PATIENT),
-    );
-    if (answer.data !== undefined) navigate(groupPath(answer.data));
-    return answer;
+  return (placed) => {
+    navigate('clientOrderId' in placed ? orderPath(placed) : groupPath(placed));
   };
 }
 
@@ -113,7 +108,6 @@ export function ChangeOrder({
     ...stopLoss,
     ...filledIn(form, AMOUNTS, amountIn),
   });
-  const withOwnId = useOwnId();
   return (
     <Action
       name="Change"
@@ -122,18 +116,12 @@ export function ChangeOrder({
       reasons={ORDER_REASONS}
       isOffered={isOffered}
       {...previewOf(termsIn, () => market)}
-      run={(reason, form) =>
-        withOwnId((replaceId) => {
-          const changed = AMOUNTS.filter((name) => amountIn(form, name) !== order[name]);
-          const body = { ...filledIn(form, changed, amountIn), replaceId, reason };
-          const params = { path: { accountId, clientOrderId } };
-          return api.POST(
-            '/v1/operator/orders/{accountId}/{clientOrderId}/replace',
-            { params, body },
-            PATIENT,
-          );
-        })
-      }
+      run={(reason, form, { id: replaceId }) => {
+        const changed = AMOUNTS.filter((name) => amountIn(form, name) !== order[name]);
+        const body = { ...filledIn(form, changed, amountIn), replaceId, reason };
+        const params = { path: { accountId, clientOrderId } };
+        return api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/replace', { params, body }, PATIENT);
+      }}
     >
       <p className="quiet">The present terms apply until the venue confirms the change.</p>
       <div className="filters">

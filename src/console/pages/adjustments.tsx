@@ -5,7 +5,6 @@ import { usePeople, usePositions } from '../api/books';
 import { Amount, Options, Text } from '../actions/fields';
 import { add, quantityText } from '../format/figures';
 import { useAwaited } from '../frame/known';
-import { useOwnId } from '../actions/own-id';
 import { Card, Clock, Data } from '../frame/parts';
 import type { Schemas } from '../api/schemas';
 import { DataTable } from '../tables/table';
@@ -142,7 +141,6 @@ function effectText(held: string, { quantity = '' }: Partial<Request>): string {
 }
 
 function Propose({ position }: { readonly position: Position }): ReactElement {
-  const withOwnId = useOwnId();
   const { accountId, symbol } = position;
   const positions = useAwaited(usePositions(accountId)) ?? [];
   const held = positions.find((each) => each.symbol === symbol)?.quantity;
@@ -152,13 +150,11 @@ function Propose({ position }: { readonly position: Position }): ReactElement {
       verb="Propose adjustment"
       hasPublicReason
       effect={(form) => effectText(held ?? '0', termsIn(form))}
-      run={(reason, form) =>
-        withOwnId((id) => {
-          const kind = textIn(form, 'kind') as Request['kind'];
-          const body = { ...position, ...termsIn(form), id, kind, reason };
-          return api.POST('/v1/operator/adjustments', { body });
-        })
-      }
+      run={(reason, form, { id }) => {
+        const kind = textIn(form, 'kind') as Request['kind'];
+        const body = { ...position, ...termsIn(form), id, kind, reason };
+        return api.POST('/v1/operator/adjustments', { body });
+      }}
     >
       <div className="filters">
         <Options label="Why" name="kind" none="choose" options={KINDS} nameOf={plainWords} required />

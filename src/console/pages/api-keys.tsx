@@ -7,6 +7,7 @@ import { Amount, closeOutConsent, Options } from '../actions/fields';
 import { Age, Card, Clock, Data } from '../frame/parts';
 import type { Schemas } from '../api/schemas';
 import { DataTable } from '../tables/table';
+import type { Change, Sender } from '../actions/sender';
 
 type Key = Pick<Schemas['ApiKey'], 'accountId' | 'keyId'>;
 
@@ -15,7 +16,7 @@ function readKeys(accountId: string | undefined): Promise<Answer<Schemas['ApiKey
   return api.GET('/v1/operator/api-keys', { params: { query } });
 }
 
-function revokeKey({ accountId, keyId }: Key, reason: string): Promise<Answer<unknown>> {
+function revokeKey({ accountId, keyId }: Key, reason: string): Change<unknown> {
   const params = { path: { keyId }, query: { accountId } };
   return api.POST('/v1/operator/api-keys/{keyId}/revoke', { params, body: { reason } });
 }
@@ -106,9 +107,11 @@ export interface CreatedKey {
   readonly key: string;
 }
 
+export const UNSEEN_KEY = 'Nobody has seen the key’s secret, so revoke that key, and create another.';
+
 function NewKey({ accountId }: { readonly accountId: string }): ReactElement {
   const [created, setCreated] = useState<CreatedKey>();
-  const create = async (reason: string, form: FormData): Promise<{ data: CreatedKey }> => {
+  const create = async (reason: string, form: FormData, sender: Sender): Promise<{ data: CreatedKey }> => {
     const days = amountIn(form, 'days');
     const body = {
       accountId,
@@ -117,7 +120,7 @@ function NewKey({ accountId }: { readonly accountId: string }): ReactElement {
       ...closeOutConsent(form),
       reason,
     };
-    const { key } = await dataOf(api.POST('/v1/operator/api-keys', { body }));
+    const { key } = await dataOf(sender.send(api.POST('/v1/operator/api-keys', { body })));
     return { data: { accountId, key } };
   };
   return (
@@ -131,6 +134,7 @@ function NewKey({ accountId }: { readonly accountId: string }): ReactElement {
         }
         run={create}
         onDone={setCreated}
+        ifDoneLate={UNSEEN_KEY}
       >
         <div className="filters">
           <Options label="Scope" name="scope" none="trade" options={['cancel', 'read']} />

@@ -5,6 +5,7 @@ import { api, readAll, type Answer } from '../api/api';
 import { doEach } from '../actions/do-each';
 import type { Order, Schemas } from '../api/schemas';
 import { countText, namesText } from '../format/words';
+import type { Sender } from '../actions/sender';
 
 type Count = Schemas['OrderCount'];
 
@@ -34,7 +35,7 @@ export function CancelListed({
         }
         // Without a number, which would change while somebody answers.
         question={() => (accounts > 1 ? 'This concerns several accounts. Cancel them all?' : undefined)}
-        run={(reason) => cancelListed(filter, reason)}
+        run={(reason, _, sender) => cancelListed(sender, filter, reason)}
         onDone={() => {
           setAsked(openOrders);
         }}
@@ -44,7 +45,7 @@ export function CancelListed({
 }
 
 /** Cancels each order by itself, because `cancel-all` lacks most filters of the page. */
-async function cancelListed(filter: Filter, reason: string): Promise<Answer<unknown>> {
+async function cancelListed(sender: Sender, filter: Filter, reason: string): Promise<Answer<unknown>> {
   const listed: Filter = { status: 'open', ...filter };
   const orders = await readAll(
     (page) => api.GET('/v1/operator/orders', { params: { query: { ...listed, ...page } } }),
@@ -53,16 +54,19 @@ async function cancelListed(filter: Filter, reason: string): Promise<Answer<unkn
   );
   const cancel = async ({ accountId, clientOrderId }: Order): Promise<Answer<unknown>> => {
     const params = { path: { accountId, clientOrderId } };
-    const answer = await api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/cancel', {
-      params,
-      body: { reason },
-    });
+    const answer = await sender.send(
+      api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/cancel', {
+        params,
+        body: { reason },
+      }),
+    );
     // An order that has ended in the meantime needs no cancel.
     return answer.refusal?.code === 'ORDER_NOT_CANCELLABLE' ? { data: undefined } : answer;
   };
   return doEach(orders, cancel, {
     nameOf: (order) => `${order.clientOrderId} of ${order.accountId}`,
     accountOf: (order) => order.accountId,
+    signal: sender.signal,
   });
 }
 

@@ -4,7 +4,7 @@ import { placesOf } from '../../domain/money-text';
 import { accountColumn } from '../tables/account-column';
 import { Action, amountIn, filledIn, textIn } from '../actions/action';
 import { useFilter } from '../frame/address';
-import { api, useMayMoveMoney, usePages, type Answer } from '../api/api';
+import { api, useMayMoveMoney, usePages } from '../api/api';
 import { usePeople, useSchedules, useSymbols } from '../api/books';
 import { usePlans } from '../api/client';
 import { useToday } from '../api/clock';
@@ -17,6 +17,7 @@ import type { Schemas } from '../api/schemas';
 import { DataTable } from '../tables/table';
 import type { Fact } from '../orders/tickets';
 import { scopeOf } from './controls';
+import type { Change } from '../actions/sender';
 
 type Schedule = Schemas['CommissionSchedule'];
 
@@ -78,7 +79,7 @@ export function SetCommission(given: { readonly accountId?: string; readonly pla
         if (isEmpty(form)) return 'Without any price, the schedule is removed. Remove it?';
         return ownerIn(form) === '' ? 'This concerns all accounts. Change it?' : undefined;
       }}
-      run={(reason, form): Promise<Answer<unknown>> => {
+      run={(reason, form): Change<unknown> => {
         const scope = { ...given, ...filledIn(form, ['accountId', 'symbol']), reason };
         if (isEmpty(form)) return api.POST('/v1/operator/commissions/remove', { body: scope });
         const currency = textIn(form, 'currency').toUpperCase();

@@ -178,7 +178,7 @@ function ChangeRule({
       hasNote
       effect='The change applies to the next order. Fields that you leave empty stay as they are; "none" removes a limit.'
       question={question}
-      run={(reason, form) => changeRule(form, changeIn(form, reason))}
+      run={(reason, form, sender) => changeRule(sender, form, changeIn(form, reason))}
     >
       {(form) => (
         <>

@@ -14,7 +14,7 @@ import type { Schemas } from '../api/schemas';
 import { DataTable } from '../tables/table';
 import { minuteText } from '../format/times';
 import { deedText, namesText } from '../format/words';
-import { CLOSE_ALL, useClosing } from './close-days';
+import { useClosing } from './close-days';
 import { UnresolvedList, unresolvedWarning, useUnresolved } from './unresolved';
 
 type AccountDay = Schemas['DayList']['accounts'][number];
@@ -126,7 +126,7 @@ function CloseAll({
     earlier.length === 0 ? '' : `Earlier open days get no report of their own: ${namesText(earlier)}. `;
   return (
     <Action
-      name={CLOSE_ALL}
+      name="Close for all accounts"
       isOffered={areMany || hasOpen}
       effect={`Stores the reports of ${day} that are still open. What belongs to the day and arrives later is in the next report.`}
       question={() =>

@@ -15,6 +15,7 @@ import { Age } from '../frame/parts';
 import { ShortTable } from '../tables/rows';
 import type { Schemas } from '../api/schemas';
 import { capitalised } from '../format/words';
+import type { Sender } from '../actions/sender';
 
 /** The API decides this many differences in one request. */
 const MAX_DECIDED = 100;
@@ -92,14 +93,25 @@ function DecideAll({
       name={`${capitalised(decision)} all ${quantityText(String(ids.length))}`}
       hasPublicReason={kind === 'POSITION' && decision === 'adopt'}
       effect={decisionEffect(decision, { count: ids.length, proposal }, own, nameOf)}
-      run={(reason) => decideAll(decision, ids, reason)}
+      run={(reason, _, sender) => decideAll(sender, decision, ids, reason)}
     />
   );
 }
 
 /** Decides exactly the differences that were listed, whatever has been found or settled since. */
-function decideAll(decision: DecisionName, ids: readonly string[], reason: string): Promise<Answer<number>> {
-  return doInBatches(ids, MAX_DECIDED, (batch) =>
-    api.POST(`/v1/operator/differences/${decision}`, { body: { ids: batch, reason } }, PATIENT),
+function decideAll(
+  sender: Sender,
+  decision: DecisionName,
+  ids: readonly string[],
+  reason: string,
+): Promise<Answer<number>> {
+  return doInBatches(
+    ids,
+    MAX_DECIDED,
+    (batch) =>
+      sender.send(
+        api.POST(`/v1/operator/differences/${decision}`, { body: { ids: batch, reason } }, PATIENT),
+      ),
+    sender.signal,
   );
 }

@@ -2,9 +2,9 @@ import { useState, type ReactElement, type ReactNode } from 'react';
 import { CHARGE_KINDS, WRITE_OFF_PREFIX } from '../../domain/money';
 import { boundedMoney } from '../../domain/money-text';
 import { Action, amountIn, filledIn, textIn } from '../actions/action';
-import { api, sendTransfer, useLive, useMayMoveMoney, type Answer, type Booking } from '../api/api';
+import { api, useLive, useMayMoveMoney, type Answer } from '../api/api';
 import { useCurrencies, usePositions } from '../api/books';
-import { PATIENT, useMargin, type Client } from '../api/client';
+import { useMargin, type Client } from '../api/client';
 import { useToday } from '../api/clock';
 import { AccountField, Amount, closeOutConsent, Options, Text } from '../actions/fields';
 import {
@@ -22,6 +22,8 @@ import { Known, useAwaited } from '../frame/known';
 import type { Schemas } from '../api/schemas';
 import { minuteText } from '../format/times';
 import { plainWords } from '../format/words';
+import type { Sender } from '../actions/sender';
+import { sendTransfer, type Booking } from '../api/transfers';
 
 const MAX_CURRENCIES = 200;
 const MAX_ENTRIES = 200;
@@ -139,8 +141,13 @@ function referenceDoubt({ kind, transferId }: Terms): string | undefined {
     : undefined;
 }
 
-function send({ kind, isCredit, ...terms }: Terms, reason: string, form: FormData): Promise<Answer<Booking>> {
-  if (kind !== 'CHARGE') return sendTransfer({ ...terms, kind, reason }, PATIENT);
+function send(
+  sender: Sender,
+  { kind, isCredit, ...terms }: Terms,
+  reason: string,
+  form: FormData,
+): Promise<Answer<Booking>> {
+  if (kind !== 'CHARGE') return sendTransfer(sender, { ...terms, kind, reason });
   const { transferId, amount, ...balance } = terms;
   const body = {
     ...balance,
@@ -150,7 +157,7 @@ function send({ kind, isCredit, ...terms }: Terms, reason: string, form: FormDat
     ...closeOutConsent(form),
     reason,
   };
-  return sendTransfer(body, PATIENT);
+  return sendTransfer(sender, body);
 }
 
 /** The next balance to write off, once no position can change it. The amount is empty if it depends on an exchange rate. */
@@ -192,7 +199,7 @@ function Move({
       )}
       question={(form) => referenceDoubt(termsIn(form))}
       onDone={onDone}
-      run={(reason, form) => send(termsIn(form), reason, form)}
+      run={(reason, form, sender) => send(sender, termsIn(form), reason, form)}
     >
       <div className="filters">
         <Amount label="Amount" name="amount" initial={amount} required />

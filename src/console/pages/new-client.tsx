@@ -1,12 +1,14 @@
 import { useState, type ReactElement } from 'react';
 import { Action, amountIn, filledIn, textIn } from '../actions/action';
-import { api, ApiError, dataOf, messageOf, sendTransfer, useMayMoveMoney, type Answer } from '../api/api';
+import { api, ApiError, dataOf, messageOf, useMayMoveMoney, type Answer } from '../api/api';
 import { useCurrencies } from '../api/books';
 import { PATIENT, usePlans } from '../api/client';
 import { Amount, Text } from '../actions/fields';
-import { Secret, type CreatedKey } from './api-keys';
+import { Secret, UNSEEN_KEY, type CreatedKey } from './api-keys';
 import { moneyDoubt } from './move-money';
 import { PlanField, planText } from './plans';
+import type { Sender } from '../actions/sender';
+import { sendTransfer } from '../api/transfers';
 
 /** The accounts that the open dialog may have opened. A second try continues them; any other may be a colleague's. */
 const begun = new Set<string>();
@@ -17,7 +19,7 @@ function depositIn(form: FormData) {
 }
 
 /** Tekil takes the same opening for a retry, but the new client's key must not open somebody else's account. */
-async function openAccount(accountId: string, reason: string, form: FormData): Promise<void> {
+async function openAccount(sender: Sender, accountId: string, reason: string, form: FormData): Promise<void> {
   const isFirstTry = !begun.has(accountId);
   if (isFirstTry) {
     const { accounts } = await dataOf(api.GET('/v1/operator/accounts', { params: { query: { accountId } } }));
@@ -25,21 +27,21 @@ async function openAccount(accountId: string, reason: string, form: FormData): P
   }
   begun.add(accountId);
   const body = { accountId, ...filledIn(form, ['plan', 'displayName']), reason };
-  const { refusal } = await api.POST('/v1/operator/accounts', { body }, PATIENT);
+  const { refusal } = await sender.send(api.POST('/v1/operator/accounts', { body }, PATIENT));
   if (refusal === undefined) return;
   if (isFirstTry) begun.delete(accountId);
   throw new ApiError(refusal);
 }
 
 /** Each step can be repeated. The key comes last, because its secret is shown only once. */
-async function takeOnClient(reason: string, form: FormData): Promise<Answer<CreatedKey>> {
+async function takeOnClient(reason: string, form: FormData, sender: Sender): Promise<Answer<CreatedKey>> {
   const [accountId, deposit] = [textIn(form, 'accountId'), depositIn(form)];
-  await openAccount(accountId, reason, form);
+  await openAccount(sender, accountId, reason, form);
   try {
     if (deposit.amount !== '')
-      await dataOf(sendTransfer({ ...deposit, kind: 'DEPOSIT', accountId, reason }, PATIENT));
+      await dataOf(sendTransfer(sender, { ...deposit, kind: 'DEPOSIT', accountId, reason }));
     const body = { accountId, scope: 'trade', reason } as const;
-    const { key } = await dataOf(api.POST('/v1/operator/api-keys', { body }, PATIENT));
+    const { key } = await dataOf(sender.send(api.POST('/v1/operator/api-keys', { body }, PATIENT)));
     return { data: { accountId, key } };
   } catch (error) {
     throw new Error(`${messageOf(error)}. The account exists now; send the form again to finish it`, {
@@ -66,6 +68,7 @@ export function NewClient(): ReactElement {
         question={(form) => (hasDeposit(form) ? moneyDoubt(depositIn(form), currencies) : undefined)}
         run={takeOnClient}
         onDone={setCreated}
+        ifDoneLate={UNSEEN_KEY}
       >
         {(form) => (
           <>

@@ -1,6 +1,9 @@
 import { useRef, useState, type ReactElement, type SubmitEvent } from 'react';
 import { textIn } from '../actions/action';
-import { api, dataOf, messageOf, useRefresh } from '../api/api';
+import { PhaseText } from '../actions/phase';
+import { Sender } from '../actions/sender';
+import { SINGLE_PRESSES, useLifeCycle } from '../actions/use-life-cycle';
+import { api, CONNECTION, dataOf, messageOf } from '../api/api';
 import { useSources } from '../api/books';
 import { sourceDoubt } from '../format/differences';
 import { Card } from '../frame/parts';
@@ -75,61 +78,67 @@ interface Upload {
   readonly isBusy?: boolean;
 }
 
-/** Reads a file again after each answer. Only the result of the latest request is shown. */
+async function requestOf(source: string, file: File, answers: Answers) {
+  const content = await base64Of(file);
+  return { source, content, contentEncoding: 'base64', answers: formatOf(answers) } as const;
+}
+
+/** Reads a file again after each answer, which stores nothing. Only the result of the latest request is shown. */
 function useUpload(source: string, file: File | undefined) {
-  const refresh = useRefresh();
   const [upload, setUpload] = useState<Upload>({});
-  const latest = useRef(0);
-  const send = (
-    answers: Answers,
-    request: (body: Schemas['ImportStatementRequest']) => Promise<Upload>,
-  ): void => {
-    if (file === undefined) return;
-    latest.current += 1;
-    const number = latest.current;
-    setUpload({ ...upload, answers, message: 'Reading …', isBusy: true });
-    void base64Of(file)
-      .then((content) =>
-        request({ source, name: file.name, content, contentEncoding: 'base64', answers: formatOf(answers) }),
-      )
-      .catch((error: unknown) => ({ answers, message: messageOf(error) }))
-      .then((next) => {
-        if (number === latest.current) setUpload(next);
-      });
+  const reading = useRef(new AbortController());
+  const { state, edit, press } = useLifeCycle<Schemas['ImportedStatement']>();
+  const begin = (next: Upload): AbortSignal => {
+    reading.current.abort();
+    reading.current = new AbortController();
+    setUpload(next);
+    edit(JSON.stringify(next.answers ?? null));
+    return reading.current.signal;
   };
   return {
     ...upload,
+    state,
+    edit,
     reset: (): void => {
-      latest.current += 1;
-      setUpload({});
+      begin({});
     },
     read: (answers: Answers): void => {
-      send(answers, async ({ name, ...body }) => ({
-        answers,
-        preview: await dataOf(api.POST('/v1/operator/statements/preview', { body }, PATIENT)),
-      }));
+      if (file === undefined) return;
+      const signal = begin({ ...upload, answers, message: 'Reading …', isBusy: true });
+      const sender = new Sender(CONNECTION, signal, () => undefined);
+      void requestOf(source, file, answers)
+        .then((body) => dataOf(sender.send(api.POST('/v1/operator/statements/preview', { body }, PATIENT))))
+        .then(
+          (preview) => ({ preview }),
+          (error: unknown) => ({ message: messageOf(error) }),
+        )
+        .then((result) => {
+          if (!signal.aborted) setUpload({ answers, ...result });
+        });
     },
     compare: (period: Period): void => {
-      send(upload.answers ?? {}, async (body) => {
-        const {
-          trades,
-          positions,
-          usage,
-          notes = [],
-        } = await dataOf(
-          api.POST('/v1/operator/statements', { body: { ...body, ...period, confirm: true } }, PATIENT),
-        );
-        await refresh();
-        return {
-          usage,
-          message: [
-            `${countText(trades, 'trade')} and ${countText(positions, 'position')} compared`,
-            ...notes,
-          ].join('. '),
-        };
+      if (file === undefined) return;
+      press({
+        fields: JSON.stringify(period),
+        question: '',
+        subject: `Compare the statement ${file.name} of ${source}`,
+        run: async (sender) => {
+          const request = await requestOf(source, file, upload.answers ?? {});
+          const body = { ...request, name: file.name, ...period, confirm: true };
+          return sender.send(api.POST('/v1/operator/statements', { body }, PATIENT));
+        },
+        onDone: (imported) => {
+          setUpload({ usage: imported.usage, message: importText(imported) });
+        },
       });
     },
   };
+}
+
+function importText({ trades, positions, notes = [] }: Schemas['ImportedStatement']): string {
+  return [`${countText(trades, 'trade')} and ${countText(positions, 'position')} compared`, ...notes].join(
+    '. ',
+  );
 }
 
 const BUTTONS = { read: 'Read', answer: 'Apply answers', confirm: 'Apply answers', compare: 'Compare' };
@@ -144,7 +153,10 @@ function stepOf(answers: Answers | undefined, preview: Preview | undefined): key
 export function StatementUpload(): ReactElement {
   const [source, setSource] = useState('');
   const [file, setFile] = useState<File>();
-  const { answers, preview, usage, message, isBusy, reset, read, compare } = useUpload(source.trim(), file);
+  const { answers, preview, usage, message, isBusy, state, edit, reset, read, compare } = useUpload(
+    source.trim(),
+    file,
+  );
   const step = stepOf(answers, preview);
   const isNew = step === 'confirm';
   const answer = (more: Answers): void => {
@@ -160,7 +172,15 @@ export function StatementUpload(): ReactElement {
   };
   return (
     <Card title="Compare a statement">
-      <form onSubmit={submit}>
+      <form
+        data-phase={state.phase}
+        inert={state.phase === 'sending'}
+        onSubmit={submit}
+        onChange={({ currentTarget }) => {
+          edit(JSON.stringify(periodIn(new FormData(currentTarget))));
+        }}
+        {...SINGLE_PRESSES}
+      >
         <div className="filters">
           <FileFields
             source={source}
@@ -183,6 +203,7 @@ export function StatementUpload(): ReactElement {
         {isNew && preview ? <Confirmation preview={preview} isBusy={isBusy === true} /> : null}
       </form>
       <Sources />
+      <PhaseText state={state} />
       <output>{message}</output>
       {usage === undefined ? null : <Usage usage={usage} />}
     </Card>

@@ -161,8 +161,9 @@ function LostActions({ lostActions }: Pick<Recovery, 'lostActions'>): ReactEleme
         name="Apply all again"
         effect={`Repeats ${applicable.length} actions in their order.`}
         isOffered={mayMoveMoney && applicable.length > 1}
-        run={(reason) =>
-          doEach(applicable, ({ number }) => decide(number, 'apply', reason), {
+        run={(reason, _, sender) =>
+          doEach(applicable, ({ number }) => sender.send(decide(number, 'apply', reason)), {
+            signal: sender.signal,
             nameOf: ({ number }) => `number ${number}`,
             isOrdered: true,
           })

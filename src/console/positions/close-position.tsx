@@ -7,8 +7,8 @@ import { outlookText } from '../orders/groups';
 import { Known, useAwaited } from '../frame/known';
 import { useOpenWork, type OpenWork } from './open-work';
 import { ProtectPosition, type Held } from './protect-position';
-import { useSendClose } from './send-close';
-import { previewOf, useMarket } from '../orders/trade';
+import { sendClose } from './send-close';
+import { previewOf, useMarket, useShowPlaced } from '../orders/trade';
 import { dealOf, effectText, type Terms } from '../orders/trades';
 import { priceTerms } from '../format/words';
 
@@ -41,7 +41,7 @@ function Close({
   } = held;
   const work = useAwaited(useOpenWork(held.position)) ?? { groups: [], orders: [] };
   const market = useMarket(held.position);
-  const send = useSendClose({ accountId, symbol });
+  const show = useShowPlaced();
   const side = isNegative(quantity) ? 'buy' : 'sell';
   const whole = quantity.replace('-', '');
   const partIn = (form: FormData) => (isWhole ? {} : { quantity: amountIn(form, 'quantity') });
@@ -71,9 +71,13 @@ function Close({
       {...previewOf(termsIn, () => market)}
       effect={(form) => effectText(termsIn(form), market) + exitsText}
       deal={(form) => dealOf(termsIn(form))}
-      run={(reason, form) =>
-        send({ ...atVenue, ...partIn(form), cancelOrders: form.has('cancelOrders'), reason })
-      }
+      run={(reason, form, sender) => {
+        const terms = { ...atVenue, ...partIn(form), cancelOrders: form.has('cancelOrders'), reason };
+        return sendClose(sender, { accountId, symbol }, terms);
+      }}
+      onDone={({ orders: [order] }) => {
+        if (order !== undefined) show(order);
+      }}
     >
       {isWhole ? null : <Amount label="Quantity" name="quantity" hint={`up to ${whole}`} required />}
       {reducing === '' ? null : (

@@ -20,7 +20,7 @@ import { useOpenWork } from './open-work';
 import { Preview } from '../actions/preview';
 import { ExitFields } from '../orders/ticket';
 import { exitFacts, exitsOf, GROUP_AMOUNTS, workingQuantity, type Fact } from '../orders/tickets';
-import { useMarket, useSendGroup } from '../orders/trade';
+import { groupChange, useMarket, useShowPlaced } from '../orders/trade';
 import {
   cautionsAbout,
   isTyped,
@@ -61,7 +61,6 @@ function useWorkingQuantity({ position, venue: at }: Held, side: string): string
 export function ProtectPosition({ position, ...atVenue }: Held): ReactElement {
   const { accountId, symbol, quantity, averagePrice } = position;
   const market = useMarket(position);
-  const send = useSendGroup();
   const [side, closing] = isNegative(quantity) ? ['sell', 'buy'] : ['buy', 'sell'];
   const working = useWorkingQuantity({ position, ...atVenue }, closing);
   const free = difference(quantity.replace('-', ''), working);
@@ -110,10 +109,11 @@ export function ProtectPosition({ position, ...atVenue }: Held): ReactElement {
       preview={(form) => <Figures position={position} facts={factsIn(form)} form={form} />}
       question={(form) => priceQuestion(stopIn(form), market, doubtsIn(form))}
       deal={(form) => protection(heldIn(form))}
-      run={(reason, form) => {
+      onDone={useShowPlaced()}
+      run={(reason, form, { id }) => {
         const exits = exitsIn(form);
-        if (typeof exits === 'string') return Promise.reject(new Error('nothing was sent; see above'));
-        return send(heldIn(form), exits, reason);
+        if (typeof exits === 'string') throw new Error('nothing was sent; see above');
+        return groupChange(heldIn(form), exits, reason, id);
       }}
     >
       <div className="filters">

@@ -1,6 +1,6 @@
 import { useState, type ReactElement } from 'react';
 import { Action, filledIn, textIn } from '../actions/action';
-import { api, dataOf, useLive, type Answer } from '../api/api';
+import { api, dataOf, messageOf, useLive, type Answer } from '../api/api';
 import {
   readOwnRules,
   useOverview,
@@ -17,6 +17,7 @@ import type { Schemas } from '../api/schemas';
 import { Age } from '../frame/parts';
 import { isExempt, ruleText, scopeName } from './rules';
 import { countText, namesText } from '../format/words';
+import type { Sender } from '../actions/sender';
 
 type Rule = Schemas['TradingRule'];
 type Change = Schemas['TradingRuleChange'];
@@ -25,7 +26,7 @@ type Change = Schemas['TradingRuleChange'];
  * Changes a rule, but only if nobody has changed it since the operator has opened the dialog.
  * Otherwise two people could undo each other without noticing.
  */
-export async function changeRule(form: FormData, body: Change): Promise<Answer<Rule>> {
+export async function changeRule(sender: Sender, form: FormData, body: Change): Promise<Answer<Rule>> {
   const [present] = (await dataOf(readOwnRules(body))).rules;
   // Halting never has to wait for a second look, unless it would replace somebody else's reason for a halt.
   const halts = body.state === 'HALTED' && present?.state !== 'HALTED';
@@ -34,9 +35,11 @@ export async function changeRule(form: FormData, body: Change): Promise<Answer<R
       `somebody has changed this since you have opened the dialog: ${ruleText(present)}. Cancel, and look again`,
     );
   }
-  return api.PATCH('/v1/operator/trading-rules', {
-    body: { ...body, ...closeOutConsent(form), ...filledIn(form, ['note']) },
-  });
+  return sender.send(
+    api.PATCH('/v1/operator/trading-rules', {
+      body: { ...body, ...closeOutConsent(form), ...filledIn(form, ['note']) },
+    }),
+  );
 }
 
 /** The rule with exactly this scope. */
@@ -73,14 +76,18 @@ function Halt({ isOffered }: Offered): ReactElement {
   const exempt = (useStates().data?.rules ?? []).filter(isExempt).map(scopeName);
   const others = exempt.length === 0 ? '' : `, except ${exempt.join(', ')}`;
   const chosen = (form: FormData): string => textIn(form, 'accountId') || 'all accounts';
-  const halt = async (reason: string, form: FormData): Promise<Answer<Rule>> => {
+  const halt = async (reason: string, form: FormData, sender: Sender): Promise<Answer<Rule>> => {
     const accountId = textIn(form, 'accountId');
     const scope = accountId === '' ? {} : { accountId };
-    const rule = await dataOf(changeRule(form, { ...scope, state: 'HALTED', reason }));
+    const rule = await dataOf(changeRule(sender, form, { ...scope, state: 'HALTED', reason }));
     if (form.get('cancels') !== null) {
       const spared = form.get('keepReducing') === null ? {} : { keepReducing: true };
       const body = { ...scope, ...spared, reason };
-      await dataOf(api.POST('/v1/operator/cancel-all', { body }));
+      await dataOf(sender.send(api.POST('/v1/operator/cancel-all', { body }))).catch((cause: unknown) => {
+        throw new Error(`trading is halted, but the cancel-all is not confirmed: ${messageOf(cause)}`, {
+          cause,
+        });
+      });
     }
     return { data: rule };
   };
@@ -184,7 +191,7 @@ function Resume({ rule, isOffered }: Offered & { readonly rule: Rule }): ReactEl
       verb="Resume now"
       isOffered={isOffered}
       effect="New orders are accepted again, as far as the limits allow."
-      run={(reason, form) => changeRule(form, { state: 'ACTIVE', reason })}
+      run={(reason, form, sender) => changeRule(sender, form, { state: 'ACTIVE', reason })}
     >
       <Seen />
       <p className="quiet">
