@@ -3,12 +3,13 @@ import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow';
 import type {
   AcceptOrderCommand,
   AcceptOrderResult,
+  GuardedReplacement,
   OrderRunSettings,
   Sender,
 } from '../src/contracts/order-messages';
 import type { CommandLedger } from '../src/domain/command-ledger';
 import type { Execution } from '../src/domain/execution';
-import { orderWorkflowId, type OrderStatus, type OrderTerms, type ReplaceRequest } from '../src/domain/order';
+import { orderWorkflowId, type OrderStatus, type OrderTerms } from '../src/domain/order';
 import type { Dispatch } from '../src/domain/order-story/dispatch';
 import { orderTitle, otherRuns } from '../src/domain/order-story/start';
 import { priorityKeyOf } from '../src/domain/urgency';
@@ -32,7 +33,7 @@ export function cancelAttemptOf(updateId: string | undefined): number {
 /** Requests a replacement. The request and its outcome are stored in PostgreSQL under the `replaceId`. */
 export const replaceUpdate = defineUpdate<OrderStatus, [request: SentReplacement]>('replace');
 
-export type SentReplacement = ReplaceRequest & {
+export type SentReplacement = GuardedReplacement & {
   readonly sentBy?: Sender;
   /** The time of a stored replacement is over. `unsent`: its group has certainly not published it. */
   readonly isOverdue?: true | 'unsent';

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { expectedField } from './expected-values';
 import {
   accountIdField,
   cursorField,
@@ -96,5 +97,9 @@ export const pendingAccountBody = z
   .meta({ id: 'PendingAccount' });
 
 export const accountChangeBody = z
-  .strictObject({ displayName: accountNameBody.shape.displayName, reason: reasonField })
+  .strictObject({
+    displayName: accountNameBody.shape.displayName,
+    expected: expectedField('account'),
+    reason: reasonField,
+  })
   .meta({ id: 'AccountChange' });

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { decimal, MAX_FRACTION_DIGITS } from '../domain/decimal';
 import { nextDay } from '../domain/trading-day';
+import { expectedField } from './expected-values';
 import {
   accountIdField,
   amountField,
@@ -55,6 +56,7 @@ export const scheduleRequestBody = z
     decimals: decimalsField
       .optional()
       .meta({ description: `The decimal places of \`currency\`. Default: ${DEFAULT_DECIMALS}.` }),
+    expected: expectedField('commission'),
     reason: reasonField,
   })
   .superRefine(({ perUnit, percent, minimum, currency, decimals }, context) => {
@@ -124,7 +126,7 @@ export const schedulesBody = z
   });
 
 export const scheduleRemovalBody = z
-  .strictObject({ ...scopeFields, reason: reasonField })
+  .strictObject({ ...scopeFields, expected: expectedField('commission'), reason: reasonField })
   .meta({ id: 'CommissionRemovalRequest' });
 
 export type ScheduleRemoval = z.output<typeof scheduleRemovalBody>;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { ORDER_STATUSES } from '../domain/order';
 import { GATE_CODES, type GateCode } from '../domain/quote-gate';
+import { changedValuesField } from './expected-values';
 import { clientOrderIdField, groupIdField } from './fields';
 import { venueQuantity } from './venues';
 
@@ -65,6 +66,7 @@ export const ERROR_CODES = {
     title: 'The venue has not answered the previous replacement',
     retry: 'later',
   },
+  CHANGED_MEANWHILE: { status: 409, title: 'The values were changed meanwhile', retry: 'never' },
   ALREADY_DECIDED: {
     status: 409,
     title: 'A different decision about this execution was made before',
@@ -178,6 +180,7 @@ export const problemBody = z
       description:
         'IDEMPOTENCY_KEY_REUSED, REPLACE_ID_REUSED and TRANSFER_ID_REUSED: the fields that differ from the first request.',
     }),
+    changes: changedValuesField,
     resumeAfter: z.int().optional().meta({
       description:
         'INVALID_REQUEST of a stream of money events, after a restore: discard the events above this number, and continue after the last one that you keep.',

@@ -3,6 +3,7 @@ import { decimal } from '../domain/decimal';
 import { SETTLEMENTS } from '../domain/settlement';
 import { isTimeZone } from '../domain/time-zone';
 import { openMinutesOf, openMinutesOfDay } from '../domain/trading-hours';
+import { expectedField } from './expected-values';
 import {
   allowCloseOutField,
   choiceField,
@@ -94,7 +95,11 @@ export const instrumentLine = z
   });
 
 export const instrumentDefinitionBody = instrumentLine
-  .safeExtend({ allowCloseOut: allowCloseOutField, reason: reasonField })
+  .safeExtend({
+    allowCloseOut: allowCloseOutField,
+    expected: expectedField('instrument'),
+    reason: reasonField,
+  })
   .meta({ id: 'InstrumentDefinition', description: 'The members are the columns of a file of instruments.' });
 
 export type Instrument = z.output<typeof instrumentLine>;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { TRIPLE_DAYS } from '../domain/nights/swap';
 import { SETTLEMENTS } from '../domain/settlement';
+import { expectedField } from './expected-values';
 import {
   accountIdField,
   allowCloseOutField,
@@ -77,14 +78,18 @@ export const swapChange = z.object({
 
 export type SwapChange = z.output<typeof swapChange>;
 
+const ONE_ROW = { path: ['expected'], error: 'needs a request with exactly one symbol' };
+
 export const swapImportBody = z
   .strictObject({
     ...swapChange.shape,
     from: dayField.optional().meta({ description: 'Default: the present trading day.' }),
     allowHigh: z.boolean().optional().meta({ description: 'Accepts rates that seem to be in another unit.' }),
     allowCloseOut: allowCloseOutField,
+    expected: expectedField('swapRate'),
     reason: reasonField,
   })
+  .refine(({ expected, rates }) => expected === undefined || rates.length === 1, ONE_ROW)
   .meta({ id: 'SwapImport' });
 
 export type SwapImport = z.output<typeof swapImportBody>;
@@ -116,8 +121,10 @@ export const closingPricesBody = z
       .optional()
       .meta({ description: 'Accepts prices that are far from the known ones.' }),
     allowCloseOut: allowCloseOutField,
+    expected: expectedField('closingPrice'),
     reason: reasonField,
   })
+  .refine(({ expected, prices }) => expected === undefined || prices.length === 1, ONE_ROW)
   .meta({ id: 'ClosingPricesRequest' });
 
 export type ClosingPrices = z.output<typeof closingPricesBody>;

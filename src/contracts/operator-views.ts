@@ -3,6 +3,7 @@ import { SETTLEMENTS } from '../domain/settlement';
 import { ORDER_STATUSES } from '../domain/order';
 import { logEntryBody } from './audit-log';
 import { REFUSAL_CODES } from './error-codes';
+import { expectedField } from './expected-values';
 import { setAsideBody } from './operator-api';
 import {
   accountIdField,
@@ -215,7 +216,7 @@ export const operatorOrderBody = orderRequestBody
   .meta({ id: 'OperatorOrderRequest' });
 
 export const operatorReplaceBody = replaceRequestBody
-  .safeExtend({ reason: reasonField })
+  .safeExtend({ expected: expectedField('order'), reason: reasonField })
   .meta({ id: 'OperatorReplaceRequest' });
 
 export const allPositionsQuery = pageQuery.extend({ accountId: accountIdField.optional() });

@@ -1,6 +1,7 @@
 import type { CommissionTerms } from '../domain/commission-terms';
 import type { Execution } from '../domain/execution';
 import type { OrderDeadlines } from '../domain/deadlines';
+import type { Values } from '../domain/expected-values';
 import type { OrderKey, OrderRequest, OrderStatus, OrderTerms, ReplaceRequest } from '../domain/order';
 import type { Linked } from '../domain/order-groups/group';
 import type { Route } from '../domain/venue';
@@ -124,7 +125,10 @@ export interface RequestCancelResult extends OrderStatusResult {
   readonly answerBy?: string;
 }
 
-export type ReplaceOrderCommand = OrderKey & ReplaceRequest & { readonly sentBy?: Sender };
+/** `expected` has the terms that the sender has read. */
+export type GuardedReplacement = ReplaceRequest & { readonly expected?: Values | undefined };
+
+export type ReplaceOrderCommand = OrderKey & GuardedReplacement & { readonly sentBy?: Sender };
 
 /** Present if the replacement is to be sent to the venue. */
 export interface ReplaceOrderResult {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { TERM_NAMES, UNCHECKED } from '../domain/plans';
 import { decimalsField, scheduleBody } from './commissions';
+import { expectedField } from './expected-values';
 import {
   accountIdField,
   allowCloseOutField,
@@ -57,6 +58,7 @@ export const planChangeBody = z
         'Decimal places of a conversion. Default: those that the plan has, or else those of its currency.',
     }),
     allowCloseOut: allowCloseOutField,
+    expected: expectedField('plan'),
     reason: reasonField,
   })
   .superRefine((change, context) => {
@@ -115,6 +117,7 @@ export const defaultPlanRequestBody = z
       .exactOptional()
       .meta({ description: 'The plan for the accounts without terms. Required if there are any.' }),
     allowCloseOut: allowCloseOutField,
+    expected: expectedField('defaultPlan'),
     reason: reasonField,
   })
   .meta({ id: 'DefaultPlanRequest' });

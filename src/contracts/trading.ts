@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { expectedField } from './expected-values';
 import type { Sender } from './order-messages';
 import type { Side } from '../domain/order';
 import { TERM_NAMES } from '../domain/plans';
@@ -285,6 +286,7 @@ export const tradingRuleChangeBody = z
     exception: z.boolean().exactOptional().meta({
       description: 'True: the members of this change count instead of more general rules. Needs an account.',
     }),
+    expected: expectedField('rule'),
     reason: reasonField,
     note: internalNoteField.exactOptional(),
   })

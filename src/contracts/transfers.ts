@@ -37,6 +37,10 @@ export const transferRequestBody = z
         "Above zero, and a multiple of the currency's smallest unit. That of a `CORRECTION` can be negative.",
     }),
     allowCloseOut: allowCloseOutField,
+    refuseDuplicate: z.boolean({ error: 'must be true or false' }).exactOptional().meta({
+      description:
+        'True: refuses it if another account has a booked transfer with the same `transferId`, `kind`, `currency` and `amount`. That does not use up the id.',
+    }),
     reason: reasonField,
   })
   .superRefine(({ kind, accountId, toAccountId, amount }, context) => {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { TRADING_STATES } from '../domain/trading-rules';
 import { ROUTING_REASONS, VENUE_NAME } from '../domain/venue';
+import { expectedField } from './expected-values';
 import {
   allowCloseOutField,
   amountField,
@@ -90,6 +91,7 @@ export const venueChangeBody = z
     state: choiceField(TRADING_STATES).exactOptional(),
     stopOrders: z.boolean({ error: 'must be true or false' }).exactOptional(),
     allowCloseOut: allowCloseOutField,
+    expected: expectedField('venue'),
     reason: reasonField,
     note: internalNoteField.exactOptional(),
   })

@@ -20,5 +20,6 @@ export const LARGE_INDEXES: Indexes = {
   orders_symbol: 'orders (symbol collate "C", id)',
   order_groups_symbol: 'order_groups (symbol collate "C", id)',
   fills_symbol: 'fills (symbol collate "C", executed_at)',
+  transfers_reference: 'transfers (transfer_id collate "C")',
   audit_log_action: 'audit_log (action collate "C", done_at)',
 };

@@ -1,7 +1,7 @@
 import { decimal } from './decimal';
 import { TERM_NAMES, termsIn, UNCHECKED, type AccountTerms } from './plans';
 import type { ComparedRule, RuleScope } from './rule-precedence';
-import { ORDER_LIMITS, type OrderLimit } from './trading-rules';
+import { ORDER_LIMITS, TRADING_STATES, type OrderLimit, type TradingState } from './trading-rules';
 
 /** Decides which members of a rule's change can raise what an account may spend or withdraw. A state and the venues never do. */
 
@@ -48,6 +48,23 @@ export function findLoosened(change: Change, rules: readonly Rule[]): string[] {
     minMarginRate: change.minMarginRate !== undefined && isBelow(change.minMarginRate, minMarginRate),
   };
   return Object.keys(isLooser).filter((name) => isLooser[name]);
+}
+
+/** True unless a state allows orders that the present one refuses. */
+export function isAsStrict(state: TradingState, present: TradingState = 'ACTIVE'): boolean {
+  return TRADING_STATES.indexOf(state) >= TRADING_STATES.indexOf(present);
+}
+
+/** True if a change allows nothing that the rules forbid, so that it undoes nobody's restriction. */
+export function onlyTightens(
+  change: Change & { readonly state?: TradingState; readonly venues?: unknown },
+  rules: readonly Rule[],
+): boolean {
+  const { accountId = null, symbol = null, state, exception = false, venues } = change;
+  const current = rules.find((rule) => rule.accountId === accountId && rule.symbol === symbol);
+  const keepsState =
+    state === undefined || state === 'HALTED' || (!exception && isAsStrict(state, current?.state));
+  return keepsState && venues === undefined && findLoosened(change, rules).length === 0;
 }
 
 /** Null counts as 0. */

@@ -40,3 +40,6 @@ export function roundPayable(
   const unit = smallestUnitOf(currency) ?? (decimal(payable).eq(available) ? undefined : COIN_UNIT);
   return unit === undefined ? payable : decimalText(roundDownTo(decimal(payable), unit));
 }
+
+/** Begins the refusal of a payment that another account has. The console then offers to book it all the same. */
+export const BOOKED_ELSEWHERE = 'is already booked on the account';

@@ -38,7 +38,7 @@ export function withoutUnsetFlags(members: unknown): unknown {
 }
 
 /** Members of a change of a trading state that set nothing else. */
-const OF_STATE = new Set(['accountId', 'symbol', 'state', 'reason', 'note']);
+const OF_STATE = new Set(['accountId', 'symbol', 'state', 'expected', 'reason', 'note']);
 
 /** True if a change can only restrict trading, so that its repeat undoes nobody's halt. */
 export async function onlyRestricts(

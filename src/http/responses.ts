@@ -2,6 +2,7 @@ import type { ErrorRequestHandler, Request, RequestHandler, Response } from 'exp
 import { ERROR_CODES, problemOf, type ErrorCode } from '../contracts/error-codes';
 import { IncompleteBooksError } from '../db/books';
 import { databaseFault, HeldUpError, isLockTimeout } from '../db/errors';
+import { ChangedMeanwhileError } from '../db/expected-values';
 import type { KeyHolder } from '../db/operators/api-keys';
 import type { OrderRow } from '../db/orders/orders';
 import { requireWritable, type Pool } from '../db/pool';
@@ -184,6 +185,8 @@ async function findCause(error: unknown, pool: Pool): Promise<unknown> {
 function knownProblem(error: unknown, path: string): ProblemError | undefined {
   if (error instanceof ProblemError) return error;
   if (error instanceof IncompleteBooksError) return new ProblemError('ORDERS_MISSING', error.message);
+  if (error instanceof ChangedMeanwhileError)
+    return new ProblemError('CHANGED_MEANWHILE', error.message, { facts: { changes: error.changes } });
   if (error instanceof TemporalNotReadyError) return new ProblemError('TEMPORAL_UNAVAILABLE', error.message);
   if (error instanceof TemporalUnavailableError) {
     const detail = 'the request may or may not have had an effect; it is safe to send it again';

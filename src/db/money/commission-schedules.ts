@@ -9,6 +9,7 @@ import {
 } from '../../contracts/commissions';
 import { assert } from '../../domain/assert';
 import { lockSubject, recordAction, subjectOfAll, subjectOfScope, type Author } from '../audit-log';
+import { requireExpected } from '../expected-values';
 import { didYouMean, FieldRefusedError, refuseMisspeltNames, type Noted } from '../known-names';
 import { requirePlan } from './plan-terms';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
@@ -63,7 +64,7 @@ export function listSchedules(
 
 /**
  * Replaces the schedule of an account and a symbol. Orders that are accepted already keep theirs.
- * @throws {FieldRefusedError}
+ * @throws {FieldRefusedError | ChangedMeanwhileError}
  */
 export function setSchedule(
   database: Database,
@@ -79,6 +80,7 @@ export function setSchedule(
     const notes = await refuseMisspeltNames(connection, { accountId });
     if (symbol === undefined) notes.push(...(await noteSymbols(connection, prices)));
     if (currency !== undefined) notes.push(...(await noteMissingPairs(connection, currency, accountId)));
+    await requireExpected(request.expected, () => lockSchedule(connection, request));
     await changeSchedule(connection, request, prices, { by, reason });
     const schedule = await findSchedule(connection, request);
     assert(schedule !== undefined, 'it was just stored');
@@ -88,15 +90,16 @@ export function setSchedule(
 
 /**
  * Removes a schedule, so that a more general one applies. A repeat changes nothing.
- * @throws {FieldRefusedError}
+ * @throws {FieldRefusedError | ChangedMeanwhileError}
  */
 export function removeSchedule(
   database: Database,
-  { reason, ...scope }: ScheduleRemoval,
+  { reason, expected, ...scope }: ScheduleRemoval,
   by: string,
 ): Promise<Noted<{ readonly removed: boolean }>> {
   return atomically(database, async (connection) => {
     await checkPlan(connection, scope);
+    await requireExpected(expected, () => lockSchedule(connection, scope));
     const removed = (await changeSchedule(connection, scope, undefined, { by, reason })) !== undefined;
     return { removed, notes: removed ? [] : await refuseMisspeltNames(connection, scope) };
   });

@@ -1,6 +1,7 @@
+import type { TransferRequest } from '../../contracts/transfers';
 import { assert } from '../../domain/assert';
 import type { Decimal } from '../../domain/decimal';
-import { isPayable, smallestUnitOf } from '../../domain/payments';
+import { BOOKED_ELSEWHERE, isPayable, smallestUnitOf } from '../../domain/payments';
 import { payoutStopOf, type PayoutFacts } from '../../domain/payout-stops';
 import { findImpossibleFill } from '../valuation/uncertain-money';
 import { FieldRefusedError } from '../known-names';
@@ -43,6 +44,25 @@ export async function requirePayment(
     );
   if (!isPayable(change, balance, currency))
     throw new FieldRefusedError(field, `must be a multiple of ${unit} ${currency}`);
+}
+
+/** An id counts for one account, so it alone doesn't keep a payment off a second one. @throws {FieldRefusedError} */
+export async function refuseBookedElsewhere(
+  queryable: Queryable,
+  { transferId, accountId, kind, currency, amount }: TransferRequest,
+): Promise<void> {
+  const other = await firstRow<{ accountId: string }>(queryable, {
+    text: `
+      select account_id as "accountId" from transfers
+      where transfer_id collate "C" = $1::text and account_id <> $2::text and refused_available is null
+        and (kind, currency, amount) = ($3::text, $4::text, $5::numeric) limit 1`,
+    values: [transferId, accountId, kind, currency, amount],
+  });
+  if (other === undefined) return;
+  throw new FieldRefusedError(
+    'transferId',
+    `${BOOKED_ELSEWHERE} ${other.accountId}, with the same amount. Check whose payment it is`,
+  );
 }
 
 const heldWith = (settlement: string, condition: string): string => `(

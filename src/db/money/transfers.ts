@@ -4,7 +4,7 @@ import type { TransferBody, TransferDecision, TransferRequest } from '../../cont
 import { decimal, decimalText, type Decimal } from '../../domain/decimal';
 import { PAYOUT_KINDS } from '../../domain/money';
 import { roundPayable } from '../../domain/payments';
-import { recordAction } from '../audit-log';
+import { lockSubject, recordAction } from '../audit-log';
 import { requireAccount, UnknownNameError } from '../known-names';
 import { LOCKS, shared } from '../locks';
 import { Once } from '../once';
@@ -14,7 +14,7 @@ import { findPublicationState } from '../books';
 import { atomically, type Database } from '../transaction';
 import { findDoubtfulSymbols, findFunds, lockAccounts, type PayableFunds } from './balances';
 import { postEntries } from './entries';
-import { findStop, requirePayment } from './payment-checks';
+import { findStop, refuseBookedElsewhere, requirePayment } from './payment-checks';
 import {
   awaitDecision,
   noteDryRun,
@@ -53,17 +53,19 @@ interface Unvalued {
  */
 export async function transferMoney(
   pool: Pool,
-  { allowCloseOut, ...request }: TransferRequest,
+  { allowCloseOut, refuseDuplicate, ...request }: TransferRequest,
   by: string,
   waitMs: number,
   { onNotes, once = new Once() }: BookingOptions = {},
 ): Promise<TransferOutcome> {
   const { step, notes } = await once.run(pool, async (connection) => {
+    if (refuseDuplicate === true) await lockSubject(connection, `transfer ${request.transferId}`);
     const judgeAccount = await watchAccount(
       connection,
       isUncheckedDebit(request) ? request.accountId : undefined,
     );
     const decided = await decideTransfer(connection, request, by);
+    if (decided === 'booked' && refuseDuplicate === true) await refuseBookedElsewhere(connection, request);
     if (decided === 'booked') return { step: decided, notes: await judgeAccount({ allowCloseOut }) };
     return { step: decided, notes: noteDryRun(once, typeof decided === 'object' ? decided.kind : decided) };
   });

@@ -10,6 +10,7 @@ import { unixMsOf } from '../../domain/time-zone';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
 import { recordAction, type Action } from '../audit-log';
 import { findBooksState, requireCheckedBooks } from '../books';
+import { requireExpected } from '../expected-values';
 import { FieldRefusedError, type Noted } from '../known-names';
 import { findDecimals } from '../trading/plan-decimals';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
@@ -150,6 +151,10 @@ export function setClosingPrices(
     await lockNights(connection);
     await openNights(connection, calendar);
     const night = await requireNight(connection, day);
+    await requireExpected(request.expected, async () => {
+      const symbol = request.prices[0]?.symbol ?? '';
+      return (await readNights(connection, [night], [symbol]))[0]?.symbols.get(symbol);
+    });
     const { changes, notes } = await checkPrices(connection, request, calendar);
     if (changes.length === 0) return notes;
     const symbols = changes.map(({ stored, price, pricedAt }) => ({

@@ -6,6 +6,7 @@ import { rateFinder, type SwapRate, type SwapTerms } from '../../domain/nights/s
 import { nextDay } from '../../domain/trading-day';
 import { recordAction, subjectOfAll } from '../audit-log';
 import { requireCheckedBooks } from '../books';
+import { requireExpected } from '../expected-values';
 import { didYouMean, FieldRefusedError, valuesOf, type Noted } from '../known-names';
 import { allRows, type PoolClient, type Queryable } from '../pool';
 import { noteReplacedChanges } from '../replaced-changes';
@@ -56,6 +57,9 @@ export function importSwaps(
     await lockNights(connection);
     const stored = await listSwapRates(connection, { from, symbols: rates.map(({ symbol = '' }) => symbol) });
     const own = stored.filter((rate) => rate.plan === plan);
+    await requireExpected(request.expected, () =>
+      Promise.resolve(own.find((rate) => rate.from <= from && rate.symbol === rates[0]?.symbol)),
+    );
     const ofDay = textsOf(own.filter((rate) => rate.from === from));
     const changed = rates.filter((rate) => ofDay[nameOf(rate)] !== textOf(rate));
     const notes = await checkRates(connection, { ...request, from, rates: changed }, stored);

@@ -1,7 +1,9 @@
 import type { AccountBody, AccountName } from '../../contracts/accounts';
+import type { Values } from '../../domain/expected-values';
 import { lowerCase } from '../../domain/letter-case';
 import { ACCOUNT_ID } from '../../domain/order';
 import { lockSubject, recordAction, type Author } from '../audit-log';
+import { requireExpected } from '../expected-values';
 import { requireAccount, UnknownNameError } from '../known-names';
 import { isOpen } from '../order-status';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
@@ -53,11 +55,19 @@ export async function listAccounts(
   );
 }
 
-/** Sets or removes the display name of an account. @throws {UnknownNameError} */
-export function nameAccount(database: Database, name: AccountName, author: Author): Promise<AccountName> {
+/** Sets or removes the display name of an account. @throws {UnknownNameError | ChangedMeanwhileError} */
+export function nameAccount(
+  database: Database,
+  name: AccountName,
+  author: Author,
+  expected?: Values,
+): Promise<AccountName> {
   return atomically(database, async (connection) => {
     if (!ACCOUNT_ID.test(name.accountId)) throw new UnknownNameError('accountId', 'does not exist');
     await requireAccount(connection, name.accountId);
+    await requireExpected(expected, async () => ({
+      displayName: await lockDisplayName(connection, name.accountId),
+    }));
     await changeDisplayName(connection, name, author);
     return name;
   });

@@ -1,10 +1,18 @@
 import { assert } from '../../domain/assert';
+import { findChangedValues, type Values } from '../../domain/expected-values';
 import { isTerminal, type OrderKey, type ReplaceRequest } from '../../domain/order';
 import type { GroupRequest } from '../../domain/order-groups/group';
 import { movedEntryFaults, type ExitPrices } from '../../domain/order-groups/group-faults';
 import { checkedPrices, type Quote } from '../../domain/price';
 import { quoteOf, type GateVerdict } from '../../domain/quote-gate';
-import { MAX_REPLACEMENT_WAIT_MS, onlyShrinks, PRICES, type PresentTerms } from '../../domain/replacement';
+import {
+  CHANGED_MEANWHILE,
+  MAX_REPLACEMENT_WAIT_MS,
+  onlyShrinks,
+  PRICES,
+  tightensStop,
+  type PresentTerms,
+} from '../../domain/replacement';
 import type { BrokenRule, OtherQuotes, UnquotedValue } from '../../domain/trading-rules';
 import { withNamedParameters } from '../named-parameters';
 import { firstRow, type PoolClient, type Queryable } from '../pool';
@@ -39,6 +47,10 @@ interface Evidence {
   readonly otherQuotes: OtherQuotes;
   /** When the request arrived; RFC 3339. Undefined if it has no deadline. */
   readonly receivedAt: string | undefined;
+  /** The terms that the sender has read. */
+  readonly expected: Values | undefined;
+  /** See `addsRisk`. */
+  readonly isRisky: boolean;
 }
 
 /** Finds out why the order can't be replaced like this. */
@@ -50,9 +62,16 @@ export async function judgeReplacement(
 ): Promise<string | UnquotedValue | undefined> {
   const refusal = (await plannerRefusalOf(connection, order, request)) ?? refusalOf(order, request);
   if (refusal !== undefined || onlyShrinks(order, request)) return refusal;
+  if (isOutdated(order, request, evidence)) return CHANGED_MEANWHILE;
   return (
     (await findLateness(connection, order, evidence)) ?? judgeTerms(connection, order, request, evidence)
   );
+}
+
+/** A tighter stop of a position never waits for a second look. */
+function isOutdated(order: LockedOrder, request: ReplaceRequest, { expected, isRisky }: Evidence): boolean {
+  if (!isRisky && tightensStop(order, request)) return false;
+  return findChangedValues(expected, { ...order, quantity: order.quantity.toFixed() }).length > 0;
 }
 
 async function judgeTerms(

@@ -66,7 +66,7 @@ export async function storeReplacement(
   gate?: GateVerdict,
   otherQuotes: OtherQuotes = {},
 ): Promise<ReplacementRow | 'busy' | UnquotedValue | undefined> {
-  const { accountId, clientOrderId, sentBy, ...request } = command;
+  const { accountId, clientOrderId, sentBy, expected, ...request } = command;
   const key = { accountId, clientOrderId };
   return inTransaction(pool, async (connection) => {
     const order = await lockOrder(connection, key);
@@ -76,7 +76,8 @@ export async function storeReplacement(
     const isRisky = await addsRisk(connection, order, request);
     if (isRisky && (await findBooksState(connection)) !== 'complete') return 'busy';
     const receivedAt = isRisky ? sentBy?.receivedAt : undefined;
-    const refusal = await judgeReplacement(connection, order, request, { gate, otherQuotes, receivedAt });
+    const evidence = { gate, otherQuotes, receivedAt, expected, isRisky };
+    const refusal = await judgeReplacement(connection, order, request, evidence);
     if (typeof refusal === 'object') return refusal;
     if (refusal === undefined && (await hasPending(connection, key))) return 'busy';
     const row = await insertReplacement(connection, order, request, {

@@ -2,6 +2,7 @@ import type { DefaultPlanRequest } from '../../contracts/plans';
 import { followsPlan, joinPlan, membershipOf, termsIn, UNCHECKED } from '../../domain/plans';
 import { recordAction, subjectOfScope, type Author } from '../audit-log';
 import { requireCheckedBooks } from '../books';
+import { requireExpected } from '../expected-values';
 import { FieldRefusedError, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
 import { Once } from '../once';
@@ -40,17 +41,20 @@ export async function noteWithoutTerms(queryable: Queryable, accountId: string):
 
 /**
  * Chooses the plan of new accounts. The existing ones join theirs first, and a repeat after an interruption goes on.
- * @throws {FieldRefusedError}
+ * @throws {FieldRefusedError | ChangedMeanwhileError}
  */
 export async function setDefaultPlan(
   pool: Pool,
-  { plan, existing, allowCloseOut = false, reason }: DefaultPlanRequest,
+  { plan, existing, allowCloseOut = false, expected, reason }: DefaultPlanRequest,
   by: string,
   once = new Once(),
 ): Promise<Noted<{ readonly defaultPlan: string | null; readonly joined: number }>> {
+  const requireDefault = (queryable: Queryable): Promise<void> =>
+    requireExpected(expected, async () => ({ defaultPlan: await findDefaultPlan(queryable) }));
   const { joined, notes } = await once.runSteps(pool, {
     async prepare() {
       await requireCheckedBooks(pool);
+      await requireDefault(pool);
       if (plan !== null) await requirePlan(pool, plan);
       const accounts = await listWithoutTerms(pool);
       if (existing === undefined && plan !== null && accounts.length > 0)
@@ -63,6 +67,8 @@ export async function setDefaultPlan(
         : joinAll(pool, accounts, existing, { by, reason, allowCloseOut }, once);
     },
     async change(connection, joining) {
+      await connection.query(`select ${exclusive(LOCKS.rules)}`);
+      await requireDefault(connection);
       await storeDefaultPlan(connection, plan, { by, reason });
       return joining;
     },

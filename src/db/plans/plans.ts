@@ -11,6 +11,7 @@ import {
   type AccountTerms,
 } from '../../domain/plans';
 import { recordAction, type Author } from '../audit-log';
+import { requireExpected } from '../expected-values';
 import { FieldRefusedError, findMisspelt, noteUnknownSymbols, type Noted } from '../known-names';
 import { Once } from '../once';
 import { judgeAccounts } from '../valuation/change-checks';
@@ -37,7 +38,9 @@ const ALL_SYMBOLS = 'all symbols';
 type Floors = Readonly<Record<string, string | null>>;
 
 /** A change as it is stored. */
-type PlanEdit = Omit<PlanChange, 'symbols' | 'minMarginRate' | 'reason'> & { readonly floors?: Floors };
+type PlanEdit = Omit<PlanChange, 'symbols' | 'minMarginRate' | 'expected' | 'reason'> & {
+  readonly floors?: Floors;
+};
 
 /** Lists all plans, or one. The built-in plan is the last. */
 export async function listPlans(queryable: Queryable, only?: string): Promise<Plan[]> {
@@ -69,7 +72,7 @@ export function floorsOf(plan: Plan | undefined): Map<string, string> {
 
 /**
  * Creates or changes a plan, and returns when its accounts have the change. If it is interrupted, order-worker finishes it.
- * @throws {FieldRefusedError}
+ * @throws {FieldRefusedError | ChangedMeanwhileError}
  */
 export async function setPlan(
   pool: Pool,
@@ -77,13 +80,14 @@ export async function setPlan(
   by: string,
   once = new Once(),
 ): Promise<Noted<Plan>> {
-  const { symbols, minMarginRate, reason, ...others } = change;
+  const { symbols, minMarginRate, expected, reason, ...others } = change;
   const floors =
     minMarginRate === undefined ? [] : (symbols ?? [ALL_SYMBOLS]).map((key) => [key, minMarginRate] as const);
   const edit = { ...others, floors: Object.fromEntries(floors) };
   const changed = await once.runSteps(pool, {
     async prepare() {
       const [current] = await listPlans(pool, change.plan);
+      await requireExpected(expected, () => Promise.resolve(current));
       const terms = checkedTerms(current, edit);
       // An account whose stop was lifted must not miss that the plan's one has gone and come back.
       if (current?.isCopying === true && change.stopWithdrawals !== undefined) await copyPlans(pool);
@@ -93,6 +97,8 @@ export async function setPlan(
       return notes;
     },
     async change(connection, notes) {
+      await lockPlans(connection);
+      await requireExpected(expected, async () => (await listPlans(connection, change.plan))[0]);
       notes.push(...(await applyPlanEdit(connection, edit, { by, reason })));
       const [plan] = await listPlans(connection, change.plan);
       assert(plan !== undefined, 'it was just stored');

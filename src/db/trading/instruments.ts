@@ -1,7 +1,16 @@
 import type { Instrument } from '../../contracts/instruments';
 import type { InstrumentBody } from '../../contracts/operator-views';
+import type { Values } from '../../domain/expected-values';
 import { openMinutesOf, type OpenMinutes } from '../../domain/trading-hours';
-import { changeList, recordAction, subjectOfAll, type AuditedList, type Author } from '../audit-log';
+import {
+  changeList,
+  lockSubject,
+  recordAction,
+  subjectOfAll,
+  type AuditedList,
+  type Author,
+} from '../audit-log';
+import { requireExpected } from '../expected-values';
 import type { Noted } from '../known-names';
 import { withoutCloseOuts } from '../valuation/change-checks';
 import { notePairs, preferPairs } from '../valuation/currency-pairs';
@@ -10,7 +19,7 @@ import { importTerms } from '../positions/change-terms';
 import { findTerms, markSampleTerms } from '../money/terms';
 import { isOpen } from '../order-status';
 import { findDecimals, noteStoppedConversions } from './plan-decimals';
-import { allRows, type Queryable } from '../pool';
+import { allRows, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { withServerTimeZones } from './time-zones';
 
@@ -55,6 +64,18 @@ export function importInstruments(
     });
     const preferred = isJudged ? await preferPairs(connection, symbols, author) : [];
     return [...result, ...preferred, ...(await notePairs(connection, symbols)), ...notes];
+  });
+}
+
+/** Call it before the import, in its transaction. @throws {ChangedMeanwhileError} */
+export function requireExpectedInstrument(
+  connection: PoolClient,
+  symbol: string,
+  expected: Values | undefined,
+): Promise<void> {
+  return requireExpected(expected, async () => {
+    await lockSubject(connection, INSTRUMENTS.name);
+    return (await listInstrumentsWithTerms(connection, { symbol }))[0];
   });
 }
 

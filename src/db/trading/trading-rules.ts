@@ -5,13 +5,15 @@ import {
   type TradingRuleChange,
 } from '../../contracts/trading';
 import { assert } from '../../domain/assert';
+import type { Values } from '../../domain/expected-values';
 import { noteLiftedState } from '../../domain/lifted-states';
-import { findLoosened } from '../../domain/loosened-rule';
+import { findLoosened, onlyTightens } from '../../domain/loosened-rule';
 import { followsPlan, membershipOf, TERM_NAMES, termsIn } from '../../domain/plans';
 import { findRivals, type RuleMember } from '../../domain/rule-precedence';
 import { ORDER_LIMITS, TRADING_STATES } from '../../domain/trading-rules';
 import { recordAction, subjectOfScope } from '../audit-log';
 import { requireCheckedBooks } from '../books';
+import { requireExpected } from '../expected-values';
 import { noteOtherSpellings, type FindQuotedSymbols, type Names, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
 import { doubtNightsByHalt } from '../valuation/closing-doubts';
@@ -118,11 +120,11 @@ export async function findRestriction(
 /**
  * Changes a rule, or creates it. Waits until all orders that were checked against the old rules are stored; later orders
  * are checked against the new ones.
- * @throws {FieldRefusedError}
+ * @throws {FieldRefusedError | ChangedMeanwhileError}
  */
 export async function changeTradingRule(
   pool: Pool,
-  request: TradingRuleChange,
+  { expected, ...request }: TradingRuleChange,
   changedBy: string,
   findQuoted?: FindQuotedSymbols,
   once = new Once(),
@@ -132,6 +134,7 @@ export async function changeTradingRule(
   const { rule, change, notes } = await once.runSteps(pool, {
     isUrgent: request.state === 'HALTED',
     async prepare() {
+      await requireExpectedRule(pool, request, expected);
       permit?.(await listNeedingFunds(pool, request));
       return judgeRequest(pool, request, findQuoted);
     },
@@ -139,6 +142,7 @@ export async function changeTradingRule(
       const ofNights = request.state === 'HALTED' ? await doubtNightsByHalt(connection, request) : [];
       await connection.query(`select ${exclusive(LOCKS.rules)}`);
       // Somebody may have made the rule stricter in the meantime.
+      await requireExpectedRule(connection, request, expected);
       permit?.(await listNeedingFunds(connection, request));
       const applied = await applyWithPlan(connection, request, changedBy);
       return { ...judged, rule: applied, notes: [...judged.notes, ...ofNights] };
@@ -153,6 +157,21 @@ export async function changeTradingRule(
   const otherRules: ChangedTradingRule['otherRules'] = [];
   for (const member of membersOf(change)) otherRules.push(...(await listRivals(pool, rule, member)));
   return { ...rule, otherRules: otherRules.slice(0, MAX_OTHER_RULES), notes };
+}
+
+/** A change that only tightens the rule never waits for a second look. @throws {ChangedMeanwhileError} */
+async function requireExpectedRule(
+  queryable: Queryable,
+  change: TradingRuleChange,
+  expected?: Values,
+): Promise<void> {
+  if (expected === undefined) return;
+  const { accountId = '', symbol = '' } = change;
+  if (onlyTightens(change, await listTradingRules(queryable, { accountIds: [accountId], symbol }))) return;
+  await requireExpected(
+    expected,
+    async () => (await findRule(queryable, change)) ?? { state: 'ACTIVE', exceptions: [] },
+  );
 }
 
 /** Gets the members of a change that need the right to move money, and throws if the operator lacks it. */

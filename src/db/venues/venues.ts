@@ -1,9 +1,12 @@
 import type { Venue, VenueChange } from '../../contracts/venues';
 import { assert } from '../../domain/assert';
+import type { Values } from '../../domain/expected-values';
 import { noteLiftedState } from '../../domain/lifted-states';
+import { isAsStrict } from '../../domain/loosened-rule';
 import type { OrderKey } from '../../domain/order';
 import { MAIN_VENUE } from '../../domain/venue';
 import { recordAction } from '../audit-log';
+import { requireExpected } from '../expected-values';
 import { UnknownNameError, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
 import { Once } from '../once';
@@ -76,7 +79,7 @@ export function findVenueTerms(queryable: Queryable, venue: string): Promise<Ven
 export async function changeVenue(
   pool: Pool,
   venue: string,
-  { allowCloseOut, ...change }: VenueChange,
+  { allowCloseOut, expected, ...change }: VenueChange,
   by: string,
   once = new Once(),
 ): Promise<Noted<Venue>> {
@@ -87,15 +90,30 @@ export async function changeVenue(
       const resumes = state !== 'HALTED' && (await findVenueTerms(pool, venue))?.state === 'HALTED';
       return resumes ? judgeResumedVenue(pool, venue, { allowCloseOut }) : [];
     },
-    change: async (connection, notes) => ({
-      ...(await applyVenueChange(connection, venue, change, by)),
-      notes,
-    }),
+    async change(connection, notes) {
+      await requireExpectedVenue(connection, venue, change, expected);
+      return { ...(await applyVenueChange(connection, venue, change, by)), notes };
+    },
   });
   const changed = (await listVenues(pool)).find(({ name }) => name === venue);
   assert(changed !== undefined, 'the venue was changed before');
   const lifted = once.replayed === undefined ? [] : noteLiftedState(change.state, changed.state);
   return { ...changed, ...terms, notes: [...lifted, ...terms.notes] };
+}
+
+/** A state that is at least as strict as the present one never waits for a second look. @throws {ChangedMeanwhileError} */
+async function requireExpectedVenue(
+  connection: PoolClient,
+  venue: string,
+  { state, stopOrders }: VenueChange,
+  expected?: Values,
+): Promise<void> {
+  if (expected === undefined) return;
+  await lockRouting(connection);
+  await requireVenues(connection, { venue });
+  const present = await findVenueTerms(connection, venue);
+  if (state !== undefined && stopOrders === undefined && isAsStrict(state, present?.state)) return;
+  await requireExpected(expected, () => Promise.resolve(present));
 }
 
 export async function applyVenueChange(

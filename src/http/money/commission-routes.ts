@@ -70,6 +70,7 @@ export const COMMISSION_OPERATIONS = {
     description: `${NEEDS_FUNDS} Replaces the whole schedule of this account and symbol. Orders and groups that are accepted already keep theirs.`,
     body: { schema: scheduleRequestBody, example: EXAMPLE_REQUEST },
     answer: { description: 'The schedule', schema: scheduleBody, example: EXAMPLE_SCHEDULE },
+    errors: ['CHANGED_MEANWHILE'],
     handle: async ({ pool }, { body, response, once }) =>
       noting(
         response,
@@ -84,6 +85,7 @@ export const COMMISSION_OPERATIONS = {
     description: `${NEEDS_FUNDS} A more general schedule then applies to new orders, if there is one.`,
     body: { schema: scheduleRemovalBody, example: { accountId: 'acme', reason: 'the offer has ended' } },
     answer: { description: 'The schedule is gone', schema: removedScheduleBody, example: { removed: true } },
+    errors: ['CHANGED_MEANWHILE'],
     handle: async ({ pool }, { body, response, once }) =>
       noting(
         response,

@@ -54,7 +54,7 @@ export const NIGHT_OPERATIONS = {
       limitBytes: () => LIST_LIMIT_BYTES,
     },
     answer: { description: 'The rates of the request', schema: swapRatesBody },
-    errors: ['ORDERS_MISSING'],
+    errors: ['CHANGED_MEANWHILE', 'ORDERS_MISSING'],
     async handle({ pool, tradingDayEnd }, { body, response, once }) {
       return noting(
         response,
@@ -117,7 +117,7 @@ export const NIGHT_OPERATIONS = {
       limitBytes: () => LIST_LIMIT_BYTES,
     },
     answer: { schema: nightBody },
-    errors: ['ORDERS_MISSING'],
+    errors: ['CHANGED_MEANWHILE', 'ORDERS_MISSING'],
     async handle({ pool, tradingDayEnd }, { params, body, response, once }) {
       const { day } = parseValue(nightPath, params);
       const notes = await once.run(pool, async (connection) =>

@@ -33,9 +33,10 @@ export const ACCOUNT_OPERATIONS = {
     params: z.object({ accountId: accountIdField }),
     body: { schema: accountChangeBody, example: { displayName: 'Acme Trading Ltd', reason: 'new client' } },
     answer: { schema: accountNameBody },
-    handle: ({ pool }, { params: { accountId }, body: { displayName, reason }, response, once }) =>
+    errors: ['CHANGED_MEANWHILE'],
+    handle: ({ pool }, { params: { accountId }, body: { displayName, expected, reason }, response, once }) =>
       once.run(pool, (connection) =>
-        nameAccount(connection, { accountId, displayName }, authorOf(response, reason)),
+        nameAccount(connection, { accountId, displayName }, authorOf(response, reason), expected),
       ),
   }),
 };

@@ -212,10 +212,11 @@ export const OPERATOR_ORDER_OPERATIONS = {
     params: orderPath,
     body: { schema: operatorReplaceBody, example: { ...EXAMPLE_REPLACE, ...EXAMPLE_REASON } },
     ...REPLACE_ANSWERS,
-    async handle(deps, { params, body: { reason, ...replacement }, response }) {
+    errors: [...REPLACE_ANSWERS.errors, 'CHANGED_MEANWHILE'],
+    async handle(deps, { params, body: { reason, expected, ...replacement }, response }) {
       const order = await requireOrder(deps, params);
       return replaceOrderAsOperator(deps.pool, { order, replacement }, authorOf(response, reason), () =>
-        replaceOrder(deps, order, replacement, senderOf(response)),
+        replaceOrder(deps, order, { ...replacement, expected }, senderOf(response)),
       );
     },
   }),

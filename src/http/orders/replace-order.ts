@@ -1,9 +1,12 @@
 import { replaceAnswer, type Replacement } from '../../contracts/order-api';
-import type { Sender } from '../../contracts/order-messages';
+import type { GuardedReplacement, Sender } from '../../contracts/order-messages';
+import { ChangedMeanwhileError } from '../../db/expected-values';
 import { findOrder, type OrderRow } from '../../db/orders/orders';
 import { addsRisk } from '../../db/orders/replacement-checks';
 import { findReplacement, storeReplacement, type ReplacementRow } from '../../db/orders/replacements';
+import { findChangedValues } from '../../domain/expected-values';
 import { isTerminal, orderWorkflowId, type OrderKey, type ReplaceRequest } from '../../domain/order';
+import { CHANGED_MEANWHILE } from '../../domain/replacement';
 import { requestStep } from '../../platform/tracing';
 import type { OrderDeps } from '../dependencies';
 import { ProblemError } from '../responses';
@@ -13,12 +16,12 @@ import { ordersMissing } from './order-answers';
 
 /**
  * Asks the venue to replace an order. A retry gets the first answer.
- * @throws {ProblemError} if the replacement was refused, or not stored
+ * @throws {ProblemError | ChangedMeanwhileError} if the replacement was refused, or not stored
  */
 export function replaceOrder(
   deps: OrderDeps,
   order: OrderRow,
-  replacement: ReplaceRequest,
+  replacement: GuardedReplacement,
   sentBy: Sender,
 ): Promise<Replacement> {
   return requestStep(orderWorkflowId(order), 'replace order', () =>
@@ -29,7 +32,7 @@ export function replaceOrder(
 async function answerReplacement(
   deps: OrderDeps,
   order: OrderRow,
-  replacement: ReplaceRequest,
+  replacement: GuardedReplacement,
   sentBy: Sender,
 ): Promise<Replacement> {
   const dated = { ...sentBy, receivedAt: new Date().toISOString() };
@@ -44,6 +47,10 @@ async function answerReplacement(
     const detail = `this replaceId was already used for a replacement that differs in ${fields.join(', ')}`;
     throw new ProblemError('REPLACE_ID_REUSED', detail, { facts: { clientOrderId, replaceId, fields } });
   }
+  if (stored.reason === CHANGED_MEANWHILE)
+    throw new ChangedMeanwhileError(
+      findChangedValues(replacement.expected, await findOrder(deps.pool, order)),
+    );
   if (stored.status === 'REFUSED') {
     throw new ProblemError('REPLACE_REFUSED', stored.reason ?? 'the order can no longer be replaced', {
       facts: { clientOrderId, replaceId },
@@ -56,7 +63,7 @@ async function answerReplacement(
 async function submitReplacement(
   deps: OrderDeps,
   order: OrderRow,
-  replacement: ReplaceRequest,
+  replacement: GuardedReplacement,
   sentBy: Sender,
 ): Promise<ReplacementRow | undefined> {
   const { pool, workflows, answerDeadlineMs } = deps;

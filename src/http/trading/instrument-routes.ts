@@ -5,6 +5,7 @@ import {
   importInstruments,
   listInstrumentsWithTerms,
   listUnlistedSymbols,
+  requireExpectedInstrument,
 } from '../../db/trading/instruments';
 import { authorOf } from '../authentication';
 import { setNotes } from '../notes';
@@ -34,14 +35,13 @@ export const INSTRUMENT_OPERATIONS = {
       'Needs an API key that was created with `--operator --funds`, because the terms decide what fills post to balances. As soon as there is an instrument, orders for other symbols are refused.',
     body: { schema: instrumentDefinitionBody, example: EXAMPLE },
     answer: { description: 'All instruments', schema: instrumentListBody },
-    errors: ['DECISION_IMPOSSIBLE'],
-    async handle({ pool }, { body: { reason, allowCloseOut, ...instrument }, response, once }) {
+    errors: ['CHANGED_MEANWHILE', 'DECISION_IMPOSSIBLE'],
+    async handle({ pool }, { body: { reason, allowCloseOut, expected, ...instrument }, response, once }) {
       const notes = await once
-        .run(pool, (connection) =>
-          importInstruments(connection, [instrument], authorOf(response, reason), {
-            allowCloseOut,
-          }),
-        )
+        .run(pool, async (connection) => {
+          await requireExpectedInstrument(connection, instrument.symbol, expected);
+          return importInstruments(connection, [instrument], authorOf(response, reason), { allowCloseOut });
+        })
         .catch((error: unknown) => {
           if (!(error instanceof TermsRefusedError)) throw error;
           const detail =

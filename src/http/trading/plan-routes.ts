@@ -49,6 +49,7 @@ export const PLAN_OPERATIONS = {
     description: `${NEEDS_FUNDS} A changed term reaches the accounts that have no value of their own, before the answer.`,
     body: { schema: planChangeBody, example: { ...EXAMPLE_TERMS, minMarginRate: '20%' } },
     answer: { description: 'The plan', schema: planBody, example: EXAMPLE_PLAN },
+    errors: ['CHANGED_MEANWHILE'],
     handle: async ({ pool }, { body, response, once }) =>
       noting(response, await setPlan(pool, body, operatorOf(response), once)),
   }),
@@ -67,7 +68,7 @@ export const PLAN_OPERATIONS = {
       schema: defaultPlanBody,
       example: { defaultPlan: 'retail', joined: 2 },
     },
-    errors: ['ORDERS_MISSING'],
+    errors: ['CHANGED_MEANWHILE', 'ORDERS_MISSING'],
     handle: async ({ pool }, { body, response, once }) =>
       noting(response, await setDefaultPlan(pool, body, operatorOf(response), once)),
   }),

@@ -96,7 +96,7 @@ export const TRADING_OPERATIONS = {
       'Concerns everything, or only the account and symbol in the request. Every order that is accepted after the answer has been checked against the new rule. Open orders stay open. Loosening a limit or a term needs an API key with `--funds`, and so does `allowCloseOut` with a margin term. A state never does.',
     body: { schema: tradingRuleChangeBody, example: EXAMPLE_CHANGE },
     answer: { description: 'The rule', schema: changedRuleBody, example: EXAMPLE_ANSWER },
-    errors: ['ORDERS_MISSING'],
+    errors: ['CHANGED_MEANWHILE', 'ORDERS_MISSING'],
     async handle({ pool, readQuotes }, { body: change, response, once }) {
       const findQuotedSymbols = async (filter: string): Promise<string[]> =>
         (await readQuotes(filter)).symbols.map(({ symbol }) => symbol);

@@ -39,6 +39,7 @@ export const VENUE_OPERATIONS = {
     params: z.object({ venue: venueField }),
     body: { schema: venueChangeBody, example: EXAMPLE_CHANGE },
     answer: { description: 'The venue', schema: venueBody, example: EXAMPLE_VENUE },
+    errors: ['CHANGED_MEANWHILE'],
     async handle({ pool }, { params, body, response, once }) {
       const { notes, ...venue } = await changeVenue(pool, params.venue, body, operatorOf(response), once);
       setNotes(response, notes);
