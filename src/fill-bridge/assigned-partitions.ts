@@ -8,23 +8,19 @@ import type { HeldOrder } from './execution-slice';
 /** Kafka's special offset for the first message of a partition. */
 const EARLIEST_OFFSET = '-2';
 
+/** Reads the group's committed offsets from the broker, by partition. */
+type FetchCommitted = () => Promise<ReadonlyMap<number, string>>;
+
 /**
  * The partitions that are assigned to this member of the consumer group. Makes sure that each is read from the group's
  * committed offset, or from its beginning if the topic was deleted and created again.
  */
 export class AssignedPartitions {
-  readonly #fetchCommitted: () => Promise<ReadonlyMap<number, string>>;
   readonly #seek: (partition: number, offset: string) => void;
   readonly #logger: Logger;
   readonly #partitions = new Map<number, PartitionState>();
 
-  /** @param fetchCommitted reads the group's committed offsets from the broker, by partition. */
-  constructor(
-    fetchCommitted: () => Promise<ReadonlyMap<number, string>>,
-    seek: (partition: number, offset: string) => void,
-    logger: Logger,
-  ) {
-    this.#fetchCommitted = fetchCommitted;
+  constructor(seek: (partition: number, offset: string) => void, logger: Logger) {
     this.#seek = seek;
     this.#logger = logger;
   }
@@ -73,9 +69,9 @@ export class AssignedPartitions {
    * @returns true if it did; the batch must be skipped.
    * @throws {KafkaJSError} if the broker doesn't answer.
    */
-  async seekIfNeeded(batch: Batch, state: PartitionState): Promise<boolean> {
+  async seekIfNeeded(batch: Batch, state: PartitionState, fetchCommitted: FetchCommitted): Promise<boolean> {
     const { partition } = batch;
-    const offset = (await this.#fetchCommitted()).get(partition);
+    const offset = (await fetchCommitted()).get(partition);
     // A seek for an earlier state would replace that of `goBack`.
     if (!this.isCurrent(partition, state) && this.#partitions.get(partition)?.startOffset !== undefined)
       return true;
@@ -96,10 +92,10 @@ export class AssignedPartitions {
    * Detects a topic that was created again without waiting for a batch. None would come if the new topic ends exactly
    * at the offset where the old one had been read to.
    */
-  async detectRecreatedTopic(): Promise<void> {
+  async detectRecreatedTopic(fetchCommitted: FetchCommitted): Promise<void> {
     const known = [...this.#partitions].filter(([, { committed }]) => committed !== undefined);
     try {
-      const offsets = await this.#fetchCommitted();
+      const offsets = await fetchCommitted();
       for (const [partition, state] of known) {
         if (!offsets.has(partition) && this.isCurrent(partition, state)) this.#startAgain(partition, state);
       }

@@ -113,13 +113,9 @@ export class FeedConsumer {
     this.#logger = logger;
     this.#limiter = createLimiter(options.parallelOrders);
     this.#admin = keepAdmin(kafka);
-    this.#partitions = new AssignedPartitions(
-      () => this.#fetchCommitted(),
-      (partition, offset) => {
-        this.#member.seek(partition, offset);
-      },
-      logger,
-    );
+    this.#partitions = new AssignedPartitions((partition, offset) => {
+      this.#member.seek(partition, offset);
+    }, logger);
     const { offsets } = options;
     const keeping = {
       ...options,
@@ -147,7 +143,7 @@ export class FeedConsumer {
           options.onAssigned?.();
         },
         onHeartbeat: () => {
-          void this.#partitions.detectRecreatedTopic();
+          void this.#partitions.detectRecreatedTopic(() => this.#fetchCommitted('admin'));
           this.#keeper?.checkIfDue();
           options.onHeartbeat?.();
         },
@@ -187,11 +183,16 @@ export class FeedConsumer {
     return this.#member.check();
   }
 
-  /** @throws {KafkaJSError} whatever has failed, so that the batch is read again */
-  async #fetchCommitted(): Promise<ReadonlyMap<number, string>> {
+  /**
+   * @param through the member needs one request. The admin client needs three, but fails while the topic doesn't exist
+   * @throws {KafkaJSError} whatever has failed, so that the batch is read again
+   */
+  async #fetchCommitted(through: 'member' | 'admin'): Promise<ReadonlyMap<number, string>> {
     const { topic, groupId } = this.#options;
     try {
-      const committed = await this.#admin.use((admin) => committedOffsets(admin, topic, groupId));
+      const committed = await (through === 'member'
+        ? this.#member.fetchCommitted()
+        : this.#admin.use((admin) => committedOffsets(admin, topic, groupId)));
       await this.#options.onOffsets?.(committed);
       return committed;
     } catch (error) {
@@ -218,7 +219,7 @@ export class FeedConsumer {
     const state = this.#partitions.stateOf(partition);
     // Skipped fills go first, because average prices depend on the sequence.
     if (!state.hasStarted && this.#keeper !== undefined) await this.#keeper.awaitCheck();
-    if (await this.#partitions.seekIfNeeded(batch, state)) return;
+    if (await this.#partitions.seekIfNeeded(batch, state, () => this.#fetchCommitted('member'))) return;
     state.recordFetch(Number(fetchedOffsetOf(batch)));
     const offsets = state.progress.dropRemoved(fetchedOffsetOf(batch), batch.lastOffset(), batch.messages);
     if (offsets.length > 0) {

@@ -1,4 +1,4 @@
-import type { Admin, Kafka } from 'kafkajs';
+import type { Admin, Kafka, PartitionOffset } from 'kafkajs';
 import type { Metrics } from '../platform/metrics';
 import type { Sample } from '../platform/sampler';
 import { keepAdmin } from './connections';
@@ -63,7 +63,10 @@ export async function committedOffsets(
   groupId: string,
 ): Promise<ReadonlyMap<number, string>> {
   const [group] = await admin.fetchOffsets({ groupId, topics: [topic] });
-  const entries = group?.partitions ?? [];
+  return byPartition(group?.partitions ?? []);
+}
+
+export function byPartition(entries: readonly PartitionOffset[]): ReadonlyMap<number, string> {
   // A negative number means "none": -1, or -2 after kafkajs has reset an offset that was out of range.
   return new Map(
     entries.filter(({ offset }) => !offset.startsWith('-')).map((entry) => [entry.partition, entry.offset]),

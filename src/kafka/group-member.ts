@@ -9,7 +9,8 @@ import type {
 } from 'kafkajs';
 import type { Logger } from '../platform/logger';
 import { keepConsumer, type KeptClient } from './connections';
-import { reachCoordinator } from './internals/group-coordinator';
+import { byPartition } from './consumer-lag';
+import { reachCoordinator, type CoordinatorAccess } from './internals/group-coordinator';
 import { withHiddenBatches } from './internals/hidden-batches';
 import { watchFetches } from './topic-waits';
 
@@ -47,7 +48,7 @@ export class GroupMember {
   #joined: Consumer | undefined;
   /** The id of the last consumer that has joined, until the next one has removed it from the group. */
   #memberId: string | undefined;
-  #commitIfEmpty: ReturnType<typeof reachCoordinator>['commitIfEmpty'] | undefined;
+  #coordinator: CoordinatorAccess | undefined;
   #heartbeatAtMs = -Infinity;
   #restarts = 0;
   #running: Promise<void> | undefined;
@@ -82,7 +83,14 @@ export class GroupMember {
   /** Commits for another group, which has no members. Has no effect outside this member's own group. */
   async commitFor(groupId: string, partitions: PartitionOffset[]): Promise<void> {
     if (this.#joined !== undefined)
-      await this.#commitIfEmpty?.(groupId, { topic: this.#options.topic, partitions });
+      await this.#coordinator?.commitIfEmpty(groupId, { topic: this.#options.topic, partitions });
+  }
+
+  /** Like `committedOffsets`, with one request on the consumer's own connection. Call it during a batch. */
+  async fetchCommitted(): Promise<ReadonlyMap<number, string>> {
+    const { topic, consumer } = this.#options;
+    if (this.#coordinator === undefined) throw new Error('the consumer has not started');
+    return byPartition(await this.#coordinator.fetchOffsets(consumer.groupId, topic));
   }
 
   /** @throws {Error} if this isn't an active member of its group. */
@@ -113,7 +121,8 @@ export class GroupMember {
 
   async #readUntilFailure(onStarted: () => void): Promise<{ error: unknown; hasSubscribed: boolean }> {
     const { topic, consumer: config, run, eachBatch } = this.#options;
-    const { partitionAssigners, removeMember, commitIfEmpty } = reachCoordinator(config.partitionAssigners);
+    const coordinator = reachCoordinator(config.partitionAssigners);
+    const { partitionAssigners, removeMember, commitIfEmpty } = coordinator;
     const connection = keepConsumer(this.#kafka, { ...config, partitionAssigners, retry: WITHOUT_RESTART });
     this.#connection = connection;
     const isCurrent = (): boolean => this.#connection === connection;
@@ -124,7 +133,7 @@ export class GroupMember {
       // `fromBeginning` also applies if an offset is out of range: reading twice is harmless, skipping messages isn't.
       await consumer.subscribe({ topics: [topic], fromBeginning: true });
       hasSubscribed = true;
-      this.#commitIfEmpty = commitIfEmpty;
+      this.#coordinator = coordinator;
       if (this.#memberId !== undefined)
         await removeMember({ groupId: config.groupId, memberId: this.#memberId });
       this.#memberId = undefined;

@@ -1,10 +1,12 @@
 // runs: system, waiting
 import { randomUUID } from 'node:crypto';
 import { ConfigResourceTypes } from 'kafkajs';
+import Broker from 'kafkajs/src/broker';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { claimExecutions } from '../../src/db/executions/dedup';
 import { parseExecution } from '../../src/kafka/parse-execution';
 import { aMessage, anAcknowledgement, anEvent } from '../support/execution-events';
+import { waitFor } from '../support/wait-for';
 import { countOf, fillsOf, idsOf, newGroupId, useFillBridge } from './fill-bridge';
 
 const setup = useFillBridge();
@@ -62,6 +64,28 @@ describe('deliveries', () => {
     await setup.everythingCommitted();
     expect(setup.delivery.executionIds().toSorted()).toEqual(idsOf(events).toSorted());
     expect(await countOf(fillBridge.metrics.duplicateExecutions, { source: 'SIM', type: 'FILL' })).toBe(12);
+  });
+
+  test('a batch needs one request to see that the topic is still the same', async () => {
+    const BATCHES = 10;
+    await setup.start({ timings: { heartbeatIntervalMs: 9_000, offsetCheckMs: 600_000 } });
+    const [first, ...events] = fillsOf(1, BATCHES + 1);
+    const deliver = async (event: ExecutionEvent) => {
+      await setup.topics.publishEvents([event]);
+      await waitFor('the delivery', () => setup.delivery.executionIds().includes(event.executionId));
+    };
+    await deliver(first);
+    const names = ['findGroupCoordinator', 'offsetFetch'];
+    const requests = names.map((name) => jest.spyOn(Broker.prototype, name));
+    try {
+      for (const event of events) await deliver(event);
+      const [lookUps, fetches] = requests.map(({ mock }) => mock.calls.length);
+      // Only the check at a heartbeat looks for the coordinator.
+      expect(lookUps).toBeLessThan(BATCHES / 2);
+      expect(Math.abs(fetches - lookUps - BATCHES)).toBeLessThanOrEqual(1);
+    } finally {
+      for (const request of requests) request.mockRestore();
+    }
   });
 
   test('a known id with different content is delivered, so that the transaction can detect the conflict', async () => {

@@ -22,7 +22,10 @@ class FakeKafka {
   eachBatch: (payload: EachBatchPayload) => Promise<void> = () => Promise.reject(new Error('not running'));
 
   readonly kafka = {
-    consumer: () => ({
+    consumer: ({ partitionAssigners: [createAssigner] }) => ({
+      assigner: createAssigner({
+        cluster: { findGroupCoordinator: () => Promise.resolve(this.coordinator) },
+      }),
       events: { GROUP_JOIN: 'join', HEARTBEAT: 'heartbeat', STOP: 'stop', CRASH: 'crash' },
       on: (event: string, listener: Listener) => this.listeners.set(event, listener),
       connect: () => Promise.resolve(),
@@ -37,14 +40,19 @@ class FakeKafka {
       connect: () => Promise.resolve(),
       events: {},
       on: () => undefined,
-      fetchOffsets: () => {
-        this.duringFetch();
-        return Promise.resolve([
-          { topic: 'executions', partitions: [{ partition: 0, offset: this.groupOffset }] },
-        ]);
-      },
+      fetchOffsets: () => Promise.resolve(this.fetchOffsets()),
     }),
   } as unknown as Kafka;
+
+  readonly coordinator = {
+    isConnected: () => true,
+    offsetFetch: () => Promise.resolve({ responses: this.fetchOffsets() }),
+  };
+
+  fetchOffsets() {
+    this.duringFetch();
+    return [{ topic: 'executions', partitions: [{ partition: 0, offset: this.groupOffset }] }];
+  }
 
   join(): void {
     this.listeners.get('join')?.({ payload: { memberAssignment: { executions: [0] } } });
