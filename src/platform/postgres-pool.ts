@@ -1,6 +1,15 @@
-import { escapeIdentifier, type ClientBase, type Pool, type PoolClient } from 'pg';
+import {
+  escapeIdentifier,
+  type ClientBase,
+  type Pool,
+  type PoolClient,
+  type QueryConfig,
+  type QueryResult,
+  type QueryResultRow,
+} from 'pg';
 import type { Logger } from './logger';
 import { LoginPool } from './login-pool';
+import { PlanWatch, TableSizes } from './plan-watch';
 
 export interface PoolOptions {
   readonly connectionString: string;
@@ -15,17 +24,21 @@ export interface PoolOptions {
   readonly schema?: string;
   /** True if all statements find their rows by key, see `planByKey`. */
   readonly readsByKey?: boolean;
-  /** Keeps some connections open while nothing happens, and runs `CHECK_CONNECTION` on each connection at this interval. */
+  /** Keeps some connections open while nothing happens, and checks each connection and its plans at this interval. */
   readonly checkIntervalMs?: number;
+  /** Lets pools of the same schema share what those checks read. */
+  readonly tableSizes?: TableSizes;
   /** The number of those connections; `KEPT_CONNECTIONS` by default. */
   readonly kept?: number;
-  /** The others are closed when they were unused for this long; `IDLE_MS` by default. */
+  /** The others are closed when they were unused for this long; by default `WARM_IDLE_MS` in a pool that keeps some, and else `IDLE_MS`. */
   readonly idleMs?: number;
 }
 
 /** A new connection costs an order more time than all its statements, because PostgreSQL has to parse and plan them again. */
 const KEPT_CONNECTIONS = 4;
 const IDLE_MS = 10_000;
+/** Longer than the gaps between the peaks of a busy hour, each of which would otherwise open its connections again. */
+const WARM_IDLE_MS = 300_000;
 export const CONNECTION_CHECK_INTERVAL_MS = 4_000;
 /** The client waits longer than the server's own timeout, which has the better error message. Needed if the server stops answering. */
 const ANSWER_MARGIN_MS = 1_000;
@@ -38,46 +51,17 @@ export function planByKey(scope: 'session' | 'local'): string {
   return `set ${scope} plan_cache_mode = force_generic_plan; set ${scope} enable_seqscan = off; set ${scope} jit = off`;
 }
 
-/** Any plan is fast enough for a table of this size. */
-const FEW_ROWS = 500;
-
-/**
- * SQL that discards a connection's plans if the number of rows that were inserted into a table has doubled since it last did so. A plan
- * for a small table may read all of it, and would stay until the table is analyzed. Tables that grow together cause one discard.
- */
-export const REFRESH_PLANS = `
-  do $$ declare
-    planned jsonb := nullif(current_setting('tekil.planned_for', true), '');
-    sizes jsonb := (
-      select coalesce(jsonb_object_agg(oid, ${FEW_ROWS} + pg_stat_get_tuples_inserted(oid)), '{}') from pg_class
-      where relkind = 'r' and relnamespace = (select to_regnamespace(quote_ident(current_schema()))));
-  begin
-    -- The quotient is 0 after a reset of the statistics.
-    if planned is null or exists (
-      select from jsonb_each(sizes) where value::bigint / coalesce((planned -> key)::bigint, ${FEW_ROWS}) <> 1)
-    then
-      discard plans;
-      perform set_config('tekil.planned_for', sizes::text, false);
-    end if;
-  end $$`;
-
-/** `REFRESH_PLANS` reads the size of each table, so it waits until the whole database has got the rows that would double an empty one. */
-const ROWS_BETWEEN_REFRESHES = FEW_ROWS;
-
-const CHECK_CONNECTION = {
-  name: 'check-connection',
-  text: `
-    select current_setting('transaction_read_only')::boolean as "isReadOnly", pg_stat_get_db_tuples_inserted(oid)::float8 as "inserted"
-    from pg_database where datname = current_database()`,
-};
-
 /** Creates a pool that limits every wait: for a connection, a lock and a statement. */
 export function createPool(options: PoolOptions, logger: Logger): Pool {
+  const { checkIntervalMs } = options;
+  const kept = checkIntervalMs === undefined ? 0 : (options.kept ?? KEPT_CONNECTIONS);
+  const tableSizes = options.tableSizes ?? new TableSizes(checkIntervalMs ?? Infinity);
+  const watches = new WeakMap<ClientBase, PlanWatch>();
   const pool = new LoginPool({
     connectionString: options.connectionString,
     max: options.size,
-    min: options.checkIntervalMs === undefined ? 0 : (options.kept ?? KEPT_CONNECTIONS),
-    idleTimeoutMillis: options.idleMs ?? IDLE_MS,
+    min: kept,
+    idleTimeoutMillis: options.idleMs ?? (kept > 0 ? WARM_IDLE_MS : IDLE_MS),
     connectionTimeoutMillis: options.connectTimeoutMs,
     query_timeout: options.statementTimeoutMs + ANSWER_MARGIN_MS,
     application_name: options.applicationName,
@@ -88,8 +72,11 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
     onConnect: async (connection) => {
       await connection.query(sessionSettings(options));
       await options.admit?.(connection);
-      // Without the present sizes, the first check would discard new plans. A standby may refuse this before the isolation is set.
-      if (options.checkIntervalMs !== undefined) await connection.query(REFRESH_PLANS);
+      if (checkIntervalMs === undefined) return;
+      const plans = new PlanWatch(tableSizes);
+      watches.set(connection, plans);
+      // A standby may refuse this before the isolation is set.
+      await plans.begin((statement) => connection.query(statement));
     },
   });
   // The pool replaces a broken idle connection. Without a listener, the error would end the process.
@@ -103,9 +90,9 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
       logger.debug({ err: error }, 'a database connection failed');
     });
   });
-  if (options.checkIntervalMs !== undefined) {
+  if (checkIntervalMs !== undefined) {
     preferOldest(pool);
-    checkConnections(pool, options.checkIntervalMs, logger);
+    checkConnections(pool, watches, checkIntervalMs, logger);
   }
   return pool;
 }
@@ -148,40 +135,38 @@ function preferOldest(pool: Pool): void {
  * Checks each connection between two uses, and closes it if that fails, so that no order finds it dead long after a failover.
  * The connection stays in the pool meanwhile: taking it out would restart its idle timeout, and make an order open another one.
  */
-function checkConnections(pool: Pool, intervalMs: number, logger: Logger): void {
+function checkConnections(
+  pool: Pool,
+  watches: WeakMap<ClientBase, PlanWatch>,
+  intervalMs: number,
+  logger: Logger,
+): void {
   const idle = new WeakSet<PoolClient>();
-  const due = new WeakMap<PoolClient, () => Promise<void>>();
-  const whenIdle = (connection: PoolClient, step: () => Promise<void>): void => {
-    if (!idle.has(connection)) {
-      due.set(connection, step);
-      return;
-    }
-    due.delete(connection);
-    step().catch((error: unknown) => {
-      logger.debug({ err: error }, 'the check of a database connection failed');
-      // The pool then removes it, like any idle connection that breaks.
-      if (idle.has(connection)) connection.connection.stream.destroy();
-      else due.set(connection, step);
-    });
-  };
+  const due = new WeakMap<PoolClient, () => void>();
   pool.on('connect', (connection) => {
-    let insertedAtRefresh = -Infinity;
-    const schedule = (): void => {
-      setTimeout(whenIdle, intervalMs, connection, check).unref();
-    };
-    const refresh = async (): Promise<void> => {
-      await connection.query(REFRESH_PLANS);
-      schedule();
-    };
+    const runWhenIdle = <Row extends QueryResultRow>(statement: QueryConfig): Promise<QueryResult<Row>> =>
+      new Promise((resolve) => {
+        const send = (): void => {
+          due.delete(connection);
+          resolve(connection.query<Row>(statement));
+        };
+        if (idle.has(connection)) send();
+        else due.set(connection, send);
+      });
     const check = async (): Promise<void> => {
-      const [row] = (await connection.query<{ isReadOnly: boolean; inserted: number }>(CHECK_CONNECTION))
-        .rows;
-      if (row?.isReadOnly !== false) throw new Error('the database is read-only');
-      // The number falls with a reset of the statistics.
-      if (Math.abs(row.inserted - insertedAtRefresh) >= ROWS_BETWEEN_REFRESHES) {
-        insertedAtRefresh = row.inserted;
-        whenIdle(connection, refresh);
-      } else schedule();
+      try {
+        if ((await watches.get(connection)?.check(runWhenIdle)) === false)
+          throw new Error('the database is read-only');
+        schedule();
+      } catch (error) {
+        logger.debug({ err: error }, 'the check of a database connection failed');
+        // The pool then removes it, like any idle connection that breaks. One that is in use is checked again after that use.
+        if (idle.has(connection)) connection.connection.stream.destroy();
+        else void check();
+      }
+    };
+    const schedule = (): void => {
+      setTimeout(() => void check(), intervalMs).unref();
     };
     schedule();
   });
@@ -190,8 +175,7 @@ function checkConnections(pool: Pool, intervalMs: number, logger: Logger): void 
   pool.on('release', (isBroken: unknown, connection) => {
     if (isBroken) return;
     idle.add(connection);
-    const step = due.get(connection);
-    if (step !== undefined) whenIdle(connection, step);
+    due.get(connection)?.();
   });
 }
 

@@ -1,11 +1,15 @@
+import { Client } from 'pg';
 import { findConnectionLimit } from '../../src/db/connection-limit';
 import { databaseFault } from '../../src/db/errors';
 import { createPool, firstRow, type Pool } from '../../src/db/pool';
 import { inTransaction, together } from '../../src/db/transaction';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
-import { REFRESH_PLANS } from '../../src/platform/postgres-pool';
-import { requireSafeDatabase } from '../../src/services/shared/process-resources';
+import { PlanWatch, TableSizes } from '../../src/platform/plan-watch';
+import {
+  openPool as openProcessPool,
+  requireSafeDatabase,
+} from '../../src/services/shared/process-resources';
 import { serverAddress } from '../support/environment';
 import { startTcpRelay, type TcpRelay } from '../support/tcp-relay';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
@@ -159,24 +163,30 @@ describe('a transaction', () => {
 test('a connection plans again when a table has doubled since its last plans, or the statistics were reset', async () => {
   const database = await createTestDatabase();
   await database.pool.query(`
-    create table a (); create table b ();
+    create table a (); create table b (); create schema other; create table other.c ();
     create function planned_at() returns text language plpgsql immutable as 'begin return clock_timestamp(); end'`);
   const limits = { size: 1, statementTimeoutMs: 20_000, connectTimeoutMs: 20_000, checkIntervalMs: 600_000 };
   const pool = createPool(
     { connectionString: database.url, applicationName: 'test', ...limits },
     silentLogger(),
   );
+  const run = (statement) => pool.query(statement);
+  const plans = new PlanWatch(new TableSizes(0));
   const plannedAt = async () =>
     (await firstRow<{ at: string }>(pool, { name: 'at', text: 'select planned_at() as at' }))?.at;
   const plansAfter = async (change: string): Promise<boolean> => {
     const before = await plannedAt();
-    await pool.query(`${change}; select pg_stat_force_next_flush()`);
-    await pool.query(REFRESH_PLANS);
+    // Sizes are only read once the database has got 500 rows, and those of another schema count.
+    await pool.query(
+      `${change}; insert into other.c select from generate_series(1, 500); select pg_stat_force_next_flush()`,
+    );
+    await plans.check(run);
     return (await plannedAt()) !== before;
   };
   const add = (table: string, rows: number) =>
     plansAfter(`insert into ${table} select from generate_series(1, ${rows})`);
   try {
+    await plans.begin(run);
     expect(await add('b', 400)).toBe(false);
     expect(await add('a', 500)).toBe(true);
     expect(await add('b', 899)).toBe(false);
@@ -184,6 +194,34 @@ test('a connection plans again when a table has doubled since its last plans, or
     expect(await plansAfter('select pg_stat_reset()')).toBe(true);
   } finally {
     await pool.end();
+    await database.drop();
+  }
+});
+
+test('the connections of a process read the sizes of the tables once, and stay open between two peaks', async () => {
+  const database = await createTestDatabase();
+  const logger = silentLogger();
+  const lifecycle = new Lifecycle(logger);
+  const config = {
+    DATABASE_URL: database.url,
+    DATABASE_POOL_SIZE: 3,
+    DATABASE_STATEMENT_TIMEOUT_MS: 20_000,
+    DATABASE_CONNECT_TIMEOUT_MS: 20_000,
+  };
+  const pools = [1, 0].map((kept) => openProcessPool(lifecycle, config, logger, 'test', { kept }));
+  await pools[0].query('select');
+  const query = jest.spyOn(Client.prototype, 'query');
+  const countOf = (name: string) => query.mock.calls.filter(([statement]) => statement.name === name).length;
+  try {
+    const connections = await Promise.all([...pools, ...pools, ...pools].map((pool) => pool.connect()));
+    for (const connection of connections) connection.release();
+    expect(countOf('read-table-sizes')).toBe(0);
+    await waitFor('a check of each connection', () => countOf('check-connection') >= connections.length);
+    expect(countOf('read-table-sizes')).toBeLessThanOrEqual(2);
+    expect(pools.map(({ options }) => options.idleTimeoutMillis)).toEqual([300_000, 10_000]);
+  } finally {
+    query.mockRestore();
+    await Promise.all(pools.map((pool) => pool.end()));
     await database.drop();
   }
 });

@@ -15,6 +15,7 @@ import { startAdminServer, watchChecks, type Checks } from '../../platform/admin
 import { perLifecycle, type Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
+import { TableSizes } from '../../platform/plan-watch';
 import { CONNECTION_CHECK_INTERVAL_MS, type PoolOptions } from '../../platform/postgres-pool';
 import { showProbeIn } from '../../platform/probe/show-result';
 import { startProbe } from '../../platform/probe/watch';
@@ -39,6 +40,7 @@ export interface PoolParts {
   readonly logger: Logger;
 }
 
+const tableSizesOf = perLifecycle(() => new TableSizes(CONNECTION_CHECK_INTERVAL_MS));
 const smallPools = perLifecycle(() => new Map<PoolName, Pool>());
 
 /** Returns a pool of `POOLS`. The first call in a process opens it. */
@@ -68,6 +70,7 @@ export function openPool(
       connectTimeoutMs: config.DATABASE_CONNECT_TIMEOUT_MS,
       applicationName,
       checkIntervalMs: CONNECTION_CHECK_INTERVAL_MS,
+      tableSizes: tableSizesOf({ lifecycle }),
       admit: (connection) => guards.get(lifecycle)?.admit(connection, config.DATABASE_URL),
       ...options,
     },

@@ -11,7 +11,8 @@ import { DatabaseClient } from '../../platform/database-client';
 import { failureText } from '../../platform/failure-text';
 import { createLimiter } from '../../platform/limiter';
 import type { Logger } from '../../platform/logger';
-import { planByKey, REFRESH_PLANS } from '../../platform/postgres-pool';
+import { PlanWatch, TableSizes } from '../../platform/plan-watch';
+import { CONNECTION_CHECK_INTERVAL_MS, planByKey } from '../../platform/postgres-pool';
 import { repeat, type Repetition } from '../../platform/repeat';
 
 export interface LockOptions {
@@ -55,6 +56,7 @@ export class JournalLock implements Queryable {
   readonly #options: LockOptions;
   readonly #logger: Logger;
   readonly #inTurn = createLimiter(1);
+  readonly #plans = new PlanWatch(new TableSizes(CONNECTION_CHECK_INTERVAL_MS));
   #client: Client | undefined;
   /** The sessions of this process that may still hold the lock. */
   #sessions: string[] = [];
@@ -137,7 +139,7 @@ export class JournalLock implements Queryable {
 
   async #keep(): Promise<void> {
     // A connection that was cut silently fails only when it is used.
-    await this.query({ text: REFRESH_PLANS }).catch(() => undefined);
+    await this.#plans.check((statement) => this.query(statement)).catch(() => undefined);
     if (this.#client !== undefined) return;
     const isTakenOver = await this.#tryToLock().catch((error: unknown) => {
       const level = failureText(error) === this.#fault ? 'debug' : 'warn';
