@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { bookMovements } from '../../src/db/executions/movements';
 import { decideTransfer } from '../../src/db/money/transfers';
 import { checkProtection } from '../../src/db/order-groups/protection';
+import { SoundPositions } from '../../src/db/order-groups/sound-positions';
 import {
   wakeByCorrections,
   wakeByFunds,
@@ -85,6 +86,8 @@ export class Desk {
   isBooking = true;
   /** The orders whose commands get no answer, and those whose cancels are all rejected. */
   readonly stuck = { silent: new Set<string>(), uncancellable: new Set<string>() };
+  /** What the two periodic checks remember, so every test also shows that they notice each change. */
+  readonly sound = { covered: new SoundPositions(), unchanged: new SoundPositions() };
   readonly #unbooked = new Set<string>();
   /** Reports that are on their way. */
   readonly #late: (() => Promise<unknown>)[] = [];
@@ -321,10 +324,10 @@ export class Desk {
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
       if ((await this.plan()) || (await this.serve())) continue;
       await wakeByPositions(api.deps.pool);
-      await wakeByCorrections(api.deps.pool);
+      await wakeByCorrections(api.deps.pool, this.sound.unchanged);
       await wakeByFunds(api.deps.pool);
       // Settled brackets leave the list at once, so every test also shows that they come back in time.
-      await checkProtection(api.deps.pool, HOUR_MS, 0);
+      await checkProtection(api.deps.pool, HOUR_MS, 0, this.sound.covered);
       if (!(await this.plan())) return;
     }
     throw new Error('the groups do not come to rest');
@@ -339,7 +342,7 @@ export class Desk {
 
   /** The names of the groups' reasons for attention that operators are shown, once a gap has lasted long enough. */
   async attention(): Promise<string[]> {
-    await checkProtection(api.deps.pool, 0);
+    await checkProtection(api.deps.pool, 0, undefined, this.sound.covered);
     const reasons = new Set((await this.#reasons()).map(({ reason }) => reason));
     return [...reasons].filter((reason) => /^(exit_|stop_(?!cancelled)|unprotected)/.test(reason));
   }

@@ -113,3 +113,31 @@ test('among many brackets, only the one without a stop needs attention, and the 
   await desk.amend(sale);
   expect(await settle()).toEqual([['z'], '100', ['g 100']]);
 });
+
+test('the checks read the fills since a half-closed bracket only when its position changes', async () => {
+  const { pool, accountId } = desk.tekil;
+  await desk.enter(BRACKET);
+  const sale = await desk.trade('sale', -50);
+  await desk.rest();
+  await desk.trade('plain:1', 1);
+  const ofPlain = `account_id = '${accountId}' and client_order_id = 'plain:1'`;
+  await copyRows(pool, 'fills', ofPlain, COPIES, {
+    execution_id: `n || execution_id`,
+    position_sequence: 'position_sequence + n',
+  });
+  await pool.query(`
+    update positions set quantity = quantity + ${COPIES}, last_sequence = last_sequence + ${COPIES} where account_id = '${accountId}'`);
+  const turn = (connection: PoolClient) => {
+    // The check runs in the transaction that counts.
+    const query = (statement: string) => connection.query(statement === 'commit' ? 'select' : statement);
+    const within = { query, connect: () => ({ query, release: () => undefined }) } as unknown as Pool;
+    return wakeByCorrections(connection, desk.sound.unchanged).then(() =>
+      checkProtection(within, 0, 0, desk.sound.covered),
+    );
+  };
+  expect(await rowsReadBy(turn)).toBeGreaterThan(COPIES * 2);
+  expect(await rowsReadBy(turn)).toBeLessThan(COPIES / 5);
+  await desk.amend(sale);
+  await rowsReadBy(turn);
+  expect([await desk.tekil.woken(), (await desk.tekil.read()).unprotectedQuantity]).toEqual([['g'], '50']);
+});

@@ -17,6 +17,7 @@ import { hasEnded, listCorrectedBrackets, RETURNS_FOR, SETTLED, SETTLE_MS } from
 import { isLive, listChildren } from './groups';
 import { heldForExits } from './held';
 import { exitLot, POSITION, REDEFINITIONS } from './situation';
+import { positionState, SoundPositions, type PositionState } from './sound-positions';
 
 /**
  * Checks that positions have their stops. It reads requests, orders, fills and positions, and nothing that a plan has worked out.
@@ -99,6 +100,15 @@ const POSITIONS = `
            coalesce(${heldForExits('g')} + (reserved_for_closes(g.account_id, g.symbol, g.side, g.venue)).reserved, sign * q.quantity) as held
     from venue_quantities(g.account_id, g.symbol) q where q.venue = g.venue and sign * q.quantity > 0 offset 0) q`;
 
+/** The positions with an uncovered part, apart from the `SoundPositions` in `$2`. */
+const SUSPECTS = `
+  select * from (
+    select p.*, ${positionState('p', 'p, listed')} from positions p join (
+      select ${POSITION}, string_agg(row(b.*)::text, '' order by id) as listed
+      from brackets b where (${POSITION}) in (select ${POSITION} from positions where uncovered > 0) group by ${POSITION}
+    ) own using (${POSITION}) offset 0
+  ) p where state not in (select unnest($2::text[]))`;
+
 /**
  * What has changed the part of a position `p` that the brackets don't cover, and when. All purchases have the same origin here: whichever
  * of them follows a bust, the position is back and was never sold.
@@ -159,7 +169,7 @@ const IN_SEQUENCE = 'order by at, sequence, change, group_id';
 
 /** Each `UncoveredPosition`. Its brackets share it in the sequence in which they began. */
 const UNCOVERED = `
-  select account_id as "accountId", trim_scale(uncovered)::text as "uncovered",
+  select account_id as "accountId", position, state, trim_scale(uncovered)::text as "uncovered",
          coalesce(json_agg(bracket) filter (where bracket is not null), '[]') as "brackets",
          json_build_object(
            'held', trim_scale(rest)::text,
@@ -167,17 +177,18 @@ const UNCOVERED = `
            'moves', json_agg(dated_move(position_move(change, group_id, change, origin, is_bust), change, known_at) ${IN_SEQUENCE})
          ) as "history"
   from (
-    select ${POSITION}, held - covered as rest, uncovered, c.*, null as group_id, null::json as bracket
-    from positions p, lateral (${OUTSIDE_CHANGES}) c (at, sequence, change, origin, is_bust, known_at) where uncovered > 0
+    select ${POSITION}, held - covered as rest, uncovered, position, state, c.*, null as group_id, null::json as bracket
+    from suspects p, lateral (${OUTSIDE_CHANGES}) c (at, sequence, change, origin, is_bust, known_at)
     union all
-    select ${POSITION}, held - covered, uncovered, at, sequence, change, case when sequence is not null then 'any' end, false, known_at,
+    select ${POSITION}, held - covered, uncovered, position, state,
+           at, sequence, change, case when sequence is not null then 'any' end, false, known_at,
            case when not has_left then group_id end,
            case when wants_stop then json_build_object(
              'groupId', group_id, 'entered', entered::text, 'stops', stops::text, 'lacking', lacking::text, 'lot', lot::text,
              'leastStop', least_stop::text) end
-    from (select * from brackets join positions using (${POSITION}) where uncovered > 0 and lacking > 0 offset 0) b,
+    from (select * from brackets join suspects using (${POSITION}) where lacking > 0 offset 0) b,
     lateral (${OWN_CHANGE}) c (at, sequence, change, known_at)
-  ) moves group by ${POSITION}, rest, uncovered`;
+  ) moves group by ${POSITION}, rest, uncovered, position, state`;
 
 /**
  * The rows of `open_brackets` that stay. A bracket whose position was closed by something else stays until it is settled. One that has left
@@ -193,7 +204,7 @@ const STILL_LISTED = `
   select id from open_brackets where settled_at >= now() - $1::integer * interval '1 ms'`;
 
 interface Reading {
-  readonly positions: readonly (UncoveredPosition & Pick<GroupKey, 'accountId'>)[];
+  readonly positions: readonly (UncoveredPosition & PositionState & Pick<GroupKey, 'accountId'>)[];
   /** The rows of `open_brackets` that can go, unless their bracket has a gap. */
   readonly unlisted: readonly string[];
   /** Those that have become settled, with the same exception. */
@@ -201,15 +212,19 @@ interface Reading {
 }
 
 /** Reads everything in one snapshot. */
-async function readPositions(connection: PoolClient, settleMs: number): Promise<Reading> {
+async function readPositions(
+  connection: PoolClient,
+  settleMs: number,
+  sound: SoundPositions,
+): Promise<Reading> {
   const row = await firstRow<Reading>(connection, {
     name: 'read-protected-positions',
     text: `
-      with brackets as materialized (${BRACKETS}), positions as materialized (${POSITIONS})
+      with brackets as materialized (${BRACKETS}), positions as materialized (${POSITIONS}), suspects as materialized (${SUSPECTS})
       select (select coalesce(json_agg(p), '[]') from (${UNCOVERED}) p) as "positions",
              array(select id from open_brackets except (${STILL_LISTED}))::text[] as "unlisted",
              array(${SETTLED})::text[] as "settled"`,
-    values: [settleMs],
+    values: [settleMs, sound.listStates()],
   });
   assert(row !== undefined, 'a select without a table has one row');
   return row;
@@ -283,7 +298,12 @@ const PLAN_FOR_MANY = `set_config('enable_nestloop', 'off', true), set_config('j
  * One turn of the check. A gap that has lasted for `graceMs` becomes a reason for attention, which ends with it. Does nothing while
  * the database may lack orders or fills.
  */
-export async function checkProtection(pool: Pool, graceMs: number, settleMs = SETTLE_MS): Promise<void> {
+export async function checkProtection(
+  pool: Pool,
+  graceMs: number,
+  settleMs = SETTLE_MS,
+  sound = new SoundPositions(),
+): Promise<void> {
   const changes = await inTransaction(pool, async (connection) => {
     const turn = await firstRow(connection, {
       text: `
@@ -292,11 +312,13 @@ export async function checkProtection(pool: Pool, graceMs: number, settleMs = SE
     });
     if (turn === undefined) return [];
     await listCorrectedBrackets(connection);
-    const { positions, ...rows } = await readPositions(connection, settleMs);
+    const { positions, ...rows } = await readPositions(connection, settleMs, sound);
     const gaps: (Gap & GroupKey)[] = [];
     const items = positions.map((position) => ({ ...position, item: '(its stops)' }));
     const failures = await isolateInTurn(connection, 'protection', items, ({ accountId, ...position }) => {
-      for (const gap of findGaps(position)) gaps.push({ ...gap, accountId });
+      const found = findGaps(position);
+      if (found.length === 0) sound.add(position);
+      for (const gap of found) gaps.push({ ...gap, accountId });
     });
     const unjudged = failures.map(({ accountId }) => accountId);
     await recordGaps(connection, gaps, rows, unjudged);

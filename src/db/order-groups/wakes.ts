@@ -20,6 +20,7 @@ import { LISTED_BRACKETS, takeCorrections } from './ended-brackets';
 import { hasExits, isLive, isPlanned } from './groups';
 import { announcedOfExits, heldForExits } from './held';
 import { exitLot, isTrading, POSITION, REDEFINITIONS } from './situation';
+import { positionState, SoundPositions, type PositionState } from './sound-positions';
 import { unfundedStops } from './unfunded';
 import { hasCashCheck, positionHistory, releasedOf, takenByExits } from './unreserved';
 
@@ -240,11 +241,12 @@ export async function wakeByPositions(queryable: Queryable): Promise<void> {
 }
 
 /** Wakes the brackets that have released what the books now show as kept, unless other orders have taken the place of their exits. */
-export async function wakeByCorrections(queryable: Queryable): Promise<void> {
+export async function wakeByCorrections(queryable: Queryable, sound = new SoundPositions()): Promise<void> {
   await takeCorrections(queryable);
-  const positions = await listSparePositions(queryable);
-  await isolateInTurn(queryable, 'protection', positions, async ({ brackets, history }) => {
+  const positions = await listSparePositions(queryable, sound);
+  await isolateInTurn(queryable, 'protection', positions, async ({ brackets, history, ...position }) => {
     const grown = history === null ? [] : findTooSmall(brackets, history);
+    if (grown.length === 0) sound.add(position);
     const limited = grown.find(({ needsRoom }) => needsRoom);
     const room = limited === undefined ? '0' : await findFreeRoom(queryable, limited);
     await wakeForPosition(
@@ -254,25 +256,28 @@ export async function wakeByCorrections(queryable: Queryable): Promise<void> {
   });
 }
 
-interface SparePosition extends FailureKey {
+interface SparePosition extends FailureKey, PositionState {
   readonly brackets: readonly (ShrunkBracket & GroupKey & { readonly needsRoom: boolean })[];
   readonly history: PositionHistory | null;
 }
 
 /** Lists the positions that are larger than their brackets claim, with the brackets that have released something. */
-function listSparePositions(queryable: Queryable): Promise<SparePosition[]> {
+function listSparePositions(queryable: Queryable, sound: SoundPositions): Promise<SparePosition[]> {
   return allRows<SparePosition>(queryable, {
     name: 'list-spare-positions',
     text: `
       with positions as materialized (
-        select ${POSITION}, sum(claimed_quantity) as claimed, array_agg(group_id) filter (where ${releasedOf('g')} <> '0') as shrunk
+        select ${POSITION}, sum(claimed_quantity) as claimed, array_agg(group_id) filter (where ${releasedOf('g')} <> '0') as shrunk,
+               row(count(*), sum(revision), max(updated_at), count(cancel_requested_at))::text as plans
         from ${LISTED_BRACKETS} g where ${isPlanned('g')}
         group by ${POSITION} having bool_or(${releasedOf('g')} <> '0') and ${BOOKED} > sum(claimed_quantity)
+      ), larger as materialized (
+        select g.*, ${positionState('g', 'claimed, plans')} from positions g where ${heldForExits('g')} - ${announcedOfExits('g')} > claimed
       ), spare as materialized (
-        select account_id, symbol, shrunk, ${hasCashCheck('g')} as is_checked, ${positionHistory('g')} as history
-        from positions g where ${heldForExits('g')} - ${announcedOfExits('g')} > claimed
+        select account_id, symbol, position, state, shrunk, ${hasCashCheck('g')} as is_checked, ${positionHistory('g')} as history
+        from larger g where state not in (select unnest($1::text[]))
       )
-      select account_id as "accountId", symbol as "item", history as "history", (
+      select account_id as "accountId", symbol as "item", position, state, history as "history", (
         select json_agg(json_build_object(
           'accountId', g.account_id, 'groupId', g.group_id, 'open', ${OPEN}, 'released', ${releasedOf('g')},
           'lot', trim_scale(${exitLot('g', 'i')})::text,
@@ -280,6 +285,7 @@ function listSparePositions(queryable: Queryable): Promise<SparePosition[]> {
         from order_groups g left join instruments i using (symbol)
         where g.account_id = p.account_id and g.group_id = any (p.shrunk)) as "brackets"
       from spare p`,
+    values: [sound.listStates()],
   });
 }
 

@@ -1,6 +1,8 @@
 import { WORK } from '../../db/due-work';
 import { checkAftermath } from '../../db/margin/aftermath';
+import { SETTLE_MS } from '../../db/order-groups/ended-brackets';
 import { checkProtection } from '../../db/order-groups/protection';
+import { SoundPositions } from '../../db/order-groups/sound-positions';
 import { wakeByCorrections, wakeByFunds } from '../../db/order-groups/wakes';
 import { inTransaction } from '../../db/transaction';
 import { defineTask } from './task';
@@ -15,10 +17,15 @@ export const protection = defineTask({
   isShared: true,
   alert: 'page',
   awaits: [WORK.liveGroups, WORK.brackets, WORK.aftermath],
-  run: async ({ pool, config }) => {
-    await checkProtection(pool, config.VENUE_ANSWER_TIMEOUT_MS);
-    await checkAftermath(pool, config.VENUE_ANSWER_TIMEOUT_MS);
-    await inTransaction(pool, wakeByCorrections, { readsByKey: true });
-    await inTransaction(pool, wakeByFunds, { readsByKey: true });
+  create: ({ pool, config }) => {
+    const [covered, unchanged] = [new SoundPositions(), new SoundPositions()];
+    return async () => {
+      await checkProtection(pool, config.VENUE_ANSWER_TIMEOUT_MS, SETTLE_MS, covered);
+      await checkAftermath(pool, config.VENUE_ANSWER_TIMEOUT_MS);
+      await inTransaction(pool, (connection) => wakeByCorrections(connection, unchanged), {
+        readsByKey: true,
+      });
+      await inTransaction(pool, wakeByFunds, { readsByKey: true });
+    };
   },
 });
