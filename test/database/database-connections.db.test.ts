@@ -1,7 +1,7 @@
 import { Client } from 'pg';
 import { findConnectionLimit } from '../../src/db/connection-limit';
 import { databaseFault } from '../../src/db/errors';
-import { createPool, firstRow, type Pool } from '../../src/db/pool';
+import { createPool, firstRow, type Pool, type Statement } from '../../src/db/pool';
 import { inTransaction, together } from '../../src/db/transaction';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
@@ -170,7 +170,7 @@ test('a connection plans again when a table has doubled since its last plans, or
     { connectionString: database.url, applicationName: 'test', ...limits },
     silentLogger(),
   );
-  const run = (statement) => pool.query(statement);
+  const run = (statement: Statement) => pool.query(statement);
   const plans = new PlanWatch(new TableSizes(0));
   const plannedAt = async () =>
     (await firstRow<{ at: string }>(pool, { name: 'at', text: 'select planned_at() as at' }))?.at;
@@ -209,9 +209,10 @@ test('the connections of a process read the sizes of the tables once, and stay o
     DATABASE_CONNECT_TIMEOUT_MS: 20_000,
   };
   const pools = [1, 0].map((kept) => openProcessPool(lifecycle, config, logger, 'test', { kept }));
-  await pools[0].query('select');
+  await pools[0]!.query('select');
   const query = jest.spyOn(Client.prototype, 'query');
-  const countOf = (name: string) => query.mock.calls.filter(([statement]) => statement.name === name).length;
+  const countOf = (name: string) =>
+    query.mock.calls.filter(([statement]) => (statement as unknown as Statement).name === name).length;
   try {
     const connections = await Promise.all([...pools, ...pools, ...pools].map((pool) => pool.connect()));
     for (const connection of connections) connection.release();

@@ -1,13 +1,14 @@
 // runs: system, waiting
 import { randomUUID } from 'node:crypto';
 import { ConfigResourceTypes } from 'kafkajs';
-import Broker from 'kafkajs/src/broker';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { claimExecutions } from '../../src/db/executions/dedup';
 import { parseExecution } from '../../src/kafka/parse-execution';
 import { aMessage, anAcknowledgement, anEvent } from '../support/execution-events';
 import { waitFor } from '../support/wait-for';
 import { countOf, fillsOf, idsOf, newGroupId, useFillBridge } from './fill-bridge';
+
+const Broker = jest.requireActual<{ prototype: Record<string, () => unknown> }>('kafkajs/src/broker');
 
 const setup = useFillBridge();
 
@@ -74,7 +75,7 @@ describe('deliveries', () => {
       await setup.topics.publishEvents([event]);
       await waitFor('the delivery', () => setup.delivery.executionIds().includes(event.executionId));
     };
-    await deliver(first);
+    await deliver(first!);
     const names = ['findGroupCoordinator', 'offsetFetch'];
     const requests = names.map((name) => jest.spyOn(Broker.prototype, name));
     try {
@@ -82,7 +83,7 @@ describe('deliveries', () => {
       const [lookUps, fetches] = requests.map(({ mock }) => mock.calls.length);
       // Only the check at a heartbeat looks for the coordinator.
       expect(lookUps).toBeLessThan(BATCHES / 2);
-      expect(Math.abs(fetches - lookUps - BATCHES)).toBeLessThanOrEqual(1);
+      expect(Math.abs(fetches! - lookUps! - BATCHES)).toBeLessThanOrEqual(1);
     } finally {
       for (const request of requests) request.mockRestore();
     }

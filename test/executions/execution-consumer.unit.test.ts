@@ -22,7 +22,11 @@ class FakeKafka {
   eachBatch: (payload: EachBatchPayload) => Promise<void> = () => Promise.reject(new Error('not running'));
 
   readonly kafka = {
-    consumer: ({ partitionAssigners: [createAssigner] }) => ({
+    consumer: ({
+      partitionAssigners: [createAssigner],
+    }: {
+      partitionAssigners: [(parts: object) => unknown];
+    }) => ({
       assigner: createAssigner({
         cluster: { findGroupCoordinator: () => Promise.resolve(this.coordinator) },
       }),
