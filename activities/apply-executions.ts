@@ -13,11 +13,9 @@ import { activityFailure } from './failures';
 /** The bookings of a blocked position fail at once. With the usual first pauses, hundreds of them would keep Temporal busy. */
 const BLOCKED_RETRY_MS = 3_000;
 
-type VerdictCounters = Pick<ActivityDependencies, 'metrics' | 'recordDuplicate'>;
-
 /** Applies a batch of one order's executions in one transaction, and counts what became of each. */
 export async function applyExecutions(
-  deps: VerdictCounters,
+  { metrics }: Pick<ActivityDependencies, 'metrics'>,
   bookings: BookingQueue,
   command: ApplyExecutionsCommand,
   signal?: AbortSignal,
@@ -27,16 +25,13 @@ export async function applyExecutions(
     const operation = `applying ${batchSize} ${nounFor(batchSize, 'execution')}`;
     throw activityFailure(error, operation, isLockTimeout(error) ? BLOCKED_RETRY_MS : undefined);
   });
-  for (const verdict of outcome.verdicts) countVerdict(deps, verdict);
-  countOrder(deps.metrics, outcome);
+  for (const verdict of outcome.verdicts) countVerdict(metrics, verdict);
+  countOrder(metrics, outcome);
   const quarantined = quarantinedNames(outcome.verdicts);
   return { ...outcome.result, batchSize, ...(quarantined === undefined ? {} : { quarantined }) };
 }
 
-function countVerdict(
-  { metrics, recordDuplicate }: VerdictCounters,
-  { execution, verdict }: ExecutionVerdict,
-): void {
+function countVerdict(metrics: Metrics, { execution, verdict }: ExecutionVerdict): void {
   const { source, type } = execution;
   // It was booked before the workflow got it, and no venue has repeated it.
   if (source === OPERATOR_END.source) return;
@@ -46,8 +41,7 @@ function countVerdict(
       if (isUnsentExpiry(execution)) metrics.ordersExpiredUnsent.inc({ at: 'adapter' });
       return;
     case 'duplicate':
-      metrics.duplicateExecutions.inc({ source, type });
-      recordDuplicate(execution);
+      // It may be this activity's own retry. fill-bridge counts what a venue has repeated.
       return;
     case 'conflict':
       metrics.conflictingExecutions.inc({ source, type });

@@ -3,7 +3,6 @@ import type { OrderOriginHeader } from '../src/contracts/order-groups';
 import type { StoredAnswer } from '../src/contracts/order-messages';
 import type { VenueCommand } from '../src/contracts/venue-command';
 import type { Pool } from '../src/db/pool';
-import type { Duplicate } from '../src/db/orders/duplicates';
 import type { TransactionHooks } from '../src/db/transaction';
 import type { OrderKey } from '../src/domain/order';
 import type { GateVerdict } from '../src/domain/quote-gate';
@@ -26,8 +25,6 @@ export interface ActivityDependencies extends SymbolFinders {
   ) => Promise<void>;
   /** Passes a committed answer to the requests of this process that wait for it. */
   readonly announceAnswer: (key: OrderKey, answer: StoredAnswer) => void;
-  /** Shows a duplicate to operators. */
-  readonly recordDuplicate: (duplicate: Duplicate) => void;
   readonly metrics: Metrics;
   readonly applyExecutionsHooks?: TransactionHooks;
 }

@@ -3,17 +3,13 @@ import type { MalformedMessage } from '../contracts/malformed-message';
 import type { CheckAnswer } from '../contracts/order-check';
 import { splitIntoBatches } from '../domain/batches';
 import type { HashedExecution } from '../domain/content-hash';
-import {
-  executionIdentityText,
-  type Execution,
-  type ExecutionBatch,
-  type TimedAnswer,
-} from '../domain/execution';
+import type { Execution, ExecutionBatch, TimedAnswer } from '../domain/execution';
 import { orderWorkflowId } from '../domain/order';
 import { confirmsPlainCancel } from '../domain/plain-cancels';
 import { MAIN_VENUE } from '../domain/venue';
 import type { Limiter } from '../platform/limiter';
 import type { Metrics } from '../platform/metrics';
+import { contentOf, ReadReports } from './read-reports';
 import { noteReading } from './report-waits';
 import { deadLetterOf, messageBytes, type DeadLetter } from './dead-letter';
 import { parseFeed, type ClaimSources } from '../kafka/parse-execution';
@@ -108,12 +104,14 @@ export const MAX_SET_ASIDE_BYTES = 8 * 1024 * 1024;
 /**
  * Processes a slice: sets malformed messages aside, drops duplicates and delivers the rest, order by order. An order
  * that fails is held while the others continue. Messages that are not in `done` afterwards must be processed again.
+ * @param read what earlier slices of the topic have brought
  * @throws errors of servers and of the consumer group.
  */
 export async function processSlice(
   slice: Slice,
   ports: ExecutionPorts,
   control: SliceControl,
+  read = new ReadReports(),
 ): Promise<void> {
   const { executions, malformed, answers } = await parseMessages(slice, ports);
   if (slice.venue !== undefined) await control.heartbeat();
@@ -124,7 +122,7 @@ export async function processSlice(
     await control.heartbeat();
   }
   if (executions.length > 0 && control.mayContinue())
-    await processExecutions(slice, executions, ports, control);
+    await processExecutions(slice, executions, ports, control, read);
   if (answers.size === 0 || !control.mayContinue()) return;
   await ports.storeCheckAnswers([...answers.values()]);
   for (const offset of answers.keys()) slice.done.add(offset);
@@ -136,6 +134,7 @@ async function processExecutions(
   executions: readonly ConsumedExecution[],
   ports: ExecutionPorts,
   control: SliceControl,
+  read: ReadReports,
 ): Promise<void> {
   const recordWaits = noteReading(slice);
   const orders = executions.map(({ execution }) => orderWorkflowId(execution));
@@ -147,7 +146,9 @@ async function processExecutions(
     const { duplicates, fresh } = splitDuplicates(executions, alreadyHandled);
     recordWaits(fresh);
     await control.heartbeat();
-    dropDuplicates(slice, duplicates, ports, control.metrics);
+    const copies = executions.filter((each) => read.note(slice.partition, each, alreadyHandled.has(each)));
+    countDuplicates(copies, ports, control.metrics);
+    dropDuplicates(slice, duplicates, new Set(copies), control.metrics);
     noteAnswers(slice, fresh, ports);
     return bookWithoutWorkflows(slice, groupByOrder(fresh), ports, control);
   });
@@ -217,7 +218,7 @@ export function splitDuplicates(
   const duplicates: ConsumedExecution[] = [];
   const fresh: ConsumedExecution[] = [];
   for (const consumed of executions) {
-    const content = consumed.contentHash + executionIdentityText(consumed.execution);
+    const content = contentOf(consumed);
     if (alreadyHandled.has(consumed) || seen.has(content)) duplicates.push(consumed);
     else {
       fresh.push(consumed);
@@ -227,23 +228,34 @@ export function splitDuplicates(
   return { duplicates, fresh };
 }
 
-/** Updates each counter once per slice, because almost every message is a duplicate when a topic is replayed. */
+/** @param copies the others were read before, and reached their workflow although their delivery seemed to fail */
 function dropDuplicates(
-  slice: Slice,
+  { done }: Slice,
+  duplicates: readonly ConsumedExecution[],
+  copies: ReadonlySet<ConsumedExecution>,
+  { fillBridgeMessages }: Metrics,
+): void {
+  for (const { offset } of duplicates) done.add(offset);
+  const repeated = duplicates.filter((each) => copies.has(each)).length;
+  if (repeated > 0) fillBridgeMessages.inc({ verdict: 'duplicate' }, repeated);
+  if (repeated < duplicates.length)
+    fillBridgeMessages.inc({ verdict: 'delivered' }, duplicates.length - repeated);
+}
+
+/** Updates each counter once per slice, because almost every message is a duplicate when a topic is replayed. */
+function countDuplicates(
   duplicates: readonly ConsumedExecution[],
   { recordDuplicate }: ExecutionPorts,
   metrics: Metrics,
 ): void {
   const counts = new Map<string, { source: string; type: string; count: number }>();
-  for (const { offset, execution } of duplicates) {
-    slice.done.add(offset);
+  for (const { execution } of duplicates) {
     recordDuplicate(execution);
     const { source, type } = execution;
     const entry = counts.get(`${type} ${source}`);
     if (entry === undefined) counts.set(`${type} ${source}`, { source, type, count: 1 });
     else entry.count += 1;
   }
-  if (duplicates.length > 0) metrics.fillBridgeMessages.inc({ verdict: 'duplicate' }, duplicates.length);
   for (const { source, type, count } of counts.values()) {
     metrics.duplicateExecutions.inc({ source, type }, count);
   }

@@ -55,7 +55,7 @@ export async function runOrderApi(
     lifecycle.started('temporal connection', () => temporal.close());
     const answers = new AnswerBoard();
     const duplicates = openDuplicateLog(lifecycle, pool, logger);
-    const parts = { ...own, temporal, answers, duplicates, mark, wrap, taskSlots: API_TASK_SLOTS };
+    const parts = { ...own, temporal, answers, mark, wrap, taskSlots: API_TASK_SLOTS };
     const workerChecks = commands && (await startOrderWorker({ ...commands, ...parts }, fail));
     const workflows = connectOrderWorkflows(config, temporal.client, pool, config.ORDER_API_WORKER);
     const stores = storesOf(config, 'tekil-books', { pool, temporal: temporal.client, logger });

@@ -13,7 +13,7 @@ import { startForeignSampling } from './tasks/foreign-sampling';
 import { startLossSampling } from '../recovery/loss-sampling';
 import { awaitInstallation } from './shared/await-installation';
 import { startMaintenance } from './shared/maintenance';
-import { databaseCheck, openAdminServer, openDatabase, openDuplicateLog } from './shared/process-resources';
+import { databaseCheck, openAdminServer, openDatabase } from './shared/process-resources';
 import { temporalWorkCheck } from './shared/temporal-client';
 import { temporalServer } from './shared/temporal-server';
 import { startOrderWorker } from './shared/start-order-worker';
@@ -46,9 +46,8 @@ export async function runOrderWorker(
     const temporal = await connectWorker(temporalServer(config), logger);
     lifecycle.started('temporal connection', () => temporal.close());
     const answers = new AnswerBoard();
-    const duplicates = openDuplicateLog(lifecycle, pool, logger);
     const taskSlots = createTaskSlots(config.WORKFLOW_TASK_TIMEOUT_MS);
-    const parts = { ...commands, temporal, answers, duplicates, taskSlots, mark, wrap };
+    const parts = { ...commands, temporal, answers, taskSlots, mark, wrap };
     await startMaintenance(parts, fail, wrapMaintenance);
     // The last worker to start, and so the first to stop, because it comes with eager starts of workflows. For each of them, the SDK
     // waits for `taskSlots` with a lock that starting or stopping a worker needs on this thread: the process would hang for good.

@@ -2,6 +2,8 @@ import { applyExecutions } from '../../activities/apply-executions';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import type { Execution } from '../../src/domain/execution';
+import { lockOrder } from '../../src/db/orders/order-updates';
+import { inTransaction } from '../../src/db/transaction';
 import { createMetrics, type Metrics } from '../../src/platform/metrics';
 import { countOf } from './fill-bridge';
 import { anAcceptedOrder, anExecutionOf, keyOf } from '../support/orders';
@@ -24,7 +26,7 @@ describe('unexpected executions', () => {
 
   /** Calls the activity as the worker does. */
   const apply = (command: AcceptOrderCommand, ...executions: Execution[]) =>
-    applyExecutions({ metrics, recordDuplicate: () => undefined }, new BookingQueue(database.pool), {
+    applyExecutions({ metrics }, new BookingQueue(database.pool), {
       ...keyOf(command),
       executions,
     });
@@ -56,7 +58,7 @@ describe('unexpected executions', () => {
     for (let replay = 0; replay < 3; replay += 1) await apply(command, ...fills);
     expect(await rowsOf(command)).toEqual(booked);
     expect(await countOf(metrics.overfilledOrders)).toBe(1);
-    expect(await countOf(metrics.duplicateExecutions)).toBe(6);
+    expect(await countOf(metrics.executionsApplied)).toBe(2);
   });
 
   test.each(['CANCELLED', 'EXPIRED'] as const)(
@@ -194,7 +196,18 @@ describe('unexpected executions', () => {
     await apply(command, resent, resent);
     expect(await rowsOf(command)).toMatchObject({ fills: [{}], positions: [{ quantity: '4' }] });
     expect(await countOf(metrics.executionsApplied, { type: 'FILL' })).toBe(1);
-    expect(await countOf(metrics.duplicateExecutions, { type: 'FILL' })).toBe(2);
+  });
+
+  test('a fill whose booking waits for a lock, and is retried meanwhile, is no duplicate', async () => {
+    const command = await anAcceptedOrder(database.pool);
+    const fill = anExecutionOf(command, 'FILL', { quantity: '4' });
+    const attempts = await inTransaction(database.pool, async (connection) => {
+      await lockOrder(connection, keyOf(command));
+      return [apply(command, fill), apply(command, fill)];
+    });
+    await Promise.all(attempts);
+    expect(await countOf(metrics.executionsApplied)).toBe(1);
+    expect(await countOf(metrics.duplicateExecutions)).toBe(0);
   });
 
   // https://github.com/quickfix/quickfix/issues/195, https://github.com/nautechsystems/nautilus_trader/releases
@@ -229,7 +242,7 @@ describe('unexpected executions', () => {
       await apply(command, fill, correction);
       await apply(command, correction, fill);
       expect(await rowsOf(command)).toMatchObject({ fills: [{}], positions: [{ quantity: '3' }] });
-      expect(await countOf(metrics.duplicateExecutions)).toBe(2);
+      expect(await countOf(metrics.executionsApplied)).toBe(2);
     },
   );
 });

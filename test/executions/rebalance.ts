@@ -213,13 +213,8 @@ export function testRebalances(count: number): void {
 
       const successor = await startFillBridge();
       await waitFor('the successor to deliver what the frozen one was delivering', () => areBooked(late));
-      const duplicates = await worker.metric('tekil_duplicate_executions_total');
       slow.thaw();
       await waitFor('the late delivery to be accepted', () => slow.log().includes(ACCEPTED_LATE));
-      await waitFor(
-        'the late delivery to be dropped as duplicates',
-        async () => (await worker.metric('tekil_duplicate_executions_total')) >= duplicates + late.length,
-      );
       await groupHas(2);
       expect(slow.log()).toContain('The coordinator is not aware of this member');
       await Promise.all([deliversMore(successor), deliversMore(slow)]);
@@ -228,6 +223,8 @@ export function testRebalances(count: number): void {
       await waitFor('every event to be read', async () => (await lag()) === 0);
       await waitFor('every event to be booked', async () => (await processed()).size === events.length);
       await expectBooked(orders, events);
+      // The late delivery has changed nothing, and no venue has repeated it.
+      expect(await worker.metric('tekil_duplicate_executions_total')).toBe(0);
     });
   });
 }

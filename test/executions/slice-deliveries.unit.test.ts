@@ -2,9 +2,11 @@ import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { orderWorkflowId } from '../../src/domain/order';
 import { PartitionState } from '../../src/fill-bridge/assigned-partitions';
 import { processSlice, type ExecutionPorts, type Slice } from '../../src/fill-bridge/execution-slice';
+import { ReadReports } from '../../src/fill-bridge/read-reports';
 import { createLimiter } from '../../src/platform/limiter';
 import { createMetrics } from '../../src/platform/metrics';
 import { aMessage, anAcknowledgement, anEvent } from '../support/execution-events';
+import { countOf } from './fill-bridge';
 
 const ACKNOWLEDGEMENT = anAcknowledgement({ executionId: 'N' });
 const FILL = anEvent({ executionId: 'F' });
@@ -47,19 +49,61 @@ function setup(events: readonly ExecutionEvent[], change: Partial<ExecutionPorts
     unavailableServer: () => undefined,
     ...change,
   };
+  const [metrics, read] = [createMetrics(), new ReadReports()];
   const run = async (mayContinue = (): boolean => true) => {
-    await processSlice(slice, ports, {
-      metrics: createMetrics(),
-      limiter: createLimiter(1),
-      maxHeldOrders: 9,
-      slowOrderMs: Infinity,
-      mayContinue,
-      heartbeat: () => Promise.resolve(),
-    });
+    await processSlice(
+      slice,
+      ports,
+      {
+        metrics,
+        limiter: createLimiter(1),
+        maxHeldOrders: 9,
+        slowOrderMs: Infinity,
+        mayContinue,
+        heartbeat: () => Promise.resolve(),
+      },
+      read,
+    );
     return { acknowledged, delivered };
   };
-  return { slice, run };
+  return { slice, run, metrics };
 }
+
+describe('a report counts as a duplicate', () => {
+  function setupRetries() {
+    const server = { isBooked: false, isAnswering: false, shown: 0 };
+    const { slice, run, metrics } = setup([FILL], {
+      findAlreadyHandled: (executions) => Promise.resolve(new Set(server.isBooked ? executions : [])),
+      deliver: () => (server.isAnswering ? Promise.resolve('order') : Promise.reject(new Error('timeout'))),
+      recordDuplicate: () => (server.shown += 1),
+      unavailableServer: () => 'temporal',
+    });
+    const read = async (...offsets: string[]) => {
+      slice.held.clear();
+      slice.messages = offsets.map((offset) => ({ ...slice.messages[0], offset }));
+      await run();
+      expect(await countOf(metrics.duplicateExecutions)).toBe(server.shown);
+      return server.shown;
+    };
+    return { server, slice, metrics, read };
+  }
+
+  test('never if its signal arrived without an answer, and its message is read again', async () => {
+    const { server, slice, metrics, read } = setupRetries();
+    await read('0');
+    server.isBooked = true;
+    expect([await read('0'), [...slice.done]]).toEqual([0, ['0']]);
+    expect(await countOf(metrics.fillBridgeMessages, { verdict: 'duplicate' })).toBe(0);
+    expect(await read('1')).toBe(1);
+  });
+
+  test('once for each further message, also while the first is not booked', async () => {
+    const { server, read } = setupRetries();
+    expect([await read('0'), await read('1'), await read('0', '1')]).toEqual([0, 1, 1]);
+    server.isAnswering = true;
+    expect(await read('0', '1', '2', '3')).toBe(3);
+  });
+});
 
 describe('the executions of an order in a slice', () => {
   test.each([

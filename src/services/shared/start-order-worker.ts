@@ -1,7 +1,6 @@
 import { createActivities, createGroupActivities, type ActivityDependencies } from '../../../activities';
 import { createNameFinder } from '../../db/trading/instrument-names';
 import { createTermsFinder } from '../../db/trading/terms-finder';
-import type { DuplicateLog } from '../../db/orders/duplicates';
 import type { Checks } from '../../platform/admin-server';
 import { createGateClient } from '../../quotes/client/gate-client';
 import type { TemporalWorkerConnection } from '../../temporal/worker-connection';
@@ -20,7 +19,6 @@ export interface OrderWorkerParts extends VenueCommands {
   readonly mark: string | undefined;
   readonly temporal: TemporalWorkerConnection;
   readonly answers: AnswerBoard;
-  readonly duplicates: DuplicateLog;
   readonly taskSlots: OrderWorkerOptions['taskSlots'];
   /** Replaces activity dependencies in fault tests. */
   readonly wrap: ((deps: ActivityDependencies) => ActivityDependencies) | undefined;
@@ -35,7 +33,7 @@ export async function startOrderWorker(
   parts: OrderWorkerParts,
   fail: (error: unknown) => void,
 ): Promise<Checks> {
-  const { config, logger, metrics, mainPool: pool, answers, duplicates, temporal, producer } = parts;
+  const { config, logger, metrics, mainPool: pool, answers, temporal, producer } = parts;
   const wrap = parts.wrap ?? ((deps: ActivityDependencies) => deps);
   // Prometheus sees no increase in the first value of a series.
   for (const at of ['tekil', 'adapter']) metrics.ordersExpiredUnsent.inc({ at }, 0);
@@ -56,9 +54,6 @@ export async function startOrderWorker(
       findTerms: createTermsFinder(pool),
       announceAnswer: (key, answer) => {
         answers.announce(key, answer);
-      },
-      recordDuplicate: (duplicate) => {
-        duplicates.add(duplicate);
       },
     }),
   );
