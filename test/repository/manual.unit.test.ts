@@ -97,6 +97,34 @@ describe('the search', () => {
     expect(
       cases.filter(([name, address]) => ![0, 1, 2].includes(placeOf(name!.toLowerCase(), address!))),
     ).toEqual([]);
+    const questions = cases.flatMap(([name, address]) =>
+      [`how to answer the alert ${name}`, `What does "${name}" mean for our desk?`].map((question) => [
+        question,
+        address,
+      ]),
+    );
+    expect(questions.filter(([question, address]) => placeOf(question!, address!) !== 0)).toEqual([]);
+  });
+
+  test.each(['how to answer the alert FillsWait', 'upgrading from an older release', 'migration', 'fixed'])(
+    'lists the changelog last for "%s"',
+    (query) => {
+      const isChange = search(query).map(({ address }) => address.includes('CHANGELOG'));
+      expect(isChange.slice(0, 1)).toEqual([false]);
+      expect(isChange).toEqual(isChange.toSorted());
+    },
+  );
+
+  test('words that only the changelog has together hide neither it nor the manual', () => {
+    const entry = { place: '', heading: 'Section', alerts: [] };
+    const pages = Array.from({ length: 30 }, (_, n) => ({
+      ...entry,
+      address: `/docs/${n}`,
+      text: 'late fills',
+    }));
+    const change = { ...entry, address: addressOf('CHANGELOG.md'), text: 'late fills answer' };
+    const found = createSearch([change, ...pages])('answer late fills');
+    expect([found[0]?.text, found.at(-1)?.text]).toEqual(['late fills', change.text]);
   });
 
   test.each([

@@ -1,11 +1,18 @@
 import MiniSearch, { type SearchOptions } from 'minisearch';
+import { addressOf } from './contents';
 
 const MAX_RESULTS = 20;
 const EXCERPT_LENGTH = 220;
 const EXCERPT_LEAD = 40;
 /** The changelog and the pages for developers mention everything, but rarely have a user's answer. */
 const WEIGHT_OUTSIDE_DOCS = 0.3;
-const FILLERS = new Set('a an and are can do does how i in is it my npx of the to what why'.split(' '));
+/** The changelog comes last, but keeps a few places, because it may be all that has the words. */
+const CHANGELOG_PLACES = 3;
+const FILLERS = new Set(
+  'a about an and are can do does how i in is it my npx of should the to we what when where which why'.split(
+    ' ',
+  ),
+);
 
 /** A section that the search can find. */
 export interface Entry {
@@ -60,6 +67,30 @@ function rankOf({ heading, alerts }: Entry, query: string): number {
   return names.map(keyOf).includes(keyOf(query)) ? 1 : 0;
 }
 
+/** An error code, a setting or a command. Unlike a heading of plain words, nobody types one by chance. */
+const IDENTIFIER = /^([A-Z][A-Z\d_]{3,}|tekil [a-z -]+)$/;
+
+/** Finds the sections whose alert or identifier is in a question, the longest name first. */
+function findMentioned(entries: readonly Entry[], query: string): Result[] {
+  const question = ` ${(query.match(/[\w-]+/g) ?? []).join(' ')} `;
+  const lowerQuestion = question.toLowerCase();
+  // `EXPIRED` in lower case is a plain word.
+  const isMentioned = (name: string): boolean =>
+    /^[A-Z]+$/.test(name)
+      ? question.includes(` ${name} `)
+      : lowerQuestion.includes(` ${name.toLowerCase()} `);
+  return entries
+    .flatMap((entry) =>
+      [...entry.alerts, ...(IDENTIFIER.test(entry.heading) ? [entry.heading] : [])]
+        .filter(isMentioned)
+        .map((name) => ({ entry, name })),
+    )
+    .toSorted((a, b) => b.name.length - a.name.length)
+    .map(({ entry, name }) => ({ ...entry, terms: wordsOf(name.toLowerCase()), match: 'all' }));
+}
+
+const isChange = ({ address }: Entry): boolean => address.startsWith(addressOf('CHANGELOG.md'));
+
 export function createSearch(entries: readonly Entry[]): Search {
   const index = new MiniSearch<Entry>({
     idField: 'address',
@@ -76,14 +107,23 @@ export function createSearch(entries: readonly Entry[]): Search {
   index.addAll(entries);
   const byAddress = new Map<unknown, Entry>(entries.map((entry) => [entry.address, entry]));
   return (query) => {
+    let [answers, changes]: [Result[], Result[]] = [[], []];
     for (const [match, way] of WAYS) {
       const results = index.search(query, way).flatMap(({ id, terms }) => {
         const entry = byAddress.get(id);
-        return entry === undefined ? [] : { ...entry, terms, match, rank: rankOf(entry, query) };
+        return entry === undefined ? [] : { ...entry, terms, match };
       });
-      if (results.length > 0) return results.toSorted((a, b) => b.rank - a.rank).slice(0, MAX_RESULTS);
+      if (changes.length === 0) changes = results.filter(isChange);
+      answers = results.filter((result) => !isChange(result));
+      if (answers.length > 0) break;
     }
-    return [];
+    const ranked = [...findMentioned(entries, query), ...answers]
+      .map((result) => ({ ...result, rank: rankOf(result, query) }))
+      .toSorted((a, b) => b.rank - a.rank)
+      .slice(0, 2 * MAX_RESULTS)
+      .filter((result, place, all) => all.findIndex(({ address }) => address === result.address) === place);
+    const places = MAX_RESULTS - Math.min(changes.length, CHANGELOG_PLACES);
+    return [...ranked.slice(0, places), ...changes].slice(0, MAX_RESULTS);
   };
 }
 
@@ -94,7 +134,7 @@ export function summaryOf(query: string, results: readonly Result[]): string {
   const [first] = results;
   if (first === undefined) return nothing;
   const count = results.length === 1 ? '1 result' : `${results.length} results`;
-  if (first.match === 'all') return count;
+  if (results.some(({ match }) => match === 'all')) return count;
   if (first.match === 'some') return `${nothing} Showing ${count} with some of these words.`;
   const typed = wordsOf(query).flatMap((word) => termOf(word) ?? []);
   const similar = first.terms.find((term) => !typed.some((word) => term.startsWith(word)));
