@@ -55,6 +55,20 @@ async function fillBacklog(count = LIMIT): Promise<void> {
 const state = async (): Promise<string> => (await checkBackpressure(api.pool, LIMIT)).detail;
 
 describe('while fills are booked late', () => {
+  test("the ticket's preview says whose orders would be refused", async () => {
+    const [late, other, desk] = [
+      await api.client(),
+      await api.client(),
+      await api.client('desk', 'observer'),
+    ];
+    await letExecutionsWait(late, SHARE, 10);
+    const preview = async ({ accountId }: HttpClient) =>
+      (await desk.get(`/v1/operator/allowed-quantity?accountId=${accountId}&symbol=ACME&side=buy`)).json;
+    expect([await countAccepted(late, 1), await countAccepted(other, 1)]).toEqual([0, 1]);
+    expect(await preview(late)).toEqual({ allowedQuantity: '0', code: 'OVERLOADED' });
+    expect((await preview(other))['allowedQuantity']).not.toBe('0');
+  });
+
   test('a bounded number of orders is accepted, and further ones are not started', async () => {
     await setHeartbeat(10);
     await fillBacklog(LIMIT - 1);

@@ -2,6 +2,7 @@ import { allowedQuantityBody, allowedQuantityQuery, riskListBody, riskQuery } fr
 import { findClosedHolders } from '../../db/operators/close-account';
 import { listRisks } from '../../db/operators/risks';
 import { findTightestLimit } from '../../db/orders/allowed-quantity';
+import { judgeBackpressure, refusesAccount } from '../../domain/backpressure';
 import { quoteOf } from '../../domain/quote-gate';
 import { startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
 import { operation } from '../operation';
@@ -28,7 +29,9 @@ export const RISK_OPERATIONS = {
     query: allowedQuantityQuery,
     answer: { schema: allowedQuantityBody },
     errors: ['GATE_UNAVAILABLE'],
-    async handle({ pool, askGate }, { query }) {
+    async handle({ pool, askGate, reads }, { query }) {
+      if (refusesAccount(judgeBackpressure(await reads.findLateOrders()), query.accountId))
+        return { allowedQuantity: '0', code: 'OVERLOADED' };
       const ask = (symbol: string) =>
         askGate(symbol).catch((cause: unknown) => {
           throw new ProblemError('GATE_UNAVAILABLE', 'quote-health did not answer', { cause });
