@@ -15,6 +15,7 @@ export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'GET /v1/months/{month} 200': ['accountId', 'day'],
   'GET /v1/operator/accounts 200': ['accounts'],
   'GET /v1/operator/accounts-without-terms 200': ['count', 'accountIds'],
+  'GET /v1/operator/accounts/{accountId}/snapshot 200': ['accountId', 'plan'],
   'GET /v1/operator/adjustments 200': ['adjustments'],
   'GET /v1/operator/allowed-quantity 200': ['allowedQuantity', 'code'],
   'GET /v1/operator/api-keys 200': ['keys'],

@@ -195,7 +195,10 @@ export const groupListQuery = pageQuery.extend({
   symbol: symbolField.optional(),
 });
 
-export const groupSearchQuery = groupListQuery.extend({ accountId: accountIdField.optional() });
+export const groupSearchQuery = groupListQuery.extend({
+  accountId: accountIdField.optional(),
+  groupId: groupIdField.optional(),
+});
 
 /** A group as it is stored. Times are RFC 3339. */
 export interface StoredGroup {

@@ -249,6 +249,10 @@ export const valuesOf = (column: string, table: string): string => `(
     from found f where f.value is not null)
   select value from found where value is not null)`;
 
+/** SQL that is always true for a row of the table. It lets an index that begins with the account find an id in all accounts. */
+export const inAnyAccount = (row: string, table: string): string =>
+  `${row}.account_id = any (array${valuesOf('account_id', table)})`;
+
 /** SQL for the accounts that were opened. They need no key, money or order to exist. */
 export const OPENED = 'select account_id from trading_rules where opened_at is not null';
 

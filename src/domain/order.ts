@@ -36,11 +36,6 @@ export function lateExecutionsWorkflowId(key: OrderKey): string {
   return `${LATE_PREFIX}${key.accountId}:${key.clientOrderId}`;
 }
 
-/** The path of an order's page in the console. */
-export function orderPath({ accountId, clientOrderId }: OrderKey): string {
-  return `/orders/${accountId}/${encodeURIComponent(clientOrderId)}`;
-}
-
 /** The inverse of `orderWorkflowId`. Returns undefined for any other text. */
 export function parseOrderWorkflowId(workflowId: string): OrderKey | undefined {
   return parseKey(workflowId, ORDER_PREFIX);

@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import type { Page, Request } from 'playwright-core';
+import { createApiKey } from '../../src/db/operators/api-keys';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
+import { ID_PAGES } from '../../src/domain/console-paths';
 import { anInstrument, FULL, FundedAccount, openMarket } from '../money/funded-account';
 import { aFee, deliverMovements } from '../money/movements';
 import { TESTER } from '../support/author';
@@ -20,9 +22,13 @@ const SERVERS = ['DATABASE_URL', 'TEMPORAL_ADDRESS', 'KAFKA_BROKERS', 'QUOTE_GAT
 const DOUBT = /Loading|unknown|no price|no answer( in time)?$|does not answer|# (s|min) ago/i;
 
 /** Every route of the console, so that a new page is tested without being listed here. */
-const ROUTES = [...readFileSync('src/console/frame/app.tsx', 'utf8').matchAll(/<Route path="([^"]+)"/g)].map(
-  ([, route]) => route!,
-);
+const ROUTES = [
+  ...Array.from(
+    readFileSync('src/console/frame/routes.tsx', 'utf8').matchAll(/<Route path="([^"]+)"/g),
+    ([, route]) => route!,
+  ),
+  ...Object.values(ID_PAGES),
+];
 const names: Record<string, string> = {
   ...{ accountId: 'nobody', clientOrderId: 'filled', symbol: SYMBOL, currency: 'USD' },
   ...{ executionRef: 'q1', day: new Date().toISOString().slice(0, 10) },
@@ -147,6 +153,7 @@ async function readCompletePages(): Promise<Map<string, string[]>> {
 }
 
 testWithBrowser('without any data, every page says so', async () => {
+  await createApiKey(system.database.pool, 'nobody');
   const found = await readCompletePages();
   expect(
     [...found.values()].flat().filter((text) => /NaN|undefined|null|Invalid|all the time/.test(text)),

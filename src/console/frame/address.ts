@@ -1,4 +1,5 @@
-import { useLocation, useSearch } from 'wouter';
+// The hooks of `wouter` itself decode the address, and a second decoding would change an id such as `a%41b`.
+import { navigate, usePathname, useSearch } from 'wouter/use-browser-location';
 
 export type Filter = Readonly<Record<string, string>>;
 
@@ -7,7 +8,7 @@ export type Filter = Readonly<Record<string, string>>;
  * removes a filter.
  */
 export function useFilter(): readonly [filter: Filter, change: (changes: Filter) => void] {
-  const [path, navigate] = useLocation();
+  const path = usePathname();
   const filter = Object.fromEntries(new URLSearchParams(useSearch()));
   const change = (changes: Filter): void => {
     const given = Object.entries({ ...filter, ...changes }).filter(([, value]) => value !== '');
@@ -18,24 +19,4 @@ export function useFilter(): readonly [filter: Filter, change: (changes: Filter)
   return [filter, change];
 }
 
-export { orderPath } from '../../domain/order';
-
-export function groupPath({
-  accountId,
-  groupId,
-}: {
-  readonly accountId: string;
-  readonly groupId: string;
-}): string {
-  return `/groups/${accountId}/${encodeURIComponent(groupId)}`;
-}
-
-export function positionPath({
-  accountId,
-  symbol,
-}: {
-  readonly accountId: string;
-  readonly symbol: string;
-}): string {
-  return `/positions/${accountId}/${encodeURIComponent(symbol)}`;
-}
+export { accountPath, groupPath, orderPath, positionPath } from '../../domain/console-paths';

@@ -1,40 +1,11 @@
 import { Dialog } from '@base-ui/react/dialog';
 import { useQueryClient } from '@tanstack/react-query';
 import { useState, type ReactElement, type SubmitEvent } from 'react';
-import { Route, Switch } from 'wouter';
 import { textIn } from '../actions/action';
 import { ApiError, callSession, isSignedOut, messageOf, SESSION_KEY, useRead } from '../api/api';
 import { Frame } from './frame';
 import { OUTAGE_HELP } from './help';
-import { AccountsPage } from '../pages/accounts';
-import { AuditLogPage } from '../pages/audit-log';
-import { BalancesPage, EntriesPage } from '../pages/balances';
-import { ClientPage } from '../pages/client';
-import { ClientStatementPage } from '../pages/client-statement';
-import { CommissionsPage } from '../pages/commissions';
-import { ControlsPage } from '../pages/controls';
-import { DayPage } from '../pages/day';
-import { DaysPage } from '../pages/days';
-import { DecisionPage } from '../pages/decision';
-import { DecisionsPage } from '../pages/decisions';
-import { FillsPage } from '../pages/fills';
-import { FirmPage } from '../pages/firm';
-import { GroupPage } from '../pages/group';
-import { GroupsPage } from '../pages/groups';
-import { InstrumentsPage } from '../pages/instruments';
-import { MarginPage } from '../pages/margin';
-import { NightPage } from '../pages/night';
-import { NowPage } from '../pages/now';
-import { OrderPage } from '../pages/order';
-import { OrdersPage } from '../pages/orders';
-import { PlansPage } from '../pages/plans';
-import { PositionPage } from '../pages/position';
-import { PositionsPage } from '../pages/positions';
-import { QuotesPage } from '../pages/quotes';
-import { ReconciliationPage } from '../pages/reconciliation';
-import { SwapsPage } from '../pages/swaps';
-import { SystemPage } from '../pages/system';
-import { Title } from './parts';
+import { Pages } from './routes';
 import { SignOnLink } from './sign-on';
 import { capitalised } from '../format/words';
 
@@ -71,50 +42,6 @@ export function App(): ReactElement {
 function outageIn(error: Error | null): string {
   const isRefused = error instanceof ApiError && [401, 403].includes(error.problem.status);
   return error === null || isRefused ? '' : capitalised(messageOf(error));
-}
-
-function Pages(): ReactElement {
-  return (
-    <Switch>
-      <Route path="/" component={NowPage} />
-      <Route path="/orders" component={OrdersPage} />
-      <Route path="/orders/:accountId/:clientOrderId">{(order) => <OrderPage {...order} />}</Route>
-      <Route path="/groups" component={GroupsPage} />
-      <Route path="/groups/:accountId/:groupId">{(group) => <GroupPage {...group} />}</Route>
-      <Route path="/fills" component={FillsPage} />
-      <Route path="/decisions" component={DecisionsPage} />
-      <Route path="/decisions/:executionRef">{(params) => <DecisionPage {...params} />}</Route>
-      <Route path="/positions" component={PositionsPage} />
-      <Route path="/positions/:accountId/:symbol">{(position) => <PositionPage {...position} />}</Route>
-      <Route path="/accounts" component={AccountsPage} />
-      <Route path="/accounts/:accountId">
-        {({ accountId }) => <ClientPage key={accountId} accountId={accountId} />}
-      </Route>
-      <Route path="/accounts/:accountId/statement">{(key) => <ClientStatementPage {...key} />}</Route>
-      <Route path="/instruments" component={InstrumentsPage} />
-      <Route path="/days" component={DaysPage} />
-      <Route path="/days/:accountId/:day">{(key) => <DayPage {...key} />}</Route>
-      <Route path="/balances" component={BalancesPage} />
-      <Route path="/balances/:accountId/:currency">
-        {(key) => <EntriesPage key={`${key.accountId} ${key.currency}`} {...key} />}
-      </Route>
-      <Route path="/margin" component={MarginPage} />
-      <Route path="/plans" component={PlansPage} />
-      <Route path="/commissions" component={CommissionsPage} />
-      <Route path="/reconciliation" component={ReconciliationPage} />
-      <Route path="/controls" component={ControlsPage} />
-      <Route path="/audit" component={AuditLogPage} />
-      <Route path="/firm" component={FirmPage} />
-      <Route path="/night" component={NightPage} />
-      <Route path="/swaps" component={SwapsPage} />
-      <Route path="/quotes" component={QuotesPage} />
-      <Route path="/system" component={SystemPage} />
-      <Route>
-        <Title>This page does not exist</Title>
-        <p className="card w12">This page does not exist.</p>
-      </Route>
-    </Switch>
-  );
 }
 
 /** Nobody knows if there is a session, so it would be wrong to ask for a key. */

@@ -6,6 +6,7 @@ import { CancelProgress } from '../trading/cancel-progress';
 import { useNow, useSilence } from '../api/clock';
 import { HaltButton } from '../trading/halt';
 import { HaltBanner } from '../trading/halt-banner';
+import { Contained } from './contained';
 import { helpFor } from './help';
 import { Known, NamedFault } from './known';
 import { Lights } from '../trading/lights';
@@ -42,19 +43,31 @@ export function Frame({
           Skip to the page
         </button>
         <b>Tekil</b>
-        <Lights />
-        <Search />
+        <Contained name="The state of trading">
+          <Lights />
+        </Contained>
+        <Contained name="The search">
+          <Search />
+        </Contained>
         <UtcClock />
-        <HaltButton />
+        <Contained name="The kill switch">
+          <HaltButton />
+        </Contained>
       </header>
       <Navigation session={session} />
       <main ref={main} tabIndex={-1} className={isSilent ? 'old' : ''}>
         {isSilent ? <Silence outage={outage} /> : null}
-        <HaltBanner />
-        <CancelProgress />
-        <SessionEnd session={session} />
-        <Notes />
-        <Tabs />
+        <Contained name="The state of trading">
+          <HaltBanner />
+        </Contained>
+        <Contained name="The progress of cancels">
+          <CancelProgress />
+        </Contained>
+        <Contained>
+          <SessionEnd session={session} />
+          <Notes />
+          <Tabs />
+        </Contained>
         <NamedFault value={outage}>
           <Known>{children}</Known>
         </NamedFault>
@@ -78,7 +91,9 @@ function Navigation({ session }: { readonly session: Session }): ReactElement {
   };
   return (
     <nav aria-label="Pages">
-      <Menu />
+      <Contained name="The menu">
+        <Menu />
+      </Contained>
       <span className="grow" />
       <a href={helpFor(here)} target="_blank">
         Help

@@ -9,11 +9,13 @@ import {
   type ReactNode,
 } from 'react';
 import { isSignedOut, messageOf, type Reading } from '../api/api';
+import { Contained } from './contained';
 import { capitalised } from '../format/words';
 
 /**
  * No page says what it doesn't know. A component that needs a reading calls `useAwaited`. The nearest `Known` around it then hides
- * its content until the data is there, and greys it while the data is old. Every page, card and `Data` has one.
+ * its content until the data is there, and greys it while the data is old. Every page, card and `Data` has one, and an
+ * error in its content goes no further.
  */
 
 interface Gap {
@@ -68,7 +70,9 @@ export function Known({
       <Notice {...{ isMissing, isQuiet, fault }} isNamed={fault === named} />
       <div className={`known ${state}`} aria-busy={gaps.length > 0 && fault === ''}>
         <ReportGap value={report}>
-          <NamedFault value={fault || named}>{children}</NamedFault>
+          <NamedFault value={fault || named}>
+            <Contained>{children}</Contained>
+          </NamedFault>
         </ReportGap>
       </div>
     </>

@@ -1,26 +1,17 @@
 import { Autocomplete } from '@base-ui/react/autocomplete';
 import { Dialog } from '@base-ui/react/dialog';
 import { keepPreviousData } from '@tanstack/react-query';
-import { useEffect, useState, type ReactElement } from 'react';
+import { useEffect, useState, type KeyboardEvent as KeyEvent, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
-import { lowerCase } from '../../domain/letter-case';
-import { orderPath } from './address';
 import { api, dataOf, messageOf, useRead } from '../api/api';
 import { useSymbols } from '../api/books';
-import type { Order, Schemas } from '../api/schemas';
-import { quantityText } from '../format/figures';
-import { capitalised, countText, sideName, statusName } from '../format/words';
+import { capitalised } from '../format/words';
+import { findHits, keyOf, rankHits, type Hit, type ReadList } from './hits';
 
-interface Hit {
-  readonly path: string;
-  readonly name: string;
-  readonly about: string;
-}
-
-const MAX_HITS = 8;
 const REFRESH_MS = 60_000;
+const LABEL = 'Order, account, symbol or execution id';
 
-/** Finds orders, accounts, symbols and executions by any part of their names. The key "/" opens it on every page. */
+/** Finds orders, accounts, symbols and plans by any part of their names, and groups and executions by their ids. The key "/" opens it on every page. */
 export function Search(): ReactElement {
   const [isOpen, setIsOpen] = useState(false);
   useEffect(() => {
@@ -59,8 +50,24 @@ function isTyping(target: EventTarget | null): boolean {
 
 function Hits({ onChosen }: { readonly onChosen: () => void }): ReactElement {
   const [text, setText] = useState('');
+  const [isEntered, setIsEntered] = useState(false);
   const [, navigate] = useLocation();
-  const { hits, none } = useHits(text.trim());
+  const { hits, none, isCurrent } = useHits(text);
+  const choose = ({ path }: Hit): void => {
+    navigate(path);
+    onChosen();
+  };
+  useEffect(() => {
+    if (!isEntered || !isCurrent) return;
+    setIsEntered(false);
+    if (hits[0] !== undefined) choose(hits[0]);
+  });
+  // Until the answer is there, the list has the hits of an earlier text.
+  const deferEnter = (event: KeyEvent): void => {
+    if (event.key !== 'Enter' || isCurrent) return;
+    event.stopPropagation();
+    setIsEntered(true);
+  };
   return (
     <Autocomplete.Root
       open
@@ -69,22 +76,21 @@ function Hits({ onChosen }: { readonly onChosen: () => void }): ReactElement {
       filter={null}
       autoHighlight="always"
       value={text}
-      onValueChange={setText}
+      onValueChange={(typed) => {
+        setText(typed);
+        setIsEntered(false);
+      }}
       itemToStringValue={({ name }: Hit) => name}
     >
-      <Autocomplete.Input
-        aria-label="Order, account, symbol or execution id"
-        placeholder="Order, account, symbol or execution id"
-      />
+      <Autocomplete.Input aria-label={LABEL} placeholder={LABEL} onKeyDownCapture={deferEnter} />
       <Autocomplete.Empty className="empty">{none}</Autocomplete.Empty>
-      <Autocomplete.List className="hits">
+      <Autocomplete.List className="hits" aria-busy={!isCurrent}>
         {(hit: Hit) => (
           <Autocomplete.Item
-            key={hit.path}
+            key={keyOf(hit)}
             value={hit}
             onClick={() => {
-              navigate(hit.path);
-              onChosen();
+              choose(hit);
             }}
           >
             {hit.name} <span className="quiet">{hit.about}</span>
@@ -95,60 +101,35 @@ function Hits({ onChosen }: { readonly onChosen: () => void }): ReactElement {
   );
 }
 
-/** `none` is the text for an empty list. */
-function useHits(text: string): { readonly hits: readonly Hit[]; readonly none: string } {
-  const params = { query: { text, limit: MAX_HITS } };
+const readList = ((list, query) =>
+  dataOf(api.GET(`/v1/operator/${list}` as '/v1/operator/orders', { params: { query } }))) as ReadList;
+
+interface Found {
+  readonly hits: readonly Hit[];
+  /** The text for an empty list. */
+  readonly none: string;
+  /** True if the hits are those of this text. */
+  readonly isCurrent: boolean;
+}
+
+function useHits(typed: string): Found {
+  const isEmpty = typed.trim() === '';
   const symbols = useSymbols();
-  const {
-    data: found,
-    error,
-    isOutdated,
-  } = useRead({
-    queryKey: ['search', text],
-    queryFn: () => Promise.all([dataOf(api.GET('/v1/operator/accounts', { params })), findOrders(text)]),
-    enabled: text !== '',
+  const { data, error, isOutdated } = useRead({
+    queryKey: ['search', typed],
+    queryFn: () => findHits(typed, readList),
+    enabled: !isEmpty,
     refetchInterval: REFRESH_MS,
     placeholderData: keepPreviousData,
+    // An earlier search for this text may have come before its order.
+    gcTime: 0,
   });
-  if (text === '') return { hits: [], none: '' };
-  const wanted = plain(text);
-  const fits = (name: string): boolean => wanted !== '' && plain(name).includes(wanted);
-  const hits = [
-    ...(found?.[0].accounts ?? []).map(accountHit),
-    ...symbols.filter(fits).slice(0, MAX_HITS).map(symbolHit),
-    ...(found?.[1] ?? []).map(orderHit),
-  ];
-  if (error !== null) return { hits, none: capitalised(messageOf(error)) };
-  return { hits, none: found === undefined || isOutdated === true ? 'Loading' : 'No matches.' };
-}
-
-/** Makes `EUR/USD` find `EURUSD`. */
-function plain(name: string): string {
-  return lowerCase(name).replaceAll(/[^\p{L}\d]/gu, '');
-}
-
-async function findOrders(text: string): Promise<readonly Order[]> {
-  const find = async (query: { readonly text: string } | { readonly executionId: string }) =>
-    (await dataOf(api.GET('/v1/operator/orders', { params: { query: { ...query, limit: MAX_HITS } } })))
-      .orders;
-  const [named, filled] = await Promise.all([find({ text }), find({ executionId: text })]);
-  return [
-    ...filled,
-    ...named.filter((order) => !filled.some((each) => orderPath(each) === orderPath(order))),
-  ];
-}
-
-function accountHit({ accountId, displayName, openOrders }: Schemas['Account']): Hit {
-  const about = `account ${accountId}, ${countText(openOrders, 'open order')}`;
-  return { path: `/accounts/${accountId}`, name: displayName ?? accountId, about };
-}
-
-function symbolHit(symbol: string): Hit {
-  return { path: `/orders?symbol=${encodeURIComponent(symbol)}`, name: symbol, about: 'symbol' };
-}
-
-function orderHit(order: Order): Hit {
-  const { accountId, side, quantity, symbol, status } = order;
-  const about = `${accountId} · ${sideName(side).toLowerCase()} ${quantityText(quantity)} ${symbol} · ${statusName(status).toLowerCase()}`;
-  return { path: orderPath(order), name: order.clientOrderId, about };
+  if (isEmpty) return { hits: [], none: '', isCurrent: true };
+  if (error !== null) return { hits: [], none: capitalised(messageOf(error)), isCurrent: true };
+  const isCurrent = data !== undefined && isOutdated !== true;
+  return {
+    hits: rankHits(typed, data ?? [], symbols),
+    none: isCurrent ? 'No matches.' : 'Loading',
+    isCurrent,
+  };
 }

@@ -20,8 +20,7 @@ type Group = Schemas['OrderGroup'];
 /** The summary has these, and the orders of a group come without their fees. */
 const LEFT_OUT = new Set(['Account', 'Symbol', 'Time in force', 'Fees']);
 
-export function GroupPage(given: Pick<Group, 'accountId' | 'groupId'>): ReactElement {
-  const path = { accountId: given.accountId, groupId: decodeURIComponent(given.groupId) };
+export function GroupPage(path: Pick<Group, 'accountId' | 'groupId'>): ReactElement {
   const reading = useLive(['group', path], () =>
     api.GET('/v1/operator/order-groups/{accountId}/{groupId}', { params: { path } }),
   );

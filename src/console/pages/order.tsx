@@ -4,7 +4,7 @@ import { Link } from 'wouter';
 import { REASONS } from '../../domain/attention';
 import { isCancellable } from '../../domain/old-reports';
 import { Action } from '../actions/action';
-import { groupPath, orderPath, useFilter } from '../frame/address';
+import { groupPath, useFilter } from '../frame/address';
 import { api, ApiError, dataOf, useLive, useRead, useMayMoveMoney } from '../api/api';
 import { useInstruments, useKnownQuotes, usePeople } from '../api/books';
 import { useNow } from '../api/clock';
@@ -45,8 +45,7 @@ export interface OrderKey {
   readonly clientOrderId: string;
 }
 
-export function OrderPage(given: OrderKey): ReactElement {
-  const key = { accountId: given.accountId, clientOrderId: decodeURIComponent(given.clientOrderId) };
+export function OrderPage(key: OrderKey): ReactElement {
   const life = useLive(['order', key], () =>
     api.GET('/v1/operator/orders/{accountId}/{clientOrderId}', { params: { path: key } }),
   );
@@ -56,7 +55,7 @@ export function OrderPage(given: OrderKey): ReactElement {
       {life.error instanceof ApiError && life.error.problem.undecided === true ? (
         <Undecided order={key} problem={life.error.problem} />
       ) : (
-        <Data of={life}>{(data) => <OrderView key={orderPath(key)} life={data} />}</Data>
+        <Data of={life}>{(data) => <OrderView life={data} />}</Data>
       )}
     </>
   );

@@ -27,8 +27,7 @@ interface PositionKey {
   readonly symbol: string;
 }
 
-export function PositionPage(given: PositionKey): ReactElement {
-  const key = { accountId: given.accountId, symbol: decodeURIComponent(given.symbol) };
+export function PositionPage(key: PositionKey): ReactElement {
   const life = useLive(['position', key], () =>
     api.GET('/v1/operator/positions/{accountId}/{symbol}', { params: { path: key } }),
   );
@@ -48,7 +47,7 @@ export function PositionPage(given: PositionKey): ReactElement {
         )}
       </Data>
       <Adjustments position={key} />
-      <Fills key={`${key.accountId} ${key.symbol}`} position={key} />
+      <Fills position={key} />
     </>
   );
 }

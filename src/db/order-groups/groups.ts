@@ -7,6 +7,7 @@ import {
   type GroupLink,
   type GroupStatus,
 } from '../../domain/order-groups/group';
+import { inAnyAccount } from '../known-names';
 import { isOfKindThat } from '../orders/group-kinds';
 import { isMassCancelled } from '../orders/open-orders';
 import { listOrdersOfGroup, type OrderRow } from '../orders/orders';
@@ -131,7 +132,7 @@ export function listGroups(queryable: Queryable, page: GroupPage): Promise<Group
       select ${COLUMNS}, ${CURRENT_PRICES} from order_groups g
       where ($1::text is null or g.account_id = $1::text) and ($2::text is null or g.symbol collate "C" = $2::text)
         and ($3::text[] is null or g.status = any ($3::text[])) and ($4::bigint is null or g.id < $4::bigint)
-        and ($6::text is null or g.group_id = $6::text)
+        and ($6::text is null or g.group_id = $6::text and ($1::text is not null or ${inAnyAccount('g', 'order_groups')}))
       order by g.id desc limit $5::integer`,
     values: [page.accountId, page.symbol, page.statuses, page.beforeId, page.limit, page.groupId],
   });

@@ -35,6 +35,9 @@ const ONLY_REDUCES = `((o.group_role in ('stopLoss', 'takeProfit')) is true or o
   select reducing_orders(account_id)
   from (select distinct account_id from orders where ${isOpen('orders')} and ($1::text is null or account_id = $1::text)) a))`;
 
+/** True for a stop `o` that protects a position. `$1` is the account, or null. */
+export const IS_PROTECTIVE_STOP = `case when o.stop_price is not null then ${ONLY_REDUCES} end`;
+
 const IN_SCOPE = `
   ($1::text is null or o.account_id = $1::text)
   and ($2::text is null or o.symbol = $2::text or ${COUNTED_SYMBOL} = $2::text)
@@ -117,7 +120,7 @@ export async function countOpenOrders(queryable: Queryable, scope: OpenOrderScop
   const row = await firstRow<OpenOrderCount>(queryable, {
     text: `
       select count(*)::integer as "openOrders", count(cancel_requested_at)::integer as "cancelsRequested",
-             count(*) filter (where case when o.stop_price is not null then ${ONLY_REDUCES} end)::integer as "protectiveStops"
+             count(*) filter (where ${IS_PROTECTIVE_STOP})::integer as "protectiveStops"
       from orders o where (${isOpen('o')} or ${mayBeLive('o')}) and ${IN_SCOPE}`,
     values: scopeValues(scope),
   });

@@ -18,6 +18,7 @@ import type { GroupKey, Role } from '../../domain/order-groups/group';
 import { canonicalTimestamp } from '../../domain/timestamp';
 import type { Route } from '../../domain/venue';
 import { SOURCES } from '../positions/fill-list';
+import { inAnyAccount } from '../known-names';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { lowerId } from '../text-search';
 import { isOpen } from '../order-status';
@@ -172,7 +173,7 @@ const MATCHES = `
   and ($2::text[] is null or o.status = any ($2::text[]))
   and ($3::bigint is null or o.id < $3::bigint)
   and ($5::text is null or o.symbol collate "C" = $5::text)
-  and ($6::text is null or o.client_order_id = $6::text)
+  and ($6::text is null or o.client_order_id = $6::text and ($1::text is not null or ${inAnyAccount('o', 'orders')}))
   and ($7::text is null or o.id = any (array(
         select r.id from order_events e join orders r using (account_id, client_order_id)
         where e.detail ->> 'requestId' = $7::text)))

@@ -1,5 +1,6 @@
+import { orderPath } from '../console-paths';
 import { markdownCode, markdownLink } from '../markdown';
-import { isTerminal, orderPath, type OrderRequest, type OrderStatus } from '../order';
+import { isTerminal, type OrderRequest, type OrderStatus } from '../order';
 import type { Linked } from '../order-groups/group';
 import { venueOf, type Routed } from '../venue';
 import type { Dispatch } from './dispatch';

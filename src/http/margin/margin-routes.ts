@@ -1,6 +1,6 @@
-import type { z } from 'zod';
+import { z } from 'zod';
 import { accountSnapshotBody } from '../../contracts/account-snapshot';
-import { pageQuery } from '../../contracts/fields';
+import { accountIdField, pageQuery } from '../../contracts/fields';
 import {
   closeOutPriceBody,
   closeOutPriceQuery,
@@ -101,6 +101,14 @@ export const OPERATOR_MARGIN_OPERATIONS = {
     query: marginHistoryQuery,
     answer: { schema: marginHistoryBody },
     handle: ({ pool }, { query }) => readHistory(pool, query),
+  }),
+  getAccountSnapshotAsOperator: operation({
+    route: 'GET /v1/operator/accounts/{accountId}/snapshot',
+    permission: 'observe',
+    summary: 'Get the margin, balances and positions of an account at one moment',
+    params: z.object({ accountId: accountIdField }),
+    answer: { schema: accountSnapshotBody },
+    handle: ({ pool }, { params }) => findAccountSnapshot(pool, params.accountId),
   }),
   getCloseOutPrice: operation({
     route: 'GET /v1/operator/margin/close-out-price',
