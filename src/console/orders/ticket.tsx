@@ -158,6 +158,12 @@ function Fit({
     !isNegative(difference(data.allowedQuantity, quantity))
   )
     return null;
+  if (data.code === 'OVERLOADED')
+    return (
+      <p role="status" className="question misfit">
+        This would be refused now, because fills are booked late.
+      </p>
+    );
   return (
     <p role="status" className="question misfit">
       This {isExact ? 'would' : 'may'} be refused: {refusalName(data.code ?? '')}.{' '}

@@ -64,6 +64,13 @@ export function effectText(terms: Terms, market: Market): string {
   ].join(' ');
 }
 
+/** Like `effectText`, for a close of a position. Tekil refuses one that is larger than `whole`. */
+export function closeText(terms: Terms, market: Market, whole: string): string {
+  return isAmount(terms.quantity) && isNegative(difference(whole, terms.quantity))
+    ? `Type at most ${quantityText(whole)}: a close never reverses the position.`
+    : effectText(terms, market);
+}
+
 /** What a button trades. */
 export interface Deal {
   readonly text: string;

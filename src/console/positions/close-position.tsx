@@ -9,7 +9,7 @@ import { useOpenWork, type OpenWork } from './open-work';
 import { ProtectPosition, type Held } from './protect-position';
 import { sendClose } from './send-close';
 import { previewOf, useMarket, useShowPlaced } from '../orders/trade';
-import { dealOf, effectText, type Terms } from '../orders/trades';
+import { closeText, dealOf, type Terms } from '../orders/trades';
 import { priceTerms } from '../format/words';
 
 /** Protects a position, or closes it or a part of it at the market. */
@@ -69,7 +69,7 @@ function Close({
       name={name}
       isDangerous={isWhole}
       {...previewOf(termsIn, () => market)}
-      effect={(form) => effectText(termsIn(form), market) + exitsText}
+      effect={(form) => closeText(termsIn(form), market, whole) + exitsText}
       deal={(form) => dealOf(termsIn(form))}
       run={(reason, form, sender) => {
         const terms = { ...atVenue, ...partIn(form), cancelOrders: form.has('cancelOrders'), reason };
