@@ -12,7 +12,7 @@ import { Known, useAwaited } from '../frame/known';
 import { Badge, Card, FundsHint, Title } from '../frame/parts';
 import type { Column } from '../tables/rows';
 import { appliedTo } from '../trading/rules';
-import type { Order } from '../api/schemas';
+import type { Order, Schemas } from '../api/schemas';
 import { DataTable } from '../tables/table';
 import { NewOrder } from '../orders/ticket';
 import { workingQuantity } from '../orders/tickets';
@@ -21,7 +21,7 @@ import { CLOSED_LABEL, CloseOrReopen } from './account-state';
 import { ApiKeys } from './api-keys';
 import { Balances } from './balances';
 import { Rules } from './controls';
-import { AccountFigures, Level, MarginHistory } from './margin';
+import { AccountFigures, Level, MarginHistory, useSnapshot } from './margin';
 import { MoveMoney } from './move-money';
 import { Terms } from './plans';
 
@@ -60,16 +60,12 @@ export function ClientPage({ accountId }: Client): ReactElement {
 
 function Heading({ accountId }: Client): ReactElement {
   const { displayName: name, closedAt } = useAccount(accountId) ?? {};
-  const margin = useMargin(accountId);
-  const { state } = appliedTo(useAwaited(useStates(accountId)), accountId);
   return (
     <div className="order">
       <div>
         <h2>
           <bdi>{name ?? accountId}</bdi>
-          {margin === undefined ? null : <Level of={margin} />}
-          {closedAt === undefined ? null : <Badge {...CLOSED_LABEL} />}
-          {state === 'ACTIVE' ? null : <Badge {...tradingStateLabel(state)} />}
+          <Standing accountId={accountId} isClosed={closedAt !== undefined} />
         </h2>
         <div className="byline">
           <span className="quiet">{accountId}</span>
@@ -96,6 +92,24 @@ function Heading({ accountId }: Client): ReactElement {
   );
 }
 
+/** Closing an account makes it reduce-only, and its level then only matters if a late booking has changed it. */
+function Standing({ accountId, isClosed }: Client & { readonly isClosed: boolean }): ReactElement {
+  const margin = useMargin(accountId);
+  const { state } = appliedTo(useAwaited(useStates(accountId)), accountId);
+  const isUsual = state === 'ACTIVE' || (isClosed && state === 'REDUCE_ONLY');
+  return (
+    <>
+      {margin === undefined || (isClosed && isSettled(margin)) ? null : <Level of={margin} />}
+      {isClosed ? <Badge {...CLOSED_LABEL} /> : null}
+      {isUsual ? null : <Badge {...tradingStateLabel(state)} />}
+    </>
+  );
+}
+
+function isSettled({ level, equity }: Schemas['AccountMargin']): boolean {
+  return (level ?? 'OK') === 'OK' && !isNegative(equity ?? '');
+}
+
 function useOpenOrders(accountId: string): readonly Order[] {
   const filter = { accountId, status: 'open' } as const;
   const queryFn = () =>
@@ -116,6 +130,9 @@ const CLOSE_OUT: Column<Position> = {
 
 function Positions({ accountId }: Client): ReactElement {
   const [instrumentOf, quotes, orders] = [useInstruments(), useKnownQuotes(), useOpenOrders(accountId)];
+  const valued = useSnapshot(accountId)?.positions ?? [];
+  const valueOf = ({ symbol, quantity }: Position) =>
+    valued.find((each) => each.symbol === symbol && each.quantity === quantity);
   const stopText = ({ symbol, quantity }: Position): string => {
     const side = isNegative(quantity) ? 'buy' : 'sell';
     const stops = orders.filter(
@@ -136,7 +153,11 @@ function Positions({ accountId }: Client): ReactElement {
       keyOf={positionPath}
       empty="No position is open."
       columns={[
-        ...positionColumns(instrumentOf, (name) => quotes.find(({ symbol }) => symbol === name)).slice(1),
+        ...positionColumns(
+          instrumentOf,
+          (name) => quotes.find(({ symbol }) => symbol === name),
+          valueOf,
+        ).slice(1),
         { name: 'Stop', isNumber: true, text: stopText },
         ...(useMargin(accountId)?.closeOut === true ? [CLOSE_OUT] : []),
       ]}

@@ -3,12 +3,14 @@ import { Link } from 'wouter';
 import { boundedMoney, roundedMoney } from '../../domain/money-text';
 import { accountColumn } from '../tables/account-column';
 import { orderPath, useFilter } from '../frame/address';
-import { api, usePages, VALUED_PAGE_SIZE } from '../api/api';
+import { api, useLive, usePages, VALUED_PAGE_SIZE } from '../api/api';
 import { useOwnRules } from '../api/books';
 import { useMargin, type Client } from '../api/client';
 import { amountText, isNegative, isZero, multiply, percentOf, quantityText } from '../format/figures';
 import { Check } from '../tables/filters';
 import { depositText, levelLabel, remarkOf } from '../positions/margin';
+import { equityParts, type EquityPart } from '../positions/equity';
+import { useAwaited } from '../frame/known';
 import { Badge, Card, Clock, Data, Title } from '../frame/parts';
 import type { Column } from '../tables/rows';
 import type { Schemas } from '../api/schemas';
@@ -163,13 +165,41 @@ function Deposit({ of: account }: Of): ReactElement | null {
   return text === undefined ? null : <p className="late">At these prices, {text}.</p>;
 }
 
+/** The account at one moment, so that its figures add up. */
+export function useSnapshot(accountId: string): Schemas['AccountSnapshot'] | undefined {
+  const read = () =>
+    api.GET('/v1/operator/accounts/{accountId}/snapshot', { params: { path: { accountId } } });
+  return useAwaited(useLive(['positions', 'snapshot', accountId], read));
+}
+
+function Part({ of: { name, amounts }, own }: Of<EquityPart> & { readonly own: string }): ReactElement {
+  return (
+    <div>
+      <div className="quiet">{name}</div>
+      {amounts.map(([currency, amount]) => (
+        <div key={currency} className="sum">
+          {amount === null ? (
+            <span className="quiet">unknown</span>
+          ) : (
+            <span className={isNegative(roundedMoney(amount, currency)) ? 'sell' : ''}>
+              {currency === own ? quantityText(roundedMoney(amount, currency)) : amountText(amount, currency)}
+            </span>
+          )}
+        </div>
+      ))}
+    </div>
+  );
+}
+
 export function AccountFigures({ accountId }: Client): ReactElement | null {
-  const account = useMargin(accountId);
-  if (account?.currency == null) return null;
+  const [{ obstacle } = {}, snapshot] = [useMargin(accountId), useSnapshot(accountId)];
+  const currency = snapshot?.margin.currency;
+  if (snapshot === undefined || currency == null) return null;
+  const account = { accountId, ...snapshot.margin, ...(obstacle === undefined ? {} : { obstacle }) };
   const [, closeOut] = percentsOf(account);
   const figure = (name: Figure): ReactElement => (
     <div key={name}>
-      <div className="quiet">{name === 'equity' ? `Equity in ${account.currency}` : FIGURES[name]}</div>
+      <div className="quiet">{name === 'equity' ? `Equity in ${currency}` : FIGURES[name]}</div>
       <div className={name === 'equity' ? 'figure' : 'sum'}>
         <Amount of={account} name={name} />
       </div>
@@ -179,6 +209,9 @@ export function AccountFigures({ accountId }: Client): ReactElement | null {
     <>
       <div className="sums">
         {figure('equity')}
+        {equityParts(snapshot, currency).map((part) => (
+          <Part key={part.name} of={part} own={currency} />
+        ))}
         {closeOut === undefined ? null : (
           <div className="level">
             <div className="quiet">Margin level</div>
@@ -186,8 +219,8 @@ export function AccountFigures({ accountId }: Client): ReactElement | null {
               <Gauge of={account} />
             </div>
             <small className="quiet">
-              Close-out {account.closeOut ? `below ${closeOut} %` : 'is off'}, margin call below 100 % and
-              until 105 %
+              Close-out {account.closeOut ? `below ${closeOut}\u00a0%` : 'is off'}, margin call below
+              100&nbsp;% and until 105&nbsp;%
             </small>
           </div>
         )}

@@ -133,6 +133,7 @@ function executionColumns(instrumentOf: InstrumentOf, hasFees: boolean): readonl
     {
       name: 'Status',
       under: 'Order',
+      acts: () => true,
       text: ({ refusalCode, status }) => statusName(refusalCode ?? status),
       cell: (order) =>
         order.refusalCode === undefined ? (
@@ -169,11 +170,16 @@ export function OrderStatus({ order }: { readonly order: Order }): ReactElement 
   );
 }
 
+/** @param valueOf the price and P&L that the account's equity uses. Without them, the price is that at which the position could be closed */
 export function positionColumns(
   instrumentOf: InstrumentOf,
   quoteOf: (symbol: string) => Quote | undefined,
+  valueOf?: (position: Position) => Schemas['SnapshotPosition'] | undefined,
 ): readonly Column<Position>[] {
+  const priceOf = (position: Position): string | number | undefined =>
+    valueOf?.(position)?.price ?? closingPrice(position, quoteOf(position.symbol));
   const profitOf = (position: Position): string | undefined =>
+    valueOf?.(position)?.unrealisedProfit ??
     openProfit(position, closingPrice(position, quoteOf(position.symbol)));
   return [
     accountColumn(),
@@ -200,10 +206,10 @@ export function positionColumns(
       name: 'Mark',
       isNumber: true,
       isMinor: true,
-      text: (position) => String(closingPrice(position, quoteOf(position.symbol)) ?? ''),
+      text: (position) => String(priceOf(position) ?? ''),
       cell: (position) => (
         <MarketPrice
-          price={closingPrice(position, quoteOf(position.symbol))}
+          price={priceOf(position)}
           quote={quoteOf(position.symbol)}
           instrument={instrumentOf(position.symbol)}
         />
@@ -257,7 +263,7 @@ export function MarketPrice({
   quote,
   instrument,
 }: {
-  readonly price: number | null | undefined;
+  readonly price: string | number | null | undefined;
   readonly quote: Quote | undefined;
   readonly instrument: Instrument | undefined;
 }): ReactElement | null {

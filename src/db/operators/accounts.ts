@@ -29,7 +29,15 @@ const ofRule = (column: string): string =>
 
 const ID_MATCHES = `($2::text[] is null or strpos(replace(replace(${lowerId('account_id')}, '-', ''), '_', ''), $3::text) > 0)`;
 
-/** Lists the accounts that were opened, or have a key to trade with, a position or a display name. */
+const NAMED_WITH_RECORDS = `(
+  select account_id from unnest($1::text[]) given (account_id)
+  where exists (select from balances b where b.account_id = given.account_id offset 0)
+     or (select o.account_id from orders o where o.account_id >= given.account_id order by 1 limit 1) = given.account_id) named`;
+
+/**
+ * Lists the accounts that were opened, or have a key to trade with, a position or a display name. One that is asked for by its id
+ * may also have only a balance or an order.
+ */
 export async function listAccounts(
   queryable: Queryable,
   { accountIds, text = '', after = '', limit }: AccountFilter = {},
@@ -46,7 +54,7 @@ export async function listAccounts(
              ${rfc3339(ofRule('closed_at'))} as "closedAt"
       from (${pageFrom('api_keys', `${isClient} and ${ID_MATCHES}`)} union ${pageFrom('positions', ID_MATCHES)}
             union ${pageFrom('trading_rules', `opened_at is not null and ${ID_MATCHES}`)}
-            union ${pageFrom('display_names', nameMatches)}) a
+            union ${pageFrom('display_names', nameMatches)} union ${pageFrom(NAMED_WITH_RECORDS, ID_MATCHES)}) a
       order by a.account_id limit $5::integer`,
     values: [accountIds, searchFor(text), plain || null, after, limit],
   });
