@@ -86,6 +86,10 @@ export const orderCountBody = z
       .meta({ description: 'Open orders for which the venue has not answered a cancel yet.' }),
     accounts: z.int().meta({ description: 'The accounts of the open orders.' }),
     accountIds: z.array(accountIdField).meta({ description: 'The first ten of these accounts.' }),
+    protectiveStops: z
+      .int()
+      .exactOptional()
+      .meta({ description: 'The open stops that protect a position. Left out if there is none.' }),
   })
   .meta({ id: 'OrderCount' });
 

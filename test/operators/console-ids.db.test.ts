@@ -4,7 +4,7 @@ import { findHits, rankHits, type ReadList } from '../../src/console/frame/hits'
 import { foreignIdField, groupIdField, clientOrderIdField } from '../../src/contracts/fields';
 import { ID_PAGES, idsInPath, pagePath, type IdPage } from '../../src/domain/console-paths';
 import { ACCOUNT_ID, SYMBOL } from '../../src/domain/order';
-import { api, BRACKET, setup } from '../order-groups/played-venues';
+import { api, BRACKET, OCO, setup } from '../order-groups/played-venues';
 import type { HttpClient } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 
@@ -139,4 +139,20 @@ test('an exact id comes first, however many others contain it or differ only in 
   expect(await firstHit('ORD-1')).toBe('/orders/zeta/ORD-1');
   expect(await firstHit('zeta')).toBe('/accounts/zeta');
   expect(await firstHit('ZZ.X', symbols)).toBe('/orders?symbol=ZZ.X');
+});
+
+test('an account that has only orders exists, and one that has nothing does not', async () => {
+  await anAcceptedOrder(api.pool, { accountId: 'keyless' });
+  expect(await firstHit('keyless')).toBe('/accounts/keyless');
+  expect(await read('accounts', { query: { accountId: 'nosuch' } })).toEqual({ accounts: [] });
+});
+
+test('the count of the listed orders says how many of them are stops that protect a position', async () => {
+  const { client, post, hold, settle } = await setup();
+  await hold(100);
+  expect((await post('/v1/order-groups', OCO)).status).toBe(201);
+  await settle();
+  const count = (query: object) => read('order-count', { query: { accountId: client.accountId, ...query } });
+  expect(await count({})).toMatchObject({ protectiveStops: 1 });
+  expect(await count({ symbol: 'OTHER' })).not.toHaveProperty('protectiveStops');
 });

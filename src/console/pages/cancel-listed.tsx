@@ -4,6 +4,7 @@ import type { Filter } from '../frame/address';
 import { api, readAll, type Answer } from '../api/api';
 import { doEach } from '../actions/do-each';
 import type { Order, Schemas } from '../api/schemas';
+import { ListedStopsWarning } from '../trading/cancel-all';
 import { countText, namesText } from '../format/words';
 import type { Sender } from '../actions/sender';
 
@@ -31,7 +32,7 @@ export function CancelListed({
         effect={
           openOrders === 0
             ? 'No open order is left.'
-            : `Asks the venue to cancel ${what}: those that the filters of this page show, and none that comes later. Stops among them are cancelled, too, and their positions stay open.`
+            : `Asks the venue to cancel ${what}: those that the filters of this page show, and none that comes later.`
         }
         // Without a number, which would change while somebody answers.
         question={() => (accounts > 1 ? 'This concerns several accounts. Cancel them all?' : undefined)}
@@ -39,7 +40,9 @@ export function CancelListed({
         onDone={() => {
           setAsked(openOrders);
         }}
-      />
+      >
+        <ListedStopsWarning filter={filter} />
+      </Action>
     </>
   );
 }

@@ -13,6 +13,7 @@ import {
   useVenueChoice,
 } from '../api/books';
 import { AccountField, AllowCloseOut, Amount, Options, Text } from '../actions/fields';
+import { CancelAll } from '../trading/cancel-all';
 import { changeRule, CloseOuts, Seen } from '../trading/halt';
 import { useAwaited } from '../frame/known';
 import { Age, Badge, Card, Data, Title, FundsHint } from '../frame/parts';
@@ -78,7 +79,12 @@ export function Rules({ accountId }: Scope): ReactElement {
   return (
     <Card
       title="Trading state and limits"
-      more={<ChangeRule accountId={accountId} hasRuleRates={hasRuleRates} />}
+      more={
+        <div className="actions">
+          <ChangeRule accountId={accountId} hasRuleRates={hasRuleRates} />
+          <CancelAll accountId={accountId} />
+        </div>
+      }
     >
       <p className="quiet">
         Every rule that matches an order applies to it, so the strictest limit wins.

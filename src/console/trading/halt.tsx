@@ -1,6 +1,6 @@
 import { useState, type ReactElement } from 'react';
 import { Action, filledIn, textIn } from '../actions/action';
-import { api, dataOf, messageOf, useLive, type Answer } from '../api/api';
+import { api, dataOf, messageOf, type Answer } from '../api/api';
 import {
   readOwnRules,
   useOverview,
@@ -10,13 +10,15 @@ import {
   useStates,
   type RuleScope,
 } from '../api/books';
+import { cancelAllIn, openText, SpareStops, useCancelCount } from './cancel-all';
+import { Contained } from '../frame/contained';
 import { causeTasks } from './faults';
 import { AccountField, closeOutConsent } from '../actions/fields';
 import { quantityText } from '../format/figures';
 import type { Schemas } from '../api/schemas';
 import { Age } from '../frame/parts';
 import { isExempt, ruleText, scopeName } from './rules';
-import { countText, namesText } from '../format/words';
+import { namesText } from '../format/words';
 import type { Sender } from '../actions/sender';
 
 type Rule = Schemas['TradingRule'];
@@ -81,9 +83,7 @@ function Halt({ isOffered }: Offered): ReactElement {
     const scope = accountId === '' ? {} : { accountId };
     const rule = await dataOf(changeRule(sender, form, { ...scope, state: 'HALTED', reason }));
     if (form.get('cancels') !== null) {
-      const spared = form.get('keepReducing') === null ? {} : { keepReducing: true };
-      const body = { ...scope, ...spared, reason };
-      await dataOf(sender.send(api.POST('/v1/operator/cancel-all', { body }))).catch((cause: unknown) => {
+      await dataOf(sender.send(cancelAllIn(form, reason))).catch((cause: unknown) => {
         throw new Error(`trading is halted, but the cancel-all is not confirmed: ${messageOf(cause)}`, {
           cause,
         });
@@ -110,7 +110,9 @@ function Halt({ isOffered }: Offered): ReactElement {
       {(form) => (
         <>
           <HaltFields accountId={textIn(form, 'accountId')} />
-          <Causes />
+          <Contained name="The state of the system">
+            <Causes />
+          </Contained>
         </>
       )}
     </Action>
@@ -128,18 +130,14 @@ function Causes(): ReactElement[] {
 
 function HaltFields({ accountId }: { readonly accountId: string }): ReactElement {
   const [cancels, setCancels] = useState(false);
-  const [spares, setSpares] = useState(false);
-  const query = accountId === '' ? {} : { accountId };
-  // The kill switch doesn't wait for this.
-  const { data, error } = useLive(['open orders', query], () =>
-    api.GET('/v1/operator/cancel-all', { params: { query } }),
-  );
-  const count = error === null ? data : undefined;
+  const count = useCancelCount(accountId);
   return (
     <>
       <Seen />
       <AccountField label="Whose trading" hint="all accounts" />
-      <CloseOuts {...query} halts />
+      <Contained name="The effect on margin accounts">
+        <CloseOuts {...(accountId === '' ? {} : { accountId })} halts />
+      </Contained>
       <label className="check choice">
         <input
           type="checkbox"
@@ -150,37 +148,12 @@ function HaltFields({ accountId }: { readonly accountId: string }): ReactElement
         />
         <span>
           Also cancel the open orders and groups
-          {count === undefined
-            ? ''
-            : ` (${countText(count.openOrders, 'order')}, with ${stopsText(count.protectiveStops)})`}
+          {count === undefined ? '' : ` (${openText(count)})`}
         </span>
       </label>
-      <label className="check choice">
-        <input
-          type="checkbox"
-          name="keepReducing"
-          disabled={!cancels}
-          onChange={({ target }) => {
-            setSpares(target.checked);
-          }}
-        />
-        <span>Spare the stops, and other orders that only reduce a position</span>
-      </label>
-      {!cancels || spares || count?.protectiveStops === 0 ? null : (
-        <p className="question">
-          This removes{' '}
-          {count === undefined ? 'all stops that protect positions' : stopsText(count.protectiveStops)}. The
-          positions stay open.
-        </p>
-      )}
+      <SpareStops count={count} cancels={cancels} />
     </>
   );
-}
-
-function stopsText(count: number): string {
-  return count === 1
-    ? '1 stop that protects a position'
-    : `${quantityText(String(count))} stops that protect positions`;
 }
 
 function Resume({ rule, isOffered }: Offered & { readonly rule: Rule }): ReactElement {

@@ -19,6 +19,7 @@ import { canonicalTimestamp } from '../../domain/timestamp';
 import type { Route } from '../../domain/venue';
 import { SOURCES } from '../positions/fill-list';
 import { inAnyAccount } from '../known-names';
+import { IS_PROTECTIVE_STOP } from './open-orders';
 import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { lowerId } from '../text-search';
 import { isOpen } from '../order-status';
@@ -253,17 +254,19 @@ export async function countOrders(
   filter: OrderFilter,
   limit: number,
 ): Promise<OrderCount> {
-  const row = await firstRow<OrderCount>(queryable, {
+  const row = await firstRow<Required<OrderCount>>(queryable, {
     text: `
       select (select count(*)::integer from (select from orders o where ${MATCHES} order by ${newestFirst(filter)} limit $4::integer) newest) as "orders",
              count(*)::integer as "openOrders", count(cancel_requested_at)::integer as "cancelsRequested",
              count(distinct account_id)::integer as "accounts",
-             coalesce((array_agg(distinct account_id))[1:10], '{}') as "accountIds"
+             coalesce((array_agg(distinct account_id))[1:10], '{}') as "accountIds",
+             count(*) filter (where ${IS_PROTECTIVE_STOP})::integer as "protectiveStops"
       from orders o where ${isOpen('o')} and ${MATCHES}`,
     values: await matchValues(queryable, { ...filter, limit }),
   });
   assert(row !== undefined, 'an aggregate always returns one row');
-  return row;
+  const { protectiveStops, ...count } = row;
+  return protectiveStops === 0 ? count : row;
 }
 
 /** How an order was answered first, and the verdict of the quote gate on it. */
