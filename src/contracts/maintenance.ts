@@ -3,7 +3,7 @@
  * values only.
  */
 
-export type PurgedTable = 'processed_events' | 'idempotency_keys' | 'quote_minutes';
+export type PurgedTable = 'processed_events' | 'idempotency_keys' | 'quote_minutes' | 'publications';
 
 /** Progress of the cleanup in one table. */
 export interface TableProgress {

@@ -10,6 +10,7 @@ export const LARGE_INDEXES: Indexes = {
   position_closes_unsettled: `position_closes (account_id, symbol) where status = 'OPEN' or is_overdue and not is_settled`,
   position_closes_with_stops: `position_closes (accepted_at) where stop_venues <> '{}'`,
   position_closes_not_done: `position_closes (account_id, symbol, accepted_at) where status in ('OPEN', 'INCOMPLETE')`,
+  publications_published_at: 'publications (published_at)',
   orders_ended: `orders (account_id, updated_at, accepted_at) where status in ('FILLED', 'REJECTED', 'CANCELLED', 'EXPIRED')`,
   orders_accepted_at: 'orders (accepted_at) include (id)',
   orders_with_reasons: `orders (id desc) where reasons <> '{}'`,

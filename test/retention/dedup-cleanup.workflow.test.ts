@@ -86,12 +86,14 @@ describe('the cleanup', () => {
         { table: 'processed_events', rows: 250, batches: 3 },
         { table: 'idempotency_keys', rows: 0, batches: 1 },
         { table: 'quote_minutes', rows: 0, batches: 1 },
+        { table: 'publications', rows: 0, batches: 1 },
       ],
     });
     expect(await metric(deps, 'dedupRowsPurged')).toEqual([
       { table: 'processed_events', value: 250 },
       { table: 'idempotency_keys', value: 0 },
       { table: 'quote_minutes', value: 0 },
+      { table: 'publications', value: 0 },
     ]);
     expect(await metric(deps, 'dedupGuardRefusing')).toEqual([{ value: 0 }]);
   });
@@ -248,7 +250,12 @@ describe('the cleanup', () => {
       return payload != null && (JSON.parse(Buffer.from(payload).toString()) as unknown);
     });
     expect(shown).toMatchObject({
-      tables: [{ table: 'processed_events' }, { table: 'idempotency_keys' }, { table: 'quote_minutes' }],
+      tables: [
+        { table: 'processed_events' },
+        { table: 'idempotency_keys' },
+        { table: 'quote_minutes' },
+        { table: 'publications' },
+      ],
     });
     plan.pauseMs = 0;
     await handle.result();

@@ -83,10 +83,18 @@ describe('the purge of idempotency keys', () => {
     );
   });
 
+  test('comes with that of the times of publications, which leaves the recent ones', async () => {
+    await database.pool.query(`
+      insert into publications (order_id, published_at, attempt, command)
+      select n, now() - interval '1 ms' * ${WINDOW_MS} - interval '1 day' * sign(n - 2.5), 1, 'NEW_ORDER' from generate_series(1, 252) n`);
+    expect((await purge()).publications).toMatchObject({ rows: 250, batches: 3, done: true });
+    expect((await database.pool.query('select from publications where order_id <= 2')).rowCount).toBe(2);
+  });
+
   test('uses its own window', async () => {
     await anOrder('FILLED', 20, 20);
     const plan = aPlan({
-      windowMs: { processed_events: WINDOW_MS, idempotency_keys: 10 * DAY_MS, quote_minutes: 0 },
+      windowMs: { ...aPlan().windowMs, idempotency_keys: 10 * DAY_MS },
     });
     expect((await purge({ plan })).idempotency_keys).toMatchObject({ rows: 1 });
     expect(await remainingKeys()).toEqual([]);

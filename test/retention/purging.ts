@@ -20,6 +20,7 @@ export function aPlan(change: Partial<PurgePlan> = {}): PurgePlan {
       processed_events: WINDOW_MS,
       idempotency_keys: WINDOW_MS - HOUR_MS,
       quote_minutes: WINDOW_MS + HOUR_MS,
+      publications: WINDOW_MS + 2 * HOUR_MS,
     },
     batchSizing: { maxRows: 100, minRows: 10, slowMs: 5_000 },
     maxBatches: 1_000,

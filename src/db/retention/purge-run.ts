@@ -44,6 +44,7 @@ export function noProgress({ batchSizing }: PurgePlan): PurgeProgress {
       { table: 'processed_events', ...start },
       { table: 'idempotency_keys', ...start },
       { table: 'quote_minutes', ...start },
+      { table: 'publications', ...start },
     ],
   };
 }

@@ -38,6 +38,7 @@ export async function batchDeletes(
     processed_events: isPartitioned ? deleteFromPartitions : deleteOldest('processed_events', 'processed_at'),
     idempotency_keys: deleteIdempotencyKeys,
     quote_minutes: deleteOldest('quote_minutes', 'minute'),
+    publications: deleteOldest('publications', 'published_at'),
   };
 }
 
@@ -53,8 +54,8 @@ interface OldestBatch {
  * arrives while its dedup row is being deleted waits for the commit.
  */
 function deleteOldest(
-  table: 'processed_events' | 'quote_minutes' | typeof DEFAULT_PARTITION,
-  time: 'processed_at' | 'minute',
+  table: Exclude<PurgedTable, 'idempotency_keys'> | typeof DEFAULT_PARTITION,
+  time: 'processed_at' | 'minute' | 'published_at',
 ): DeleteBatch {
   return async (session, { windowMs, limit, cursor }) => {
     const batch = await session.transaction((connection) =>

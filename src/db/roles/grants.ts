@@ -35,6 +35,7 @@ const DELETABLE: readonly string[] = [
   'plan_margin_rates',
   'processed_events',
   'protection_gaps',
+  'publications',
   'quote_minutes',
   'statement_amounts',
   'statement_trades',

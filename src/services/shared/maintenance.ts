@@ -80,6 +80,7 @@ export function purgePlan(config: Config): PurgePlan {
       processed_events: config.DEDUP_WINDOW_DAYS * DAY_MS,
       idempotency_keys: config.DEDUP_KEY_WINDOW_DAYS * DAY_MS,
       quote_minutes: QUOTE_HISTORY_DAYS * DAY_MS,
+      publications: config.DEDUP_WINDOW_DAYS * DAY_MS,
     },
     batchSizing: { ...PURGE_BATCH_SIZING, maxRows: config.DEDUP_PURGE_BATCH_ROWS },
     maxBatches: config.DEDUP_PURGE_MAX_BATCHES,
