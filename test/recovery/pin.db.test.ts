@@ -154,13 +154,27 @@ describe('a command', () => {
     },
   );
 
+  test.each(['installation pin', 'installation unpin'])(
+    '"%s" changes nothing while it cannot tell whose a journal is',
+    async (line) => {
+      const before = await findPin(database.pool);
+      const away = { VENUE_DATABASE_URL: `postgres://127.0.0.1:${servers.port}/tekil` };
+      await expect(tekil(line, away)).rejects.toThrow(
+        /^the pin was not changed: VENUE_DATABASE_URL leads to/,
+      );
+      expect(await findPin(database.pool)).toEqual(before);
+    },
+  );
+
   test("prints the pin once Tekil's database has it, and then names a journal that doesn't answer", async () => {
     const away = `127.0.0.1:${await freeTestPort()}/tekil`;
     const env = jest.replaceProperty(process, 'env', settings({ VENUE_DATABASE_URL: `postgres://${away}` }));
     const out = jest.spyOn(console, 'log').mockImplementation(() => undefined);
     const program = new Command();
     registerAll(program);
-    const failure = await program.parseAsync(['installation', 'pin'], { from: 'user' }).catch(String);
+    const failure = await program
+      .parseAsync(['installation', 'pin', '--address', away], { from: 'user' })
+      .catch(String);
     const printed = out.mock.calls.join('\n');
     out.mockRestore();
     env.restore();
@@ -195,6 +209,14 @@ describe('bootstrap', () => {
     lifecycle.started('copy', () => copy.drop());
     await storePin(copy.pool, 'public', await findPin(database.pool));
     await expect(pinWith({ [setting]: copy.url })).rejects.toThrow(REFUSAL);
+    expect(await addresses()).toEqual([addressOf(database.url)]);
+  });
+
+  test('leaves the pin of a foreign journal that it could not read at its start', async () => {
+    const other = await createTestDatabase();
+    lifecycle.started('other', () => other.drop());
+    await tekil('installation pin', { DATABASE_URL: other.url });
+    await expect(pinWith({ VENUE_DATABASE_URL: other.url })).rejects.toThrow('another installation');
     expect(await addresses()).toEqual([addressOf(database.url)]);
   });
 

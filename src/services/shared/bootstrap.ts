@@ -34,7 +34,8 @@ export async function bootstrap(
   const temporal = temporalServer(config);
   const topics = topicOptions(config);
   await guardCommand(config, ownerUrl);
-  await refuseForeignDatabases(config, ownerUrl);
+  // Their users may not exist yet. Only `pinInstallation` writes through these URLs, and it checks again.
+  await refuseForeignDatabases(config, ownerUrl, { onUnread: () => [] });
   await ensureSearchAttributes(temporal);
   if (!takeOver) await refuseOtherOwners(config, ownerUrl, logger);
   await prepareDatabase(config, options, logger);

@@ -106,20 +106,32 @@ export async function extendPin(config: Config, named: readonly string[]): Promi
   // Otherwise an installation script that runs on a copy would remove the protection.
   if (earlier !== undefined && !known.includes(address))
     throw new PinError(explainPin(earlier, address, 'leave its pin as it is'));
-  await refuseForeignDatabases(config, config.DATABASE_URL, named);
+  await refuseForeignDatabases(config, config.DATABASE_URL, { named });
   return { addresses: [...new Set([...known, ...urlsOf(config).map(addressOf)])], ...serversOf(config) };
+}
+
+interface ForeignSearch {
+  /** Further addresses of this installation. */
+  readonly named?: readonly string[];
+  /** Stands in for the pins of a database that can't be read. By default it throws, because a later write could succeed. */
+  readonly onUnread?: (name: string, address: string, cause: unknown) => Pin[];
+}
+
+function refuseUnread(name: string, address: string, cause: unknown): never {
+  throw new Error(
+    `the pin was not changed: ${name} leads to ${address}, whose own pin can't be read (${failureText(cause)}); check that setting, and run the command again`,
+    { cause },
+  );
 }
 
 /**
  * Guards a command that writes through several URLs: none may lead to a database that is pinned without the one at `mainUrl`.
- * A URL that can't be read yet, as before its user exists, can't be written either.
- * @param named further addresses of this installation
  * @throws {PinError}
  */
 export async function refuseForeignDatabases(
   config: Databases,
   mainUrl: string,
-  named: readonly string[] = [],
+  { named = [], onUnread = refuseUnread }: ForeignSearch = {},
 ): Promise<void> {
   const main = addressOf(mainUrl);
   const pinned = [...((await withDatabase(mainUrl, findPin))?.addresses ?? []), ...named];
@@ -129,7 +141,7 @@ export async function refuseForeignDatabases(
     const url = config[name] ?? mainUrl;
     const address = addressOf(url);
     if (own.includes(address)) continue;
-    const pins = await withDatabase(url, listPins).catch(() => []);
+    const pins = await withDatabase(url, listPins).catch((cause: unknown) => onUnread(name, address, cause));
     if (
       pins.some(
         ({ addresses }) => addresses.includes(address) && !own.some((each) => addresses.includes(each)),
@@ -150,11 +162,12 @@ async function listPins(pool: Pool): Promise<Pin[]> {
 /**
  * Pins the database to the addresses and servers of the settings, for `tekil bootstrap`. A copy that `guardCommand` has admitted keeps the
  * pin of its original, which keeps it away from the original's servers.
- * @throws {PinError} if another address of the settings leads to a copy
+ * @throws {PinError} if another address of the settings leads to a copy, or to another installation
  */
 export async function pinInstallation(config: Config, ownerUrl: string): Promise<void> {
   const earlier = await withDatabase(ownerUrl, findPin);
   if (earlier !== undefined && !earlier.addresses.includes(addressOf(ownerUrl))) return;
+  await refuseForeignDatabases(config, ownerUrl);
   for (const url of urlsOf(config)) await refuseOtherCopy(url, ownerUrl);
   const addresses = [...(earlier?.addresses ?? []), ...[ownerUrl, ...urlsOf(config)].map(addressOf)];
   const pin = { addresses: [...new Set(addresses)], ...serversOf(config) };
