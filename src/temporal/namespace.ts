@@ -14,19 +14,27 @@ function hasCode(error: unknown, code: number): boolean {
   return error instanceof Error && 'code' in error && error.code === code;
 }
 
+function call<T>(connection: Connection, request: () => Promise<T>): Promise<T> {
+  return connection.withDeadline(Date.now() + RPC_TIMEOUT_MS, request);
+}
+
+/** Any other failure is left to the calls that use the namespace. */
+function isFound(connection: Connection, request: () => Promise<unknown>): Promise<boolean> {
+  return call(connection, request).then(
+    () => true,
+    (error: unknown) => !hasCode(error, NOT_FOUND),
+  );
+}
+
+export function isNamespaceKnown(connection: Connection, namespace: string): Promise<boolean> {
+  return isFound(connection, () => connection.workflowService.describeNamespace({ namespace }));
+}
+
 /** Creates the namespace if it is missing, and waits until it can be used. Repeated and concurrent calls are safe. */
 export async function ensureNamespace(connection: Connection, namespace: string): Promise<void> {
   const { workflowService } = connection;
-  const call = <T>(request: () => Promise<T>) =>
-    connection.withDeadline(Date.now() + RPC_TIMEOUT_MS, request);
-  // Any other failure is left to the calls that use the namespace.
-  const isFound = (request: () => Promise<unknown>): Promise<true | undefined> =>
-    call(request).then(
-      () => true,
-      (error: unknown) => (hasCode(error, NOT_FOUND) ? undefined : true),
-    );
-  if (await isFound(() => workflowService.describeNamespace({ namespace }))) return;
-  await call(() =>
+  if (await isNamespaceKnown(connection, namespace)) return;
+  await call(connection, () =>
     workflowService.registerNamespace({ namespace, workflowExecutionRetentionPeriod: msToTs(RETENTION) }),
   ).catch((cause: unknown) => {
     if (hasCode(cause, ALREADY_EXISTS)) return;
@@ -35,7 +43,8 @@ export async function ensureNamespace(connection: Connection, namespace: string)
       { cause },
     );
   });
-  const isUsable = () => isFound(() => workflowService.countWorkflowExecutions({ namespace }));
+  const isUsable = async () =>
+    (await isFound(connection, () => workflowService.countWorkflowExecutions({ namespace }))) || undefined;
   if ((await pollUntil(isUsable, LIMITS)) === undefined)
     throw new Error(`the namespace ${namespace} could not be used ${LIMITS.timeoutMs} ms after its creation`);
 }

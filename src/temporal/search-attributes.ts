@@ -2,7 +2,7 @@ import { Connection, type ConnectionLike } from '@temporalio/client';
 import { accountIdAttribute, attentionAttribute, symbolAttribute } from '../../workflows/messages';
 import { pollUntil } from '../platform/repeat';
 import { serverOptions, type TemporalServer } from './connection';
-import { ensureNamespace } from './namespace';
+import { ensureNamespace, isNamespaceKnown } from './namespace';
 
 /** The search attributes by which operators find workflows. All have the type Keyword. */
 export const SEARCH_ATTRIBUTES = [accountIdAttribute, symbolAttribute, attentionAttribute] as const;
@@ -21,14 +21,8 @@ const POLL_INTERVAL_MS = 200;
  * @throws {Error} if one exists with another type, or if the server takes too long.
  */
 export async function ensureSearchAttributes(server: TemporalServer): Promise<void> {
-  const { address, namespace } = server;
-  const connection = await Connection.connect({
-    ...serverOptions(server),
-    connectTimeout: RPC_TIMEOUT_MS,
-  }).catch((cause: unknown) => {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new Error(`Temporal at ${address} did not answer: ${reason}`, { cause });
-  });
+  const { namespace } = server;
+  const connection = await connectOnce(server);
   try {
     await ensureNamespace(connection, namespace);
     await registerMissing(connection, namespace);
@@ -38,6 +32,21 @@ export async function ensureSearchAttributes(server: TemporalServer): Promise<vo
   } finally {
     await connection.close();
   }
+}
+
+/** Changes nothing. @throws {Error} if the server doesn't answer */
+export async function hasNamespace(server: TemporalServer): Promise<boolean> {
+  const connection = await connectOnce(server);
+  return isNamespaceKnown(connection, server.namespace).finally(() => connection.close());
+}
+
+function connectOnce(server: TemporalServer): Promise<Connection> {
+  return Connection.connect({ ...serverOptions(server), connectTimeout: RPC_TIMEOUT_MS }).catch(
+    (cause: unknown) => {
+      const reason = cause instanceof Error ? cause.message : String(cause);
+      throw new Error(`Temporal at ${server.address} did not answer: ${reason}`, { cause });
+    },
+  );
 }
 
 async function registerMissing(connection: Connection, namespace: string): Promise<void> {

@@ -175,6 +175,15 @@ describe.each(['KAFKA_TOPIC_PREFIX', 'TEMPORAL_NAMESPACE'] as const)(
   },
 );
 
+test('a bootstrap that is refused creates no namespace', async () => {
+  const empty = await createEmptyDatabase();
+  lifecycle.started('empty database', () => empty.drop());
+  const namespace = `test-${randomUUID()}`;
+  const settings = { ...live.settings, DATABASE_URL: empty.url, TEMPORAL_NAMESPACE: namespace };
+  expect(await run('bootstrap', settings)).toContain('has the topics');
+  await expect(connection.workflowService.describeNamespace({ namespace })).rejects.toThrow('not found');
+});
+
 /** Gives the other one of the two settings a value that nobody has. */
 function unlike(name: string): Settings {
   return name === 'KAFKA_TOPIC_PREFIX'

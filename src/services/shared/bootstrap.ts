@@ -36,8 +36,8 @@ export async function bootstrap(
   await guardCommand(config, ownerUrl);
   // Their users may not exist yet. Only `pinInstallation` writes through these URLs, and it checks again.
   await refuseForeignDatabases(config, ownerUrl, { onUnread: () => [] });
-  await ensureSearchAttributes(temporal);
   if (!takeOver) await refuseOtherOwners(config, ownerUrl, logger);
+  await ensureSearchAttributes(temporal);
   await prepareDatabase(config, options, logger);
   await ensureTopics(topics, logger);
   await ensureVenues({ ...config, DATABASE_URL: ownerUrl }, logger);

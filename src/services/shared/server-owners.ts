@@ -10,16 +10,19 @@ import type { Logger } from '../../platform/logger';
 import { pollUntil } from '../../platform/repeat';
 import { withDatabase } from '../../platform/stored-pin';
 import { findNamespaceOwner, markNamespace } from '../../temporal/namespace-owner';
+import { hasNamespace } from '../../temporal/search-attributes';
 import { describeForeignClient, findForeignConsumers, findForeignWorkers } from './foreign-clients';
 import { serversOf } from './installation-pin';
 import { createKafkaClient } from './kafka-settings';
 import { withTemporal } from './temporal-client';
+import { temporalServer } from './temporal-server';
 
 /** The brokers may still be starting. */
 const KAFKA_LIMITS = { timeoutMs: 30_000, intervalMs: 500 };
 
 /** @throws {Error} that names all that another installation has, with the settings that separate them */
 export async function refuseOtherOwners(config: Config, ownerUrl: string, logger: Logger): Promise<void> {
+  const isNewNamespace = !(await hasNamespace(temporalServer(config)));
   const shared = await withDatabase(ownerUrl, async (pool) => {
     const own = await findInstallation(pool, config.KAFKA_TOPIC_PREFIX);
     const search = { config, pool, isNew: own === undefined };
@@ -29,6 +32,7 @@ export async function refuseOtherOwners(config: Config, ownerUrl: string, logger
         .map(({ prefix }) => `another installation has the topics with the prefix "${prefix}"`),
       ...(await findForeignConsumers(admin, search)).map(describeForeignClient),
     ]);
+    if (isNewNamespace) return [...new Set(inKafka)];
     const inTemporal = await withTemporal({ ...config, databaseUrl: ownerUrl }, logger, async (client) => {
       const owner = await findNamespaceOwner(client, config.TEMPORAL_SCHEDULE_PREFIX);
       const others = owner === undefined || owner.id === own?.id ? [] : [owner.database];
