@@ -28,7 +28,7 @@ export async function runAlpacaAdapter(): Promise<void> {
   const metrics = createMetrics({ processMetrics: true });
   await runProcess(logger, async (lifecycle, fail) => {
     await traceOrders(lifecycle, { config, logger, metrics }, 'alpaca-adapter');
-    const account = await awaitServers(() => api.account(), logger, isAlpacaAway);
+    const account = await awaitServers(() => api.account(), logger, { isAway: isAlpacaAway });
     const { KAFKA_TOPIC_PREFIX: topicPrefix } = config;
     const options = {
       settings,

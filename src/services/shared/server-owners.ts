@@ -5,12 +5,11 @@ import { findInstallation } from '../../db/installation';
 import { withAdmin } from '../../kafka/connections';
 import { isKafkaAway } from '../../kafka/errors';
 import { listTopicOwners, markTopics } from '../../kafka/topic-owners';
-import { failureText } from '../../platform/failure-text';
 import type { Logger } from '../../platform/logger';
-import { pollUntil } from '../../platform/repeat';
 import { withDatabase } from '../../platform/stored-pin';
 import { findNamespaceOwner, markNamespace } from '../../temporal/namespace-owner';
 import { hasNamespace } from '../../temporal/search-attributes';
+import { awaitServers } from './await-servers';
 import { describeForeignClient, findForeignConsumers, findForeignWorkers } from './foreign-clients';
 import { serversOf } from './installation-pin';
 import { createKafkaClient } from './kafka-settings';
@@ -18,7 +17,7 @@ import { withTemporal } from './temporal-client';
 import { temporalServer } from './temporal-server';
 
 /** The brokers may still be starting. */
-const KAFKA_LIMITS = { timeoutMs: 30_000, intervalMs: 500 };
+const KAFKA_WAIT = { server: 'Kafka', isAway: isKafkaAway, timeoutMs: 30_000 };
 
 /** @throws {Error} that names all that another installation has, with the settings that separate them */
 export async function refuseOtherOwners(config: Config, ownerUrl: string, logger: Logger): Promise<void> {
@@ -68,20 +67,7 @@ export async function markServers(config: Config, ownerUrl: string, logger: Logg
   );
 }
 
-async function withKafka<T>(config: Config, logger: Logger, work: (admin: Admin) => Promise<T>): Promise<T> {
+function withKafka<T>(config: Config, logger: Logger, work: (admin: Admin) => Promise<T>): Promise<T> {
   const kafka = createKafkaClient(config, logger, 'tekil-bootstrap');
-  let cause: unknown;
-  const done = await pollUntil(async () => {
-    try {
-      return { result: await withAdmin(kafka, work, { retry: { retries: 2 } }) };
-    } catch (error) {
-      if (!isKafkaAway(error)) throw error;
-      cause = error;
-      return undefined;
-    }
-  }, KAFKA_LIMITS);
-  if (done !== undefined) return done.result;
-  throw new Error(`Kafka did not answer within ${KAFKA_LIMITS.timeoutMs} ms: ${failureText(cause)}`, {
-    cause,
-  });
+  return awaitServers(() => withAdmin(kafka, work, { retry: { retries: 2 } }), logger, KAFKA_WAIT);
 }
