@@ -1,8 +1,9 @@
-import { setTimeout } from 'node:timers/promises';
 import { Option, type Command } from 'commander';
 import { z } from 'zod';
 import { loadConfig } from '../config/config';
+import { assert } from '../domain/assert';
 import { checkAgainIfBusy } from '../platform/busy-process';
+import { pollUntil } from '../platform/repeat';
 import type { StatusLine } from '../services/shared/safeguards';
 import { readStatus } from '../services/shared/status';
 import { cellsIn, jsonOption, printRows, tableOption, type OutputOptions } from './output';
@@ -50,12 +51,7 @@ export function registerStatus(program: Command): void {
       const config = loadConfig();
       const check = () =>
         checkAgainIfBusy(() => readStatus(config, backupAgeHours * HOUR_MS), hasTimedOut, MAX_BUSY_MS);
-      const giveUpAt = performance.now() + wait * 1_000;
-      let { result: lines, isDoubtful } = await check();
-      while (exitCodeOf(lines) !== 0 && performance.now() < giveUpAt) {
-        await setTimeout(WAIT_PAUSE_MS);
-        ({ result: lines, isDoubtful } = await check());
-      }
+      const { result: lines, isDoubtful } = await checkUntilSafe(check, wait * 1_000);
       const width = Math.max(...lines.map(({ name }) => name.length));
       const text = lines.map(
         ({ state, name, detail }) => `${state.padEnd(7)}  ${name.padEnd(width)}  ${detail}`,
@@ -65,6 +61,21 @@ export function registerStatus(program: Command): void {
       // Connections to a silent server would keep the process alive.
       process.stdout.write('', () => process.exit(exitCodeOf(lines)));
     });
+}
+
+/** Returns the last result, which isn't safe if the time is over. */
+async function checkUntilSafe<T extends { readonly result: readonly StatusLine[] }>(
+  check: () => Promise<T>,
+  timeoutMs: number,
+): Promise<T> {
+  let last: T | undefined;
+  const isSafe = async (): Promise<true | undefined> => {
+    last = await check();
+    return exitCodeOf(last.result) === 0 || undefined;
+  };
+  await pollUntil(isSafe, { timeoutMs, intervalMs: WAIT_PAUSE_MS });
+  assert(last !== undefined, 'there is at least one attempt');
+  return last;
 }
 
 /** Each client has its own words for that. */
