@@ -9,15 +9,15 @@ import { NoFixAdapterError, readFixSession } from '../services/shared/fix-sessio
 import { findAdminUrl } from '../venues/kit/readiness';
 import { jsonOption, printOne, type OutputOptions } from './output';
 
-/** With the ADMIN_PORT of Compose and Kubernetes. */
-const USUAL_URL = 'http://127.0.0.1:9464';
-
 async function findAdapter(): Promise<string> {
   const config = loadStandaloneConfig();
   const given = findRunningSystem()?.services['fix-adapter']?.adminUrl ?? config.FIX_ADAPTER_URLS[0];
   if (given !== undefined) return given;
   const databaseUrl = config.VENUE_DATABASE_URL ?? config.DATABASE_URL;
-  if (databaseUrl === undefined) return USUAL_URL;
+  if (databaseUrl === undefined)
+    throw new Error(
+      'name the fix-adapter with --admin or FIX_ADAPTER_URLS, or set VENUE_DATABASE_URL to find it by its journal',
+    );
   const { venueCommands } = topicNames(config.KAFKA_TOPIC_PREFIX);
   const reported = await withDatabase(databaseUrl, (journals) => findAdminUrl(journals, venueCommands));
   if (reported === undefined) throw new Error(`no fix-adapter is running for the topic ${venueCommands}`);
