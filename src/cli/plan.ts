@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { defaultPlanRequestBody, planChangeBody, type Plan } from '../contracts/plans';
+import { FieldRefusedError } from '../db/known-names';
 import type { Once } from '../db/once';
 import { noteAllWithoutTerms, setDefaultPlan } from '../db/plans/default-plan';
 import { listPlans, setPlan } from '../db/plans/plans';
@@ -12,6 +13,7 @@ import { keyed, keyOption } from './retries';
 import {
   allowCloseOutOption,
   databaseUrlOption,
+  flagOf,
   operatorOption,
   printNotes,
   reasonOption,
@@ -62,15 +64,23 @@ export function registerPlan(program: Command): void {
     .action(list);
 }
 
+/** These commands take the plan as an argument. */
+const nameOf = (member: string): string => (member === 'plan' ? '<plan>' : flagOf(member));
+
+function namePlan(error: unknown): never {
+  if (!(error instanceof FieldRefusedError)) throw error;
+  throw new Error(`nothing was changed: ${nameOf(error.field)} ${error.message}`, { cause: error });
+}
+
 function set(
   plan: string,
   { databaseUrl, json, by, symbol, ...options }: ActionOptions & { readonly symbol?: string },
   once: Once,
 ): Promise<void> {
   const symbols = symbol === undefined ? {} : { symbols: symbol.split(',').map((each) => each.trim()) };
-  const change = parseRuleOptions(planChangeBody, { ...options, ...symbols, plan });
+  const change = parseRuleOptions(planChangeBody, { ...options, ...symbols, plan }, nameOf);
   return withPool('plan', databaseUrl, async (pool) => {
-    const { notes, ...changed } = await setPlan(pool, change, by, once);
+    const { notes, ...changed } = await setPlan(pool, change, by, once).catch(namePlan);
     printOne({ json }, changed, describePlan);
     printNotes(notes);
   });
@@ -81,9 +91,9 @@ function setDefault(
   { databaseUrl, json, by, ...options }: ActionOptions,
   once: Once,
 ): Promise<void> {
-  const request = parseRuleOptions(defaultPlanRequestBody, { ...options, plan });
+  const request = parseRuleOptions(defaultPlanRequestBody, { ...options, plan }, nameOf);
   return withPool('plan', databaseUrl, async (pool) => {
-    const { notes, ...result } = await setDefaultPlan(pool, request, by, once);
+    const { notes, ...result } = await setDefaultPlan(pool, request, by, once).catch(namePlan);
     printOne({ json }, result, ({ joined }) => [
       ...(joined === 0 ? [] : [`${joined} ${nounFor(joined, 'account')} joined ${request.existing}`]),
       `the default plan is ${plan}`,

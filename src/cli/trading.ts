@@ -191,7 +191,11 @@ function cancelAllInScope(
 const REMOVABLE: readonly string[] = [...ORDER_LIMITS, 'valueCurrency', 'convert', ...OTHER_TERMS];
 
 /** The options have the names of the API's members, except for the account, so the API's schema checks them. */
-export function parseRuleOptions<T>(schema: z.ZodType<T>, { account, ...options }: Options): T {
+export function parseRuleOptions<T>(
+  schema: z.ZodType<T>,
+  { account, ...options }: Options,
+  nameOf = flagOf,
+): T {
   const members = Object.entries({ ...options, ...(account === undefined ? {} : { accountId: account }) });
   const values = members.map(([name, text]) => {
     if (text === 'none' && REMOVABLE.includes(name)) return [name, null];
@@ -201,7 +205,7 @@ export function parseRuleOptions<T>(schema: z.ZodType<T>, { account, ...options 
   });
   const parsed = schema.safeParse(Object.fromEntries(values));
   if (parsed.success) return parsed.data;
-  const messages = parsed.error.issues.map(({ path, message }) => `${flagOf(String(path[0]))} ${message}`);
+  const messages = parsed.error.issues.map(({ path, message }) => `${nameOf(String(path[0]))} ${message}`);
   throw new InvalidArgumentError(messages.join('; '));
 }
 

@@ -157,6 +157,8 @@ test('a change that makes no sense is refused with its option', async () => {
       { symbol: 'ES,eur/usd', minMarginRate: '1%' },
       '--symbol has the unknown eur/usd; did you mean EURUSD?',
     ],
+    ['plan default', { plan: 'gold' }, 'changed: <plan> must be one of the plans'],
+    ['plan set', { plan: 'no name', funds: 'cash' }, '<plan> must'],
     ['trading set', {}, '--plan needs an account'],
     ['commission set', { accountId: 'acme', perUnit: '1' }, '--plan excludes an account'],
     [
