@@ -1496,6 +1496,7 @@ create table publications (
   command text not null,
   constraint publications_pkey PRIMARY KEY (order_id, attempt, command)
 );
+CREATE INDEX publications_published_at ON public.publications USING btree (published_at);
 comment on table publications is 'Only for the steps of an order. Rows are written in batches afterwards, so one may be missing';
 comment on column publications.published_at is 'By the clock of the process that published the command';
 
@@ -1864,6 +1865,7 @@ create table transfers (
 );
 CREATE INDEX transfers_corrections ON public.transfers USING btree (audit_id) WHERE (kind = 'CORRECTION'::text);
 CREATE INDEX transfers_receiver ON public.transfers USING btree (to_account_id) WHERE (to_account_id IS NOT NULL);
+CREATE INDEX transfers_reference ON public.transfers USING btree (transfer_id COLLATE "C");
 comment on table transfers is 'The decision about each transfer id. Rows are only ever inserted';
 comment on column transfers.refused_available is 'What was available when it was refused. Null if it was booked';
 comment on column transfers.audit_id is 'Has the author, reason and time. The caller learns the decision once this entry is published';
