@@ -158,7 +158,7 @@ describe('a command', () => {
     '"%s" changes nothing while it cannot tell whose a journal is',
     async (line) => {
       const before = await findPin(database.pool);
-      const away = { VENUE_DATABASE_URL: `postgres://127.0.0.1:${servers.port}/tekil` };
+      const away = { VENUE_DATABASE_URL: `postgres://127.0.0.1:${gatePort}/tekil` };
       await expect(tekil(line, away)).rejects.toThrow(
         /^the pin was not changed: VENUE_DATABASE_URL leads to/,
       );
