@@ -3,10 +3,17 @@ import { BlockList, isIPv4 } from 'node:net';
 import type { Request, RequestHandler, Response } from 'express';
 import type { Sender } from '../contracts/order-messages';
 import type { Author } from '../db/audit-log';
-import { findKeyHolder, KEY_CACHE_TTL_MS, type KeyHolder } from '../db/operators/api-keys';
+import {
+  findClients,
+  findKeyHolders,
+  KEY_CACHE_TTL_MS,
+  type Client,
+  type KeyHolder,
+} from '../db/operators/api-keys';
 import { operatorOfKey } from '../db/four-eyes';
 import type { Queryable } from '../db/pool';
 import { PERMISSIONS_OF, type Permission } from '../domain/api-key-scopes';
+import { batched } from '../platform/limiter';
 import { whenEnded } from '../platform/request-end';
 import { ACCOUNT_HEADER, namedAccount, requireClient } from './backend-keys';
 import { invalidRequest } from './parse-request';
@@ -14,8 +21,9 @@ import type { RequestLimits } from './request-limits';
 import { contextOf, ProblemError } from './responses';
 
 const KEY_CACHE_ENTRIES = 1_000;
+/** Maximum number of keys or accounts that one statement of the authentication looks up. */
+export const MAX_SHARED_LOOKUPS = 500;
 
-/** Requests that cancel an order, or all of them. */
 const CANCELS = /\/cancel(-all)?$/;
 
 /** RFC 9110: the name of the scheme is case-insensitive. */
@@ -49,14 +57,16 @@ export function authenticate(queryable: Queryable, limits: RequestLimits): Reque
     }
     const named = namedAccount(request, holder);
     if (named !== undefined) setHolder(response, await keys.findClient(holder, named));
-    const end = await limits.begin(
-      holderOf(response),
-      request.method === 'POST' && CANCELS.test(request.path) ? 'cancel' : 'other',
-    );
+    const end = await limits.begin(holderOf(response), isCancel(request) ? 'cancel' : 'other');
     response.locals['end'] = end;
     whenEnded(response, end);
     next();
   };
+}
+
+/** True for a request that cancels an order or a group, or all of them. */
+export function isCancel({ method, path }: Request): boolean {
+  return method === 'POST' && CANCELS.test(path);
 }
 
 /** Before `authenticate`, this lets a request pass without a key. */
@@ -166,7 +176,10 @@ interface CacheEntry {
   readonly validUntilMs: number;
 }
 
-/** Finds the holders of keys, with one query per key at a time. */
+/**
+ * Finds the holders of keys. Those that wait share a statement: one by one, a burst of many accounts would outrun the pool, and a lookup
+ * that never runs leaves its client in doubt.
+ */
 class KeyDirectory {
   readonly #queryable: Queryable;
   readonly #limits: RequestLimits;
@@ -175,10 +188,17 @@ class KeyDirectory {
   readonly #unknown = new KeyCache();
   readonly #clients = new KeyCache();
   readonly #queries = new Map<string, Promise<KeyHolder | undefined>>();
+  readonly #findHolder: (key: string) => Promise<KeyHolder | undefined>;
+  readonly #findClient: (accountId: string) => Promise<Client | undefined>;
 
   constructor(queryable: Queryable, limits: RequestLimits) {
     this.#queryable = queryable;
     this.#limits = limits;
+    this.#findHolder = batched(
+      (keys: readonly string[]) => findKeyHolders(queryable, keys),
+      MAX_SHARED_LOOKUPS,
+    );
+    this.#findClient = batched((ids: readonly string[]) => findClients(queryable, ids), MAX_SHARED_LOOKUPS);
   }
 
   /** @throws {ProblemError} if the key is unknown and its sender has tried too many of them */
@@ -204,12 +224,14 @@ class KeyDirectory {
     const cached = this.#clients.get(name);
     if (cached?.holder !== undefined && cached.validUntilMs > performance.now()) return cached.holder;
     const validUntilMs = performance.now() + KEY_CACHE_TTL_MS;
-    const holder = await requireClient(this.#queryable, key, accountId).catch(async (error: unknown) => {
-      // These share one limit, which slows down a flood of them and none of the key's other requests.
-      const end = await this.#limits.begin({ ...key, accountId: `${key.accountId} refused` }, 'other');
-      end();
-      throw error;
-    });
+    const holder = await requireClient(this.#queryable, key, accountId, this.#findClient).catch(
+      async (error: unknown) => {
+        // These share one limit, which slows down a flood of them and none of the key's other requests.
+        const end = await this.#limits.begin({ ...key, accountId: `${key.accountId} refused` }, 'other');
+        end();
+        throw error;
+      },
+    );
     this.#clients.delete(name);
     this.#clients.set(name, { holder, validUntilMs });
     return holder;
@@ -220,7 +242,7 @@ class KeyDirectory {
     if (running !== undefined) return running;
     // Read the clock before the query: the key may be revoked while the query runs.
     const validUntilMs = performance.now() + KEY_CACHE_TTL_MS;
-    const query = findKeyHolder(this.#queryable, key)
+    const query = this.#findHolder(key)
       .then((holder) => {
         this.#known.delete(digest);
         (holder === undefined ? this.#unknown : this.#known).set(digest, { holder, validUntilMs });

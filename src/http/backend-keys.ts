@@ -1,6 +1,6 @@
 import type { Request } from 'express';
 import { findBooksState } from '../db/books';
-import { findClient, type KeyHolder } from '../db/operators/api-keys';
+import { findClient, type Client, type KeyHolder } from '../db/operators/api-keys';
 import type { Queryable } from '../db/pool';
 import type { BackendRight } from '../domain/api-key-scopes';
 import { ACCOUNT_ID } from '../domain/order';
@@ -41,9 +41,10 @@ export async function requireClient(
   queryable: Queryable,
   key: KeyHolder,
   accountId: string,
+  find = (id: string): Promise<Client | undefined> => findClient(queryable, id),
 ): Promise<KeyHolder> {
   if (ACCOUNT_ID.test(accountId) && accountId !== key.accountId) {
-    const client = (await findClient(queryable, accountId)) ?? (await findForCertain(queryable, accountId));
+    const client = (await find(accountId)) ?? (await findForCertain(queryable, accountId));
     if (client !== undefined) return { ...key, ...client, scope: 'trade' };
   }
   const detail =

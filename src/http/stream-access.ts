@@ -2,9 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { RequestHandler, Response } from 'express';
 import { listLapsed, type Access } from '../db/operators/lapsed-access';
 import type { Queryable } from '../db/pool';
+import { batched } from '../platform/limiter';
 import type { Logger } from '../platform/logger';
 import { whenEnded } from '../platform/request-end';
-import { holderOf } from './authentication';
+import { holderOf, MAX_SHARED_LOOKUPS } from './authentication';
 import { sessionHashOf } from './console-sessions';
 import type { ApiDeps } from './dependencies';
 import type { Operations } from './operation';
@@ -38,6 +39,10 @@ class StreamAccess {
   readonly #queryable: Queryable;
   readonly #logger: Logger;
   readonly #streams = new Set<Stream>();
+  readonly #hasLapsed = batched(async (streams: readonly Stream[]) => {
+    const lapsed = new Set(await listLapsed(this.#queryable, streams));
+    return streams.map((stream) => lapsed.has(stream));
+  }, MAX_SHARED_LOOKUPS);
   #isChecking = false;
 
   constructor(queryable: Queryable, logger: Logger) {
@@ -51,7 +56,7 @@ class StreamAccess {
    */
   async watch(response: Response): Promise<void> {
     const stream = { keyId: holderOf(response).keyId, sessionHash: sessionHashOf(response), response };
-    if ((await listLapsed(this.#queryable, [stream])).length > 0) {
+    if ((await this.#hasLapsed(stream)) === true) {
       const detail = 'the API key or the session has just ended';
       throw new ProblemError('UNAUTHENTICATED', detail, { headers: { 'WWW-Authenticate': 'Bearer' } });
     }

@@ -47,3 +47,30 @@ export function coalesced<T>(work: () => Promise<T>): () => Promise<T> {
     return next;
   };
 }
+
+/**
+ * Returns a function that reads one item. `readAll` never runs twice at once, and the items that have waited share its next run.
+ * @param readAll returns the results in the order of the items
+ */
+export function batched<Item, Result>(
+  readAll: (items: readonly Item[]) => Promise<readonly Result[]>,
+  maxItems: number,
+): (item: Item) => Promise<Result | undefined> {
+  const inTurn = createLimiter(1);
+  let open: { readonly items: Item[]; readonly results: Promise<readonly Result[]> } | undefined;
+  return async (item) => {
+    if (open === undefined || open.items.length === maxItems) {
+      const items: Item[] = [];
+      const results = inTurn(async () => {
+        // The other items of this moment come along.
+        await Promise.resolve();
+        if (open?.items === items) open = undefined;
+        return readAll(items);
+      });
+      open = { items, results };
+    }
+    const { items, results } = open;
+    const index = items.push(item) - 1;
+    return (await results)[index];
+  };
+}

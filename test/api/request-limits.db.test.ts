@@ -85,6 +85,27 @@ describe('what an API key may do', () => {
     expect(await client.get('/v1/orders')).toMatchObject({ status: 200 });
   });
 
+  test('many keys that wait for a slow database share a statement, and each gets its own account', async () => {
+    await start();
+    const accountIds = Array.from({ length: 40 }, (_, number) => `client-${number}`);
+    const keys = await Promise.all(accountIds.map(async (id) => (await createApiKey(api.pool, id)).key));
+    const forged = `${keys[0]!.slice(0, -1)}${keys[0]!.endsWith('A') ? 'B' : 'A'}`;
+    const holder = await api.pool.connect();
+    await holder.query('begin; lock table api_keys');
+    const queries = jest.spyOn(api.deps.keyPool, 'query');
+    const looks = jest.spyOn(api.deps.requestLimits, 'isSuspicious');
+    const answers = Promise.all([...keys, forged].map((key) => get(key, '/v1/api-key')));
+    await waitFor('all requests', () => looks.mock.calls.length === keys.length + 1);
+    await holder.query('commit');
+    holder.release();
+    expect((await answers).map(({ json }) => json['accountId'] ?? json['code'])).toEqual([
+      ...accountIds,
+      'UNAUTHENTICATED',
+    ]);
+    expect(queries.mock.calls.length).toBeLessThanOrEqual(2);
+    queries.mockRestore();
+  });
+
   test('a key works only from its addresses and until it expires', async () => {
     await start();
     const expiresAt = new Date(Date.now() + 60_000);

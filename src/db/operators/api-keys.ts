@@ -139,39 +139,63 @@ export async function createApiKey(
 
 /** Returns the holder of a valid key, or undefined if the key is unknown, malformed, expired or revoked. */
 export async function findKeyHolder(queryable: Queryable, key: string): Promise<KeyHolder | undefined> {
-  const keyId = KEY_TEXT.exec(key)?.[1];
-  if (keyId === undefined) return undefined;
-  const row = await firstRow<Stored<KeyHolder> & { keyHash: Buffer }>(queryable, {
+  return (await findKeyHolders(queryable, [key]))[0];
+}
+
+/** The same for several keys, in their sequence. */
+export async function findKeyHolders(
+  queryable: Queryable,
+  keys: readonly string[],
+): Promise<(KeyHolder | undefined)[]> {
+  const keyIds = keys.map((key) => KEY_TEXT.exec(key)?.[1]);
+  if (keyIds.every((keyId) => keyId === undefined)) return [];
+  const rows = await allRows<Stored<KeyHolder> & { keyHash: Buffer }>(queryable, {
     name: 'find-api-key',
     text: `
       select key_id as "keyId", account_id as "accountId", scope as "scope", addresses::text[] as "addresses",
-             expires_at as "expiresAt", requests_per_second as "requestsPerSecond", key_hash as "keyHash",
-             may_move_money as "mayMoveMoney", backend as "backend"
-      from api_keys left join account_limits using (account_id)
-      where key_id = $1::text and revoked_at is null and coalesce(expires_at > now(), true)`,
-    values: [keyId],
+             expires_at as "expiresAt", key_hash as "keyHash", may_move_money as "mayMoveMoney", backend as "backend",
+             (select requests_per_second from account_limits l where l.account_id = k.account_id) as "requestsPerSecond"
+      from unnest($1::text[]) wanted (id), lateral (
+        select key_id, account_id, scope, addresses, expires_at, revoked_at, key_hash, may_move_money, backend
+        from api_keys where key_id = wanted.id offset 0) k
+      where revoked_at is null and coalesce(expires_at > now(), true)`,
+    values: [keyIds],
   });
-  if (row === undefined) return undefined;
-  const { keyHash, backend, ...holder } = row;
-  if (!timingSafeEqual(keyHash, hashOf(key))) return undefined;
-  return backend === null ? holder : { ...holder, backend };
+  const byId = new Map<string | undefined, (typeof rows)[number]>(rows.map((row) => [row.keyId, row]));
+  return keys.map((key, index) => {
+    const row = byId.get(keyIds[index]);
+    if (row === undefined) return undefined;
+    const { keyHash, backend, ...holder } = row;
+    if (!timingSafeEqual(keyHash, hashOf(key))) return undefined;
+    return backend === null ? holder : { ...holder, backend };
+  });
 }
 
+export type Client = Pick<KeyHolder, 'accountId' | 'requestsPerSecond'>;
+
 /** Finds an account that was opened, even if it is closed now. */
-export function findClient(
+export async function findClient(queryable: Queryable, accountId: string): Promise<Client | undefined> {
+  return (await findClients(queryable, [accountId]))[0];
+}
+
+/** The same for several accounts, in their sequence. */
+export async function findClients(
   queryable: Queryable,
-  accountId: string,
-): Promise<Pick<KeyHolder, 'accountId' | 'requestsPerSecond'> | undefined> {
+  accountIds: readonly string[],
+): Promise<(Client | undefined)[]> {
   // Without `offset 0`, a plan that was made for few accounts can read a whole index of the opened ones.
-  return firstRow(queryable, {
+  const rows = await allRows<Client>(queryable, {
     name: 'find-client',
     text: `
-      select r.account_id as "accountId", requests_per_second as "requestsPerSecond"
-      from (select account_id, opened_at from trading_rules where account_id = $1::text and symbol = '' offset 0) r
-      left join account_limits l on l.account_id = $1::text
+      select wanted.id as "accountId",
+             (select requests_per_second from account_limits where account_id = wanted.id) as "requestsPerSecond"
+      from unnest($1::text[]) wanted (id), lateral (
+        select opened_at from trading_rules where account_id = wanted.id and symbol = '' offset 0) r
       where opened_at is not null`,
-    values: [accountId],
+    values: [accountIds],
   });
+  const byId = new Map(rows.map((row) => [row.accountId, row]));
+  return accountIds.map((accountId) => byId.get(accountId));
 }
 
 /** Returns false if the key does not exist. Revoking a key again changes nothing. */
