@@ -4,14 +4,16 @@ import { join } from 'node:path';
 import express, { type Express, type Request, type RequestHandler, type Response } from 'express';
 import { ERROR_PAGE_HEADERS, ERROR_PAGE_PATH, readErrorPage } from '../platform/error-page';
 import { packageRoot } from '../platform/package-root';
-import { whenEnded } from '../platform/request-end';
+import { hasEnded, whenEnded } from '../platform/request-end';
 import { SUBJECTS } from './api';
-import { authenticate } from './authentication';
+import { authenticate, isCancel } from './authentication';
 import type { ApiDeps, AppDeps } from './dependencies';
 import type { Operations } from './operation';
 import { contextOf, notFound, ProblemError, problemHandler, sendProblem, setContext } from './responses';
 import { addRoutes } from './router';
 import { watchStreams } from './stream-access';
+
+const RULES_PATH = '/v1/operator/trading-rules';
 
 /** The public HTTP API, and its OpenAPI document, which needs no key. */
 export function createApp(deps: AppDeps): Express {
@@ -23,7 +25,20 @@ export function createApp(deps: AppDeps): Express {
         .writeHead(200, { 'content-type': 'application/json', 'content-length': document.length })
         .end(document);
     });
-  return createApi(deps, [serveDocument], SUBJECTS);
+  return createApi(deps, [waitInLine(deps), serveDocument], SUBJECTS);
+}
+
+/** Cancels pass the line. So do the operators' changes of trading rules, because one of them is the kill switch. */
+function waitInLine({ requestLine }: AppDeps): RequestHandler {
+  return (request, response, next) => {
+    if (isCancel(request) || (request.method === 'PATCH' && request.path === RULES_PATH)) {
+      next();
+      return;
+    }
+    requestLine.enter(() => {
+      if (!response.headersSent && !hasEnded(response)) next();
+    });
+  };
 }
 
 /**

@@ -16,6 +16,7 @@ import type { EventStreams } from './orders/event-streams';
 import type { SubmitOrderDeps } from './orders/submit-order';
 import type { CloseQueue } from './positions/close-queue';
 import type { RequestLimits } from './request-limits';
+import type { RequestLine } from './request-line';
 import type { QuoteStreams } from './trading/quote-streams';
 import type { QuotesOf } from './trading/watched-quotes';
 
@@ -76,6 +77,7 @@ export interface OperatorDeps extends OrderDeps {
 
 /** The parts of the public API. */
 export interface AppDeps extends ApiDeps, OperatorDeps {
+  readonly requestLine: RequestLine;
   readonly quotesOf: QuotesOf;
   readonly quoteStreams: QuoteStreams;
   /** For requests with several orders. */

@@ -10,6 +10,7 @@ import { createKeyLookups } from './orders/key-lookups';
 import { OrderQueue } from './orders/order-queue';
 import { SharedReads } from './orders/shared-reads';
 import { RequestLimits } from './request-limits';
+import { RequestLine } from './request-line';
 import { QuoteStreams } from './trading/quote-streams';
 
 /** Time for a request's database and Temporal calls, in addition to the wait for the answer to an order. */
@@ -32,6 +33,7 @@ type Configured =
   | 'eventStreams'
   | 'quoteStreams'
   | 'requestLimits'
+  | 'requestLine'
   | 'trustedProxies';
 
 export interface ApiServerParts extends Omit<AppDeps, Configured> {
@@ -84,6 +86,7 @@ export async function startApiServer({
     ...orderSettingsOf(config, parts.pool),
     trustedProxies: config.API_TRUSTED_PROXIES,
     requestLimits: requestLimitsOf(config),
+    requestLine: new RequestLine(),
     eventStreams,
     quoteStreams,
     requestDeadlineMs: requestDeadlineOf(config),
@@ -95,6 +98,9 @@ export async function startApiServer({
     certificateOf(config.API_TLS_CERT_FILE, config.API_TLS_KEY_FILE),
     createApp(deps),
   );
+  server.on('connection', () => {
+    deps.requestLine.noteConnection();
+  });
   const listening = await serve(server, { host: config.API_HOST, port: config.API_PORT });
   return {
     ...listening,

@@ -8,6 +8,8 @@ const RECEIVE_TIMEOUTS = {
   headersTimeout: 5_000,
   connectionsCheckingInterval: 1_000,
 };
+/** Connections that the kernel holds until they are accepted. A client beyond that only tries again after 1, 3 and 7 s. */
+const BACKLOG = 4_096;
 const CLOSE_TIMEOUT_MS = 8_000;
 const IDLE_CHECK_INTERVAL_MS = 50;
 
@@ -47,7 +49,7 @@ export async function serve(
 ): Promise<Listening> {
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
-    server.listen(address.port, address.host, () => {
+    server.listen(address.port, address.host, BACKLOG, () => {
       server.off('error', reject);
       resolve();
     });

@@ -1,6 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import type { AppDeps } from '../../src/http/dependencies';
 import { RequestLimits } from '../../src/http/request-limits';
+import { RequestLine } from '../../src/http/request-line';
 import { GENEROUS_LIMITS, startHttpApi, type HttpApi } from '../support/http-api';
 import { waitFor } from '../support/wait-for';
 
@@ -51,7 +52,12 @@ test.each([
   ['hangs up', 'gone', {}],
   ['gets its deadline', '503', { requestDeadlineMs: 1 }],
 ])('a stream keeps no place if its sender %s while the key is looked up', async (_, status, change) => {
-  const { limits, ask, places, ended } = await setup(change);
+  // A request that ends in the line never reaches the lookup.
+  const requestLine = new RequestLine();
+  jest.spyOn(requestLine, 'enter').mockImplementation((begin) => {
+    begin();
+  });
+  const { limits, ask, places, ended } = await setup({ ...change, requestLine });
   const holder = await api.pool.connect();
   await holder.query('begin; lock table api_keys');
   const sockets = STREAMS.map((path) => ask(path));

@@ -10,6 +10,7 @@ import type { AppDeps } from '../../src/http/dependencies';
 import { EventStreams } from '../../src/http/orders/event-streams';
 import { createKeyLookups } from '../../src/http/orders/key-lookups';
 import { OrderQueue } from '../../src/http/orders/order-queue';
+import { RequestLine } from '../../src/http/request-line';
 import { SharedReads } from '../../src/http/orders/shared-reads';
 import { CloseQueue } from '../../src/http/positions/close-queue';
 import { RequestLimits, type RequestLimitRules } from '../../src/http/request-limits';
@@ -87,6 +88,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     workflows,
     answers: workflows.answers,
     books: { state: 'complete' },
+    requestLine: new RequestLine(),
     keyLookups: createKeyLookups(pool.options.max, 60_000),
     orderQueue: new OrderQueue({
       maxOrders: 100,
