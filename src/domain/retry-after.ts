@@ -1,5 +1,12 @@
 export const MIN_RETRIES_PER_SECOND = 8;
 const MAX_RETRY_AFTER_MS = 60_000;
+/** A machine that retries keep at its limit fills no order in time, so the usual load keeps half as much again for itself. */
+const HEADROOM = 1.5;
+
+/** How many refused orders should come back in a second: all that Tekil can start, less what the usual load needs. */
+export function retryPace(capacityPerSecond: number, usualPerSecond: number): number {
+  return Math.max(capacityPerSecond - HEADROOM * usualPerSecond, MIN_RETRIES_PER_SECOND);
+}
 
 /**
  * Gives a refused request the next free time to come back. All at once, the retries would take the time that the admitted work needs.

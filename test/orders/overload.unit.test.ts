@@ -23,7 +23,7 @@ async function setup() {
     await jest.advanceTimersByTimeAsync(0);
   };
   for (const accountId of ['a', 'b', 'c', 'd']) await begin(accountId);
-  return { answers, begin, end };
+  return { queue, answers, begin, end };
 }
 
 describe('a full queue of new orders', () => {
@@ -75,17 +75,118 @@ test("an order that reduces risk does not wait for its account's opening orders,
   expect(Object.keys(answers).slice(4)).toEqual(['open-1', 'open-2', 'reduce-1']);
 });
 
+test('exits for a position wait for no other account, and one at a time for their own', async () => {
+  const { queue, begin, end } = await setup();
+  await end('a');
+  await begin('e', 'reduces', true);
+  const started: string[] = [];
+  for (const [accountId, groupId] of [
+    ['e', 'one'],
+    ['e', 'two'],
+    ['f', 'three'],
+  ])
+    void queue.begin({ accountId, groupId }, true, false).then(() => started.push(groupId));
+  await jest.advanceTimersByTimeAsync(100);
+  expect(started).toEqual(['one', 'three']);
+  queue.end({ accountId: 'e', groupId: 'one' });
+  await jest.advanceTimersByTimeAsync(0);
+  expect(started).toEqual(['one', 'three', 'two']);
+});
+
+test('each replacement of an order needs a turn of its own', async () => {
+  const { queue } = await setup();
+  const beginning = queue.begin({ accountId: 'a', clientOrderId: 'a', replaceId: 'r' }, true);
+  await jest.advanceTimersByTimeAsync(2_500);
+  expect(await beginning).toBe(false);
+});
+
+test('a flood of requests that go first pauses while Tekil is busy', async () => {
+  const { queue, end, begin } = await setup();
+  await end('a');
+  for (let turn = 0; turn < 12; turn += 1) {
+    await begin('b', `slow-${turn}`);
+    await jest.advanceTimersByTimeAsync(300);
+    queue.end({ accountId: 'b', clientOrderId: `slow-${turn}` });
+  }
+  let started = 0;
+  for (let group = 0; group < 100; group += 1) {
+    const key = { accountId: 'flood', groupId: String(group) };
+    void queue.begin(key, true, false).then((mayStart) => {
+      started += Number(mayStart);
+      queue.end(key);
+    });
+  }
+  await jest.advanceTimersByTimeAsync(900);
+  expect(started).toBe(4);
+});
+
+/** Lets clients send one order each at the same moment, and obey `Retry-After`. Tekil answers `perSecond` orders a second. */
+async function runSpike(queue: OrderQueue, clients: number, perSecond: number) {
+  const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+  const startMs = performance.now();
+  let [freeAtMs, refusals, answered] = [0, 0, 0];
+  const send = async (client: number) => {
+    const key = { accountId: `client-${client}`, clientOrderId: 'one' };
+    while (!(await queue.begin(key))) {
+      refusals += 1;
+      await sleep(1_000 * Math.max(1, Math.ceil(queue.retries.next(key.accountId) / 1_000)));
+    }
+    freeAtMs = Math.max(freeAtMs, performance.now()) + 1_000 / perSecond;
+    await sleep(freeAtMs - performance.now());
+    queue.end(key);
+    answered += 1;
+  };
+  for (let client = 0; client < clients; client += 1) void send(client);
+  await jest.runAllTimersAsync();
+  return { answered, refusals, slowdown: (freeAtMs - startMs) / ((1_000 * clients) / perSecond) };
+}
+
+test.each([20, 40])(
+  'a spike keeps a machine of %i orders a second busy until it is over',
+  async (perSecond) => {
+    const queue = new OrderQueue({ maxOrders: 16, acceptWindowMs: 10_000, maxWaitMs: 2_500 });
+    const first = await runSpike(queue, 1_000, perSecond);
+    await jest.advanceTimersByTimeAsync(60_000);
+    const second = await runSpike(queue, 1_000, perSecond);
+    expect([first.answered, second.answered]).toEqual([1_000, 1_000]);
+    expect(Math.max(first.slowdown, second.slowdown)).toBeLessThan(1.1);
+    expect(first.refusals).toBeLessThan(2_500);
+    expect(second.refusals).toBeLessThan(1_100);
+  },
+);
+
 describe('the time after which a refused order comes back', () => {
   const lastWaitMs = (times: RetryTimes, accountOf: (order: number) => string): number =>
     Array.from({ length: 80 }, (_, order) => times.next(accountOf(order))).at(-1)!;
 
+  /** Lets orders start for some seconds. */
+  const work = (times: RetryTimes, seconds: number, perSecond: number, haveWaited: boolean): void => {
+    for (let second = 0; second < seconds; second += 1) {
+      for (let start = 0; start < perSecond; start += 1) times.recordStart(haveWaited);
+      jest.advanceTimersByTime(1_000);
+    }
+  };
+
   test.each([
-    [0, 10_000],
-    [400, 4_000],
-  ])('follows the pace of %i starts in five seconds', (starts, waitMs) => {
+    [0, 1_000],
+    [40, 4_000],
+    [60, 10_000],
+  ])('leaves room for a usual load of %i of 80 orders a second', (usual, waitMs) => {
     const times = new RetryTimes();
-    for (let start = 0; start < starts; start += 1) times.recordStart();
+    work(times, 5, 80, true);
+    work(times, 20, usual, false);
     expect(lastWaitMs(times, String)).toBe(waitMs);
+  });
+
+  test('is short until the capacity is known, but not for the whole of an outage', () => {
+    const times = new RetryTimes();
+    const longestMs = Array.from({ length: 8 }, () => {
+      const waitMs = Math.max(lastWaitMs(times, String), lastWaitMs(times, String));
+      jest.advanceTimersByTime(1_000);
+      return waitMs;
+    });
+    expect(Math.max(...longestMs.slice(0, 5))).toBeLessThanOrEqual(10_000);
+    expect(longestMs.at(-1)).toBeGreaterThan(30_000);
   });
 
   test('does not grow with the flood of one account', () => {

@@ -3,7 +3,7 @@ import { ProblemError, retryAfterHeader } from '../responses';
 import type { OrderQueue, QueueKey } from './order-queue';
 import type { SharedReads } from './shared-reads';
 
-/** Admission control for new orders, groups, and replacements that add risk. Nothing that it refuses has been started. */
+/** Admission control for new orders, groups, replacements and closes. Nothing that it refuses has been started. */
 
 export interface AdmissionDeps {
   readonly reads: SharedReads;
@@ -25,6 +25,8 @@ export interface Overload {
 interface Applicant {
   /** It isn't refused for late fills, and gets the next free turn. */
   readonly reducesRisk: boolean;
+  /** True for the exits and the close of a position that is held. They are most needed when Tekil is behind, so they wait for no other account. */
+  readonly onlyProtects?: boolean;
   /** True if the queue had this key before its lookup. That attempt may have been accepted since. */
   readonly wasInQueue: boolean;
   /** False if booking is known to be in time, which saves a statement. */
@@ -35,7 +37,7 @@ interface Applicant {
 export async function takeTurn(
   { reads, orderQueue }: AdmissionDeps,
   key: QueueKey,
-  { reducesRisk, wasInQueue, mayBeLate }: Applicant,
+  { reducesRisk, onlyProtects = false, wasInQueue, mayBeLate }: Applicant,
 ): Promise<Overload | undefined> {
   const late = mayBeLate && !reducesRisk && !wasInQueue ? await reads.findLateOrders() : undefined;
   // Nothing is awaited from here to `begin`, so the next request counts this one.
@@ -43,8 +45,24 @@ export async function takeTurn(
     return { cause: 'late', retryAfterMs: orderQueue.retries.next(key.accountId) };
   // A retry whose order has left the queue only needs its turn to fetch the answer.
   const goesFirst = reducesRisk || (wasInQueue && !orderQueue.has(key));
-  if (await orderQueue.begin(key, goesFirst)) return undefined;
+  if (await orderQueue.begin(key, goesFirst, !onlyProtects)) return undefined;
   return { cause: 'busy', retryAfterMs: goesFirst ? 0 : orderQueue.retries.next(key.accountId) };
+}
+
+/** Runs `work` in a turn. @throws {ProblemError} OVERLOADED */
+export async function inTurn<T>(
+  deps: AdmissionDeps,
+  key: QueueKey,
+  applicant: Applicant,
+  work: () => Promise<T>,
+): Promise<T> {
+  const overload = await takeTurn(deps, key, applicant);
+  if (overload !== undefined) throw overloaded(overload);
+  try {
+    return await work();
+  } finally {
+    deps.orderQueue.end(key);
+  }
 }
 
 function isHeldBack(orderQueue: OrderQueue, key: QueueKey, late: LateOrders | undefined): boolean {

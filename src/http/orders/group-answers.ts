@@ -62,10 +62,7 @@ async function submitNewGroup(
   if (books.state === 'incomplete' || !(await areBooksComplete(pool, answerDeadlineMs)))
     throw groupsMissing();
   await requireRequestedVenue(pool, request);
-  const accept = (): Promise<GroupOutcome> => acceptAndAnnounce(deps, request, arrival);
-  // Exits for a position that is held are most needed when Tekil is behind.
-  const onlyProtects = kindOf(request).hasExits && request.entry === undefined;
-  return onlyProtects ? accept() : admit(deps, request, wasInQueue, accept);
+  return admit(deps, request, wasInQueue, () => acceptAndAnnounce(deps, request, arrival));
 }
 
 /** Runs `work` in a turn of the queue of new orders, unless Tekil is behind. @throws {ProblemError} OVERLOADED */
@@ -80,11 +77,13 @@ async function admit<T>(
     endTimer();
     throw overloaded(overload);
   };
-  const applicant = { reducesRisk: request.twap?.reduceOnly === true, wasInQueue, mayBeLate: true };
+  const onlyProtects = kindOf(request).hasExits && request.entry === undefined;
+  const reducesRisk = onlyProtects || request.twap?.reduceOnly === true;
+  const applicant = { reducesRisk, onlyProtects, wasInQueue, mayBeLate: true };
   const overload = await takeTurn(deps, request, applicant);
   if (overload !== undefined) refuse(overload);
   try {
-    if (await deps.areGroupsBehind(request)) refuse({ cause: 'groups', retryAfterMs: 0 });
+    if (!onlyProtects && (await deps.areGroupsBehind(request))) refuse({ cause: 'groups', retryAfterMs: 0 });
     return await work();
   } finally {
     deps.orderQueue.end(request);

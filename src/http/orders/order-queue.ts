@@ -1,12 +1,16 @@
 import type { OrderCounts } from '../../domain/backpressure';
+import type { CloseKey } from '../../domain/closes/close';
 import { orderWorkflowId, type OrderKey } from '../../domain/order';
 import { groupWorkflowId, type GroupKey } from '../../domain/order-groups/group';
+import { Pace } from './pace';
 import { RetryTimes } from './retry-times';
 
-/** A new group takes a turn like a new order. */
-export type QueueKey = OrderKey | GroupKey;
+/** A new group, a close and a replacement take a turn like a new order. */
+export type QueueKey = OrderKey | GroupKey | CloseKey | (OrderKey & { readonly replaceId: string });
 
 function idOf(key: QueueKey): string {
+  if ('closeId' in key) return JSON.stringify(['close', key.accountId, key.closeId]);
+  if ('replaceId' in key) return JSON.stringify([orderWorkflowId(key), key.replaceId]);
   return 'clientOrderId' in key ? orderWorkflowId(key) : groupWorkflowId(key);
 }
 
@@ -22,14 +26,18 @@ export interface OrderQueueRules {
 }
 
 interface WaitingOrder {
+  readonly id: string;
   readonly key: QueueKey;
   readonly goesFirst: boolean;
+  readonly needsPlace: boolean;
+  hasWaited: boolean;
   readonly settle: (mayStart: boolean) => void;
 }
 
 interface RunningOrder {
   readonly accountId: string;
   readonly goesFirst: boolean;
+  readonly needsPlace: boolean;
   readonly timer: NodeJS.Timeout;
   /** Monotonic clock. */
   readonly startedAtMs: number;
@@ -60,16 +68,20 @@ export class OrderQueue {
    * Waits for the order's turn. Returns false if that takes too long, and at once if that can be foreseen. The order must not be
    * started then.
    * @param goesFirst lets it pass the other waiting orders, as one that reduces risk does
+   * @param needsPlace false if it goes first, and only waits for its own account
    */
-  begin(key: QueueKey, goesFirst = false): Promise<boolean> {
+  begin(key: QueueKey, goesFirst = false, needsPlace = true): Promise<boolean> {
     const isKept = goesFirst || this.has(key);
     return new Promise((resolve) => {
       const timer = setTimeout(() => {
         order.settle(false);
       }, this.#rules.maxWaitMs);
       const order: WaitingOrder = {
+        id: idOf(key),
         key,
         goesFirst,
+        needsPlace,
+        hasWaited: false,
         settle: (mayStart) => {
           clearTimeout(timer);
           this.#waiting.delete(order);
@@ -78,6 +90,7 @@ export class OrderQueue {
       };
       this.#waiting.add(order);
       this.#startNext();
+      order.hasWaited = true;
       if (!isKept && this.#waiting.has(order) && this.#expectedWaitMs(key) > this.#rules.maxWaitMs)
         order.settle(false);
     });
@@ -91,7 +104,7 @@ export class OrderQueue {
   /** True if the order waits for its turn, or has had it and no answer yet. */
   has(key: QueueKey): boolean {
     const id = idOf(key);
-    return this.#running.has(id) || [...this.#waiting].some((order) => idOf(order.key) === id);
+    return this.#running.has(id) || [...this.#waiting].some((order) => order.id === id);
   }
 
   /** Call this when the answer to an order is known. */
@@ -112,7 +125,7 @@ export class OrderQueue {
   #startNext(): void {
     clearTimeout(this.#later);
     for (let order = this.#next(); order !== undefined; order = this.#next()) {
-      if (!this.#running.has(idOf(order.key))) this.#start(order);
+      if (!this.#running.has(order.id)) this.#start(order);
       order.settle(true);
     }
     // Some accounts may only have to wait for their pause to end.
@@ -122,15 +135,15 @@ export class OrderQueue {
       }, RETRY_INTERVAL_MS);
   }
 
-  #start({ key, goesFirst }: WaitingOrder): void {
+  #start({ id, key, goesFirst, needsPlace, hasWaited }: WaitingOrder): void {
     const { accountId } = key;
     const timer = setTimeout(() => {
       this.end(key);
     }, this.#rules.acceptWindowMs).unref();
     const startedAtMs = performance.now();
-    this.#running.set(idOf(key), { accountId, goesFirst, timer, startedAtMs });
-    this.#pace.recordStart(accountId, startedAtMs);
-    this.retries.recordStart();
+    this.#running.set(id, { accountId, goesFirst, needsPlace, timer, startedAtMs });
+    this.#pace.recordStart(accountId, startedAtMs, goesFirst);
+    this.retries.recordStart(hasWaited);
     this.#lastStartMs = startedAtMs;
   }
 
@@ -144,11 +157,11 @@ export class OrderQueue {
     let best = Infinity;
     let next: WaitingOrder | undefined;
     for (const order of this.#waiting) {
-      if (this.#running.has(idOf(order.key))) return order;
+      if (this.#running.has(order.id)) return order;
       const count = counts.get(order.key.accountId) ?? 0;
       const rank = order.goesFirst ? count : this.#rules.maxOrders + count;
-      const isInShare = count < limit && !this.#pace.mustPause(order.key.accountId);
-      if (rank >= best || !(isInShare || this.#hasExtraTurn(order))) continue;
+      if (rank >= best || !(count < limit || this.#hasExtraTurn(order))) continue;
+      if (this.#pace.mustPause(order.key.accountId, order.goesFirst)) continue;
       best = rank;
       next = order;
     }
@@ -156,9 +169,11 @@ export class OrderQueue {
   }
 
   /** An order that goes first doesn't wait for its own account's other orders. One at a time, so that no flood can use this. */
-  #hasExtraTurn({ key, goesFirst }: WaitingOrder): boolean {
-    if (!goesFirst || this.#running.size >= this.#rules.maxOrders) return false;
-    return ![...this.#running.values()].some((order) => order.goesFirst && order.accountId === key.accountId);
+  #hasExtraTurn({ key, goesFirst, needsPlace }: WaitingOrder): boolean {
+    if (!goesFirst || (needsPlace && this.#running.size >= this.#rules.maxOrders)) return false;
+    return ![...this.#running.values()].some(
+      (order) => order.goesFirst && order.needsPlace === needsPlace && order.accountId === key.accountId,
+    );
   }
 
   /**
@@ -196,44 +211,3 @@ const AVERAGED_TURNS = 16;
 const EAGER_MS = 2_000;
 /** How often the queue looks for accounts whose pause is over. */
 const RETRY_INTERVAL_MS = 10;
-/** An account counts as active for this long after it has started an order. */
-const ACTIVE_MS = 5_000;
-/** An order that takes this many times as long as the faster ones shows that the system is busy. */
-const BUSY_FACTOR = 3;
-/** An order that is answered within this time is never slow. */
-const FAST_ANSWER_MS = 15;
-const MAX_PAUSE_MS = 250;
-
-/**
- * While orders take longer than usual and several accounts are active, each account pauses between its orders. The pause grows
- * until orders are fast again. It slows down an account that floods the API, and doesn't affect one that sends a few orders.
- */
-class Pace {
-  /** An estimate: about a fifth of the orders take less time. */
-  #usualMs: number | undefined;
-  #pauseMs = 0;
-  /** When each active account has started its latest order; the most recent one is last. */
-  readonly #startedAtMs = new Map<string, number>();
-
-  recordAnswer(durationMs: number): void {
-    const usualMs = this.#usualMs ?? durationMs;
-    this.#usualMs = usualMs * (durationMs < usualMs ? 0.98 : 1.005);
-    const isBusy = durationMs > Math.max(usualMs * BUSY_FACTOR, FAST_ANSWER_MS);
-    this.#pauseMs = isBusy ? Math.min(this.#pauseMs * 1.5 + 5, MAX_PAUSE_MS) : this.#pauseMs * 0.98;
-  }
-
-  recordStart(accountId: string, nowMs: number): void {
-    this.#startedAtMs.delete(accountId);
-    this.#startedAtMs.set(accountId, nowMs);
-    for (const [oldest, startedAtMs] of this.#startedAtMs) {
-      if (startedAtMs > nowMs - ACTIVE_MS) break;
-      this.#startedAtMs.delete(oldest);
-    }
-  }
-
-  mustPause(accountId: string): boolean {
-    const startedAtMs = this.#startedAtMs.get(accountId);
-    if (startedAtMs === undefined || this.#startedAtMs.size === 1) return false;
-    return performance.now() < startedAtMs + this.#pauseMs;
-  }
-}

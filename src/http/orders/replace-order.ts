@@ -10,7 +10,7 @@ import { CHANGED_MEANWHILE } from '../../domain/replacement';
 import { requestStep } from '../../platform/tracing';
 import type { OrderDeps } from '../dependencies';
 import { ProblemError } from '../responses';
-import { overloaded, takeTurn } from './admission';
+import { inTurn } from './admission';
 import { areBooksComplete } from './checked-books';
 import { ordersMissing } from './order-answers';
 
@@ -80,22 +80,20 @@ async function submitReplacement(
   return typeof stored === 'object' && 'replaceId' in stored ? stored : undefined;
 }
 
-/** Runs `work` in a turn of the queue of new orders, if the replacement adds risk. @throws {ProblemError} OVERLOADED */
+/** Runs `work` in a turn of the queue of new orders. A replacement that adds no risk goes first. @throws {ProblemError} OVERLOADED */
 async function admit<T>(
   deps: OrderDeps,
   order: OrderRow,
   replacement: ReplaceRequest,
   work: () => Promise<T>,
 ): Promise<T> {
-  if (!(await addsRisk(deps.pool, order, replacement))) return work();
-  const key = { accountId: order.accountId, clientOrderId: order.clientOrderId };
-  const overload = await takeTurn(deps, key, { reducesRisk: false, wasInQueue: false, mayBeLate: true });
-  if (overload !== undefined) throw overloaded(overload);
-  try {
-    return await work();
-  } finally {
-    deps.orderQueue.end(key);
-  }
+  const reducesRisk = !(await addsRisk(deps.pool, order, replacement));
+  const key = {
+    accountId: order.accountId,
+    clientOrderId: order.clientOrderId,
+    replaceId: replacement.replaceId,
+  };
+  return inTurn(deps, key, { reducesRisk, wasInQueue: false, mayBeLate: true }, work);
 }
 
 /** Why a replacement was not stored: the venue has to answer an earlier one first, or there is no quote to check it with. */

@@ -40,15 +40,24 @@ export class CloseQueue {
     this.#parts = parts;
   }
 
-  /** Runs `accept` once the close may begin. @throws {ProblemError} OVERLOADED */
-  async admit<T>(request: CloseRequest, lookups: KeyLookups, accept: () => Promise<T>): Promise<T> {
+  /**
+   * Runs `accept` once the close may begin.
+   * @param withoutStop runs instead if the close takes no stop away
+   * @throws {ProblemError} OVERLOADED
+   */
+  async admit<T>(
+    request: CloseRequest,
+    lookups: KeyLookups,
+    accept: () => Promise<T>,
+    withoutStop = accept,
+  ): Promise<T> {
     const { pool, maxWaitMs } = this.#parts;
     const { accountId } = request;
     const endsAtMs = performance.now() + maxWaitMs;
     const venues = await lookups(accountId, () =>
       inTransaction(pool, (connection) => listStopVenues(connection, request), { readsByKey: true }),
     );
-    if (venues.length === 0) return accept();
+    if (venues.length === 0) return withoutStop();
     const line = this.#lineOf(venues);
     const admittedBefore = line.admitted;
     let isAtOwnLimit = false;

@@ -11,6 +11,7 @@ import { accountOf, authorOf, senderOf } from '../authentication';
 import type { OperatorDeps } from '../dependencies';
 import { ANSWER_HEADERS } from '../openapi-responses';
 import { operation, OPERATOR_ACTION } from '../operation';
+import { inTurn } from '../orders/admission';
 import { areBooksComplete, booksUnchecked } from '../orders/checked-books';
 import { requireRequestedVenue } from '../orders/submit-order';
 import { ProblemError, send, type JsonResponse } from '../responses';
@@ -106,8 +107,10 @@ async function submitClose(
   }
   if (author !== undefined) await requireAccount(pool, request.accountId);
   await requireRequestedVenue(pool, request);
-  return deps.closeQueue.admit(request, deps.keyLookups, () =>
-    acceptClose({ ...deps, rules: deps }, request, sentBy, author),
+  const accept = (): Promise<CloseOutcome> => acceptClose({ ...deps, rules: deps }, request, sentBy, author);
+  const applicant = { reducesRisk: true, onlyProtects: true, wasInQueue: false, mayBeLate: false };
+  return deps.closeQueue.admit(request, deps.keyLookups, accept, () =>
+    inTurn(deps, request, applicant, accept),
   );
 }
 
