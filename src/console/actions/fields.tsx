@@ -2,8 +2,9 @@ import { useId, useState, type ComponentProps, type ReactElement } from 'react';
 import { ACCOUNT_ID } from '../../domain/order';
 import { api, dataOf, useRead } from '../api/api';
 import { amountOf, isPrice } from '../format/figures';
+import { useStoredText } from './stored';
 
-/** Fields of dialogs. */
+/** Fields of dialogs. Inside `Stored`, one with a stored value starts with that instead of `initial`. */
 
 /** A choice of known values, which may change while the dialog is open; `none` is the text of the empty one. */
 export function Options({
@@ -23,7 +24,8 @@ export function Options({
   readonly required?: boolean;
   readonly nameOf?: (option: string) => string;
 }): ReactElement {
-  const [value, setValue] = useState(initial);
+  const [chosen, setChosen] = useState(initial);
+  const [value = chosen, type] = useStoredText(name);
   const isKnown = value === '' || options.includes(value);
   return (
     <label>
@@ -32,7 +34,8 @@ export function Options({
         name={name}
         value={value}
         onChange={({ target }) => {
-          setValue(target.value);
+          setChosen(target.value);
+          type(target.value);
         }}
         required={required}
       >
@@ -56,10 +59,20 @@ interface TextProps {
 }
 
 export function Text({ label, name, initial = '', hint = '', required = false }: TextProps): ReactElement {
+  const [value, type] = useStoredText(name);
   return (
     <label>
       {label}
-      <input name={name} defaultValue={initial} placeholder={hint} required={required} autoComplete="off" />
+      <input
+        name={name}
+        {...(value === undefined ? { defaultValue: initial } : { value })}
+        placeholder={hint}
+        required={required}
+        autoComplete="off"
+        onChange={({ target }) => {
+          type(target.value);
+        }}
+      />
     </label>
   );
 }
@@ -139,6 +152,7 @@ export function Amount({
   required = false,
   word = '',
 }: TextProps & { readonly word?: string }): ReactElement {
+  const [value, type] = useStoredText(name);
   return (
     <label>
       {label}
@@ -146,12 +160,13 @@ export function Amount({
         // A field that takes the place of another one must not keep its text.
         key={name}
         name={name}
-        defaultValue={initial}
+        {...(value === undefined ? { defaultValue: initial } : { value })}
         placeholder={hint}
         required={required}
         autoComplete="off"
         data-amount
         onChange={({ target }) => {
+          type(target.value);
           const text = amountOf(target.value);
           const isValid = isPrice(text) || ['', word].includes(text.toLowerCase());
           target.setCustomValidity(

@@ -2,7 +2,6 @@ import { api, dataOf, useLive, useRead, type Reading } from './api';
 import type { Position } from './books';
 import { useAwaited } from '../frame/known';
 import type { Schemas } from './schemas';
-import type { Change } from '../actions/sender';
 
 /** What several pages read about one account. */
 
@@ -37,12 +36,10 @@ export function useCloseOutPrice(
   });
 }
 
-/** An empty name removes it. */
-export function nameAccount(accountId: string, name: string, reason: string): Change<unknown> {
-  const body = { displayName: name || null, reason };
-  return api.PATCH('/v1/operator/accounts/{accountId}', { params: { path: { accountId } }, body });
-}
-
 export function usePlans(): readonly Schemas['Plan'][] {
   return useAwaited(useLive(['plans'], () => api.GET('/v1/operator/plans'), SLOWLY))?.plans ?? [];
+}
+
+export async function readPlan(name: string): Promise<Schemas['Plan'] | undefined> {
+  return (await dataOf(api.GET('/v1/operator/plans'))).plans.find(({ plan }) => plan === name);
 }

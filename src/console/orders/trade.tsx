@@ -6,6 +6,8 @@ import { api, dataOf, useRead } from '../api/api';
 import { useInstruments, useKnownQuotes, usePositions, useStates } from '../api/books';
 import { useNow } from '../api/clock';
 import { Amount } from '../actions/fields';
+import { Stored } from '../actions/stored';
+import { changedIn, requireChange, startIn } from '../actions/stored-values';
 import type { Parts } from './groups';
 import { useAwaited } from '../frame/known';
 import type { Change } from '../actions/sender';
@@ -78,6 +80,8 @@ export function useShowPlaced(): (placed: Placed) => void {
   };
 }
 
+const LABELS = { quantity: 'Total quantity', limitPrice: 'Limit price', stopPrice: 'Stop price' };
+
 export const AMOUNTS = ['quantity', 'limitPrice', 'stopPrice'] as const;
 
 /** The present price of the stop loss, if an order is the entry of a bracket that has one. */
@@ -100,7 +104,11 @@ export function ChangeOrder({
   readonly order: Order;
   readonly isOffered: boolean;
 }): ReactElement {
-  const { accountId, clientOrderId, quantity, limitPrice, stopPrice } = order;
+  const { accountId, clientOrderId } = order;
+  // A group decides the quantity of its orders.
+  const names = AMOUNTS.filter((name) =>
+    name === 'quantity' ? order.groupId === undefined : order[name] !== undefined,
+  );
   const market = { ...useMarket(order), filled: order.cumulativeQuantity };
   const stopLoss = useStopLoss(order);
   const termsIn = (form: FormData): Terms => ({
@@ -117,24 +125,20 @@ export function ChangeOrder({
       isOffered={isOffered}
       {...previewOf(termsIn, () => market)}
       run={(reason, form, { id: replaceId }) => {
-        const changed = AMOUNTS.filter((name) => amountIn(form, name) !== order[name]);
-        const body = { ...filledIn(form, changed, amountIn), replaceId, reason };
+        const terms = requireChange(filledIn(form, changedIn(form), amountIn));
+        const body = { ...terms, expected: startIn(form).expected, replaceId, reason };
         const params = { path: { accountId, clientOrderId } };
         return api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/replace', { params, body }, PATIENT);
       }}
     >
       <p className="quiet">The present terms apply until the venue confirms the change.</p>
-      <div className="filters">
-        {order.groupId === undefined ? (
-          <Amount label="Total quantity" name="quantity" initial={quantity} required />
-        ) : null}
-        {limitPrice === undefined ? null : (
-          <Amount label="Limit price" name="limitPrice" initial={limitPrice} required />
-        )}
-        {stopPrice === undefined ? null : (
-          <Amount label="Stop price" name="stopPrice" initial={stopPrice} required />
-        )}
-      </div>
+      <Stored names={names} shown={order}>
+        <div className="filters">
+          {names.map((name) => (
+            <Amount key={name} label={LABELS[name]} name={name} required />
+          ))}
+        </div>
+      </Stored>
     </Action>
   );
 }

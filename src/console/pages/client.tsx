@@ -1,12 +1,10 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { Action, textIn } from '../actions/action';
 import { orderPath, positionPath } from '../frame/address';
 import { api, readAll, useRead } from '../api/api';
 import { useInstruments, useKnownQuotes, usePositions, useStates, type Position } from '../api/books';
-import { nameAccount, useAccount, useCloseOutPrice, useMargin, type Client } from '../api/client';
+import { useAccount, useCloseOutPrice, useMargin, type Client } from '../api/client';
 import { positionColumns, useOrderColumns } from '../tables/columns';
-import { Text } from '../actions/fields';
 import { difference, isNegative, isZero, priceText, quantityText, roundedPrice } from '../format/figures';
 import { Known, useAwaited } from '../frame/known';
 import { Badge, Card, FundsHint, Title } from '../frame/parts';
@@ -24,6 +22,7 @@ import { Rules } from './controls';
 import { AccountFigures, Level, MarginHistory, useSnapshot } from './margin';
 import { MoveMoney } from './move-money';
 import { Terms } from './plans';
+import { Rename } from './rename';
 
 /** Everything that a dealer needs while the client is on the phone. */
 export function ClientPage({ accountId }: Client): ReactElement {
@@ -70,14 +69,7 @@ function Heading({ accountId }: Client): ReactElement {
         <div className="byline">
           <span className="quiet">{accountId}</span>
           <Link href={`/accounts/${accountId}/statement`}>Statements</Link>
-          <Action
-            name="Rename"
-            verb="Save the name"
-            effect={`Search finds this name, and printed pages show it. The id stays ${accountId}.`}
-            run={(reason, form) => nameAccount(accountId, textIn(form, 'displayName'), reason)}
-          >
-            <Text label="Name" name="displayName" initial={name ?? ''} />
-          </Action>
+          <Rename accountId={accountId} displayName={name} />
           <CloseOrReopen accountId={accountId} />
         </div>
         <FundsHint task="move money, change terms or create a key" />

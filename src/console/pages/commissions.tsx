@@ -1,14 +1,11 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { placesOf } from '../../domain/money-text';
 import { accountColumn } from '../tables/account-column';
-import { Action, amountIn, filledIn, textIn } from '../actions/action';
 import { useFilter } from '../frame/address';
-import { api, useMayMoveMoney, usePages } from '../api/api';
-import { usePeople, useSchedules, useSymbols } from '../api/books';
+import { api, usePages } from '../api/api';
+import { usePeople, useSchedules } from '../api/books';
 import { usePlans } from '../api/client';
 import { useToday } from '../api/clock';
-import { AccountField, Amount, Options, Text } from '../actions/fields';
 import { difference, exactMoney, isZero, quantityText, sumByCurrency } from '../format/figures';
 import { AccountChoice, DayFilter, useDay } from '../tables/filters';
 import { useAwaited } from '../frame/known';
@@ -17,7 +14,7 @@ import type { Schemas } from '../api/schemas';
 import { DataTable } from '../tables/table';
 import type { Fact } from '../orders/tickets';
 import { scopeOf } from './controls';
-import type { Change } from '../actions/sender';
+import { SetCommission } from './set-commission';
 
 type Schedule = Schemas['CommissionSchedule'];
 
@@ -60,43 +57,6 @@ export function useOwnSchedules(accountId: string, plan: Schemas['Plan'] | undef
     ...found,
     ...others.filter((other) => !found.some(({ symbol }) => symbol === null || symbol === other.symbol)),
   ]);
-}
-
-export function SetCommission(given: { readonly accountId?: string; readonly plan?: string }): ReactElement {
-  const pricesIn = (form: FormData) => filledIn(form, ['perUnit', 'percent', 'minimum'], amountIn);
-  const isEmpty = (form: FormData): boolean => Object.keys(pricesIn(form)).length === 0;
-  const owner = given.accountId ?? given.plan;
-  const ownerIn = (form: FormData): string => owner ?? textIn(form, 'accountId');
-  return (
-    <Action
-      name="Set commission"
-      verb="Save the schedule"
-      isOffered={useMayMoveMoney()}
-      effect={(form) =>
-        `Replaces the schedule for new orders of ${ownerIn(form) || 'all accounts'}. 0 is free.`
-      }
-      question={(form) => {
-        if (isEmpty(form)) return 'Without any price, the schedule is removed. Remove it?';
-        return ownerIn(form) === '' ? 'This concerns all accounts. Change it?' : undefined;
-      }}
-      run={(reason, form): Change<unknown> => {
-        const scope = { ...given, ...filledIn(form, ['accountId', 'symbol']), reason };
-        if (isEmpty(form)) return api.POST('/v1/operator/commissions/remove', { body: scope });
-        const currency = textIn(form, 'currency').toUpperCase();
-        const unit = currency === '' ? {} : { currency, decimals: placesOf(currency).max };
-        return api.POST('/v1/operator/commissions', { body: { ...scope, ...pricesIn(form), ...unit } });
-      }}
-    >
-      <div className="filters">
-        <Amount label="Per unit" name="perUnit" />
-        <Amount label="Percent of notional" name="percent" />
-        <Amount label="Minimum per order" name="minimum" />
-        <Text label="Currency" name="currency" hint="quote currency" />
-        <Options label="Symbol" name="symbol" none="all" options={useSymbols()} />
-        {owner === undefined ? <AccountField hint="all" /> : null}
-      </div>
-    </Action>
-  );
 }
 
 function ownerText({ plan, accountId, symbol }: Schedule): string {

@@ -1,32 +1,19 @@
 import type { ReactElement } from 'react';
-import { ORDER_LIMITS } from '../../domain/trading-rules';
-import { Action, filledIn, textIn } from '../actions/action';
 import { api, usePages } from '../api/api';
-import {
-  useCurrencies,
-  useFeatures,
-  useHasRates,
-  useOwnRules,
-  usePeople,
-  useStates,
-  useSymbols,
-  useVenueChoice,
-} from '../api/books';
-import { AccountField, AllowCloseOut, Amount, Options, Text } from '../actions/fields';
+import { usePeople, useStates } from '../api/books';
 import { CancelAll } from '../trading/cancel-all';
-import { changeRule, CloseOuts, Seen } from '../trading/halt';
 import { useAwaited } from '../frame/known';
-import { Age, Badge, Card, Data, Title, FundsHint } from '../frame/parts';
-import { appliedTo, limitOf, limitsText, reasonText, restricts, ruleText, venuesOf } from '../trading/rules';
+import { Age, Badge, Card, Data, Title } from '../frame/parts';
+import { appliedTo, limitsText, reasonText, restricts } from '../trading/rules';
 import type { Schemas } from '../api/schemas';
 import { DataTable } from '../tables/table';
-import { fieldName, TRADING_STATES, tradingStateLabel, tradingStateText } from '../format/words';
+import { tradingStateLabel, tradingStateText } from '../format/words';
 import { ApiKeys } from './api-keys';
+import { ChangeRule } from './change-rule';
 import { Venues } from './venues';
 
 type Rule = Schemas['TradingRule'];
 type Row = Rule & { readonly applied: ReturnType<typeof appliedTo> };
-type Change = Schemas['TradingRuleChange'];
 
 export function ControlsPage(): ReactElement {
   return (
@@ -135,156 +122,6 @@ function State({ rule }: { readonly rule: Row }): ReactElement {
     <>
       <Badge {...tradingStateLabel(state)} />
       {state === rule.state ? null : <span className="quiet"> {cause}</span>}
-    </>
-  );
-}
-
-const MARGIN_TERMS = ['margin', 'marginPrice', 'marginRate', 'minMarginRate', 'marginCheck'] as const;
-
-/** What the fields of the dialog change. Those that stay empty change nothing. */
-function changeIn(form: FormData, reason: string): Change {
-  const typed = <N extends string>(names: readonly N[]) =>
-    names.map((name) => [name, textIn(form, name)] as const).filter(([, text]) => text !== '');
-  return {
-    ...Object.fromEntries(typed(['accountId', 'symbol', 'state'])),
-    ...Object.fromEntries(
-      typed(['valueCurrency', 'funds', 'stopWithdrawals', ...MARGIN_TERMS]).map(([name, text]) => [
-        name,
-        text === 'none' ? null : text,
-      ]),
-    ),
-    ...Object.fromEntries(
-      typed([...ORDER_LIMITS, 'reservePercent']).map(([name, text]) => [name, limitOf(name, text)]),
-    ),
-    ...Object.fromEntries(typed(['venues']).map(([name, text]) => [name, venuesOf(text)])),
-    ...Object.fromEntries(typed(['closeOut']).map(([name, text]) => [name, text === 'on'])),
-    ...(form.get('allowCloseOut') === null ? {} : { allowCloseOut: true }),
-    ...(form.get('exception') === null ? {} : { exception: true }),
-    reason,
-  };
-}
-
-function ChangeRule({
-  accountId: initial = '',
-  hasRuleRates,
-}: Scope & { readonly hasRuleRates: boolean }): ReactElement {
-  const symbols = useSymbols();
-  const hasVenues = useVenueChoice().length > 0;
-  const { hasMargin } = useFeatures();
-  const hasRates = useHasRates() || hasMargin || hasRuleRates;
-  const question = (form: FormData): string | undefined => {
-    const isForAll = textIn(form, 'accountId') === '';
-    return isForAll ? 'This concerns all accounts. Change it?' : undefined;
-  };
-  return (
-    <Action
-      name="Change trading state or limits"
-      verb="Save changes"
-      hasPublicReason
-      hasNote
-      effect='The change applies to the next order. Fields that you leave empty stay as they are; "none" removes a limit.'
-      question={question}
-      run={(reason, form, sender) => changeRule(sender, form, changeIn(form, reason))}
-    >
-      {(form) => (
-        <>
-          <Seen />
-          <PresentRule form={form} />
-          <div className="filters">
-            <AccountField hint="all" initial={initial} />
-            <Options label="Symbol" name="symbol" none="all" options={symbols} />
-            <Options
-              label="State"
-              name="state"
-              none="unchanged"
-              options={TRADING_STATES}
-              nameOf={tradingStateText}
-            />
-            <LimitFields />
-            {hasRates ? <MarginFields /> : null}
-            {hasVenues ? <Text label="Venues, in order" name="venues" hint="unchanged" /> : null}
-          </div>
-          {textIn(form, 'state') === '' ? null : (
-            <CloseOuts
-              {...filledIn(form, ['accountId', 'symbol'])}
-              halts={textIn(form, 'state') === 'HALTED'}
-            />
-          )}
-          <label className="check">
-            <input type="checkbox" name="exception" />
-            Exception: overrides more general rules
-          </label>
-          {hasRates ? <AllowCloseOut /> : null}
-          <FundsHint task="loosen a limit or a term" />
-        </>
-      )}
-    </Action>
-  );
-}
-
-function PresentRule({ form }: { readonly form: FormData }): ReactElement {
-  const { data, error } = useOwnRules(filledIn(form, ['accountId', 'symbol']));
-  if (data === undefined || error !== null) return <p>Now: {error === null ? '…' : 'unknown.'}</p>;
-  const [rule] = data.rules;
-  return <p>{rule === undefined ? 'No rule is set for this yet.' : `Now: ${ruleText(rule)}.`}</p>;
-}
-
-function LimitFields(): ReactElement {
-  const fieldOf = (limit: string): ReactElement => (
-    <Amount key={limit} label={fieldName(limit)} name={limit} hint="unchanged" word="none" />
-  );
-  const afterValue = ORDER_LIMITS.indexOf('maxOrderValue') + 1;
-  return (
-    <>
-      {ORDER_LIMITS.slice(0, afterValue).map(fieldOf)}
-      <Options
-        label={fieldName('valueCurrency')}
-        name="valueCurrency"
-        none="unchanged"
-        options={['none', ...useCurrencies()]}
-        nameOf={(currency) => (currency === 'none' ? 'quote currency' : currency)}
-      />
-      {ORDER_LIMITS.slice(afterValue).map(fieldOf)}
-      <Options
-        label="Cash check"
-        name="funds"
-        none="unchanged"
-        options={['cash', 'none']}
-        nameOf={(funds) => (funds === 'cash' ? 'on' : 'off')}
-      />
-      {fieldOf('reservePercent')}
-      <Options
-        label={fieldName('stopWithdrawals')}
-        name="stopWithdrawals"
-        none="unchanged"
-        options={['always', 'none']}
-        nameOf={(stop) => (stop === 'none' ? 'never' : stop)}
-      />
-    </>
-  );
-}
-
-function MarginFields(): ReactElement {
-  return (
-    <>
-      <Options label="Margin in" name="margin" none="unchanged" options={[...useCurrencies(), 'none']} />
-      <Options label={fieldName('closeOut')} name="closeOut" none="unchanged" options={['on', 'off']} />
-      <Options
-        label={fieldName('marginPrice')}
-        name="marginPrice"
-        none="unchanged"
-        options={['higher', 'none']}
-        nameOf={(price) => (price === 'none' ? 'present' : 'higher of present and average')}
-      />
-      <Text label={fieldName('marginRate')} name="marginRate" hint="unchanged" />
-      <Text label={fieldName('minMarginRate')} name="minMarginRate" hint="unchanged" />
-      <Options
-        label={fieldName('marginCheck')}
-        name="marginCheck"
-        none="unchanged"
-        options={['strict', 'none']}
-        nameOf={(check) => (check === 'none' ? 'standard' : check)}
-      />
     </>
   );
 }

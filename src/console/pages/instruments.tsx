@@ -1,8 +1,10 @@
 import type { ReactElement } from 'react';
 import { Action, amountIn, filledIn, textIn } from '../actions/action';
-import { api, useMayMoveMoney } from '../api/api';
+import { api, dataOf, useMayMoveMoney } from '../api/api';
 import { useHasRates, useInstrumentList, useQuotes } from '../api/books';
 import { AllowCloseOut, Amount, Options, Text } from '../actions/fields';
+import { Stored } from '../actions/stored';
+import { startIn, textsOf, type Texts } from '../actions/stored-values';
 import { quantityText } from '../format/figures';
 import { useAwaited } from '../frame/known';
 import { lacksQuote } from '../quotes/market';
@@ -70,20 +72,43 @@ const ACTION: Column<Instrument> = {
   cell: (row) => <Define present={row} />,
 };
 
-function rateIn(instrument: Instrument | undefined, name: (typeof RATES)[number]): string {
-  const rate = instrument?.[name];
+function rateIn(instrument: Instrument, name: (typeof RATES)[number]): string {
+  const rate = instrument[name];
   return rate === undefined ? '' : rateText(rate);
 }
 
-function definitionIn(form: FormData, symbol: string, present: Instrument | undefined): object {
+const VALUES = [
+  ...CURRENCIES,
+  ...SIZES,
+  ...RATES,
+  ...OPTIONAL,
+  'multiplier',
+  'stopOrders',
+  'settlement',
+  'moneyDecimals',
+  'minMargin',
+];
+
+function textsOfInstrument(instrument: Partial<Instrument>): Texts {
+  return { ...textsOf(instrument, VALUES), multiplier: instrument.multiplier ?? '1' };
+}
+
+async function readInstrument(symbol: string): Promise<Instrument | undefined> {
+  const { instruments } = await dataOf(api.GET('/v1/operator/instruments'));
+  return instruments.find((each) => each.symbol === symbol);
+}
+
+function definitionIn(form: FormData, symbol: string): object {
+  const { expected } = startIn(form);
   return {
     symbol,
+    expected,
     ...filledIn(form, [...CURRENCIES, ...OPTIONAL, 'stopOrders', 'settlement']),
     ...filledIn(form, [...SIZES, 'multiplier', 'moneyDecimals'], amountIn),
     // A rate that was cleared is removed.
-    ...(present?.marginRate === undefined ? {} : { marginRate: '' }),
+    ...(expected['marginRate'] === null ? {} : { marginRate: '' }),
     ...filledIn(form, RATES),
-    ...(present?.minMargin === undefined ? {} : { minMargin: '' }),
+    ...(expected['minMargin'] === null ? {} : { minMargin: '' }),
     ...filledIn(form, ['minMargin'], amountIn),
     ...(form.get('allowCloseOut') === null ? {} : { allowCloseOut: true }),
   };
@@ -146,11 +171,7 @@ function Define({ present }: { readonly present?: Instrument }): ReactElement {
   const quotes = useQuotes().data;
   const hasRates = useHasRates();
   const symbolIn = (form: FormData): string => present?.symbol ?? textIn(form, 'symbol');
-  const field = (name: keyof Instrument) => ({
-    name,
-    label: fieldName(name),
-    initial: String(present?.[name] ?? ''),
-  });
+  const shownIn = (form: FormData) => instruments?.get(symbolIn(form));
   const question = (form: FormData): string | undefined => {
     if (instruments?.size === 0)
       return 'With the first instrument, orders for all other symbols are refused. Add it?';
@@ -164,7 +185,7 @@ function Define({ present }: { readonly present?: Instrument }): ReactElement {
       : '';
   const define = (reason: string, form: FormData) => {
     const body = {
-      ...definitionIn(form, symbolIn(form), present),
+      ...definitionIn(form, symbolIn(form)),
       reason,
     } as Schemas['InstrumentDefinition'];
     return api.POST('/v1/operator/instruments', { body });
@@ -177,36 +198,54 @@ function Define({ present }: { readonly present?: Instrument }): ReactElement {
         : { title: `Change ${present.symbol}`, verb: 'Save changes' })}
       isOffered={useMayMoveMoney()}
       effect={(form) =>
-        `Defines how ${symbolIn(form) || 'a symbol'} is traded${restates(form, instruments?.get(symbolIn(form))) ? `. ${RESTATES}` : ', from the next order on.'} Without a settlement, its fills change no balance.${quoteWarning(form)}`
+        `Defines how ${symbolIn(form) || 'a symbol'} is traded${restates(form, shownIn(form)) ? `. ${RESTATES}` : ', from the next order on.'} Without a settlement, its fills change no balance.${quoteWarning(form)}`
       }
       question={question}
       run={define}
     >
-      <div className="filters">
-        {present === undefined ? <Text {...field('symbol')} required /> : null}
-        {CURRENCIES.map((name) => (
-          <Text key={name} {...field(name)} required />
-        ))}
-        {SIZES.map((name) => (
-          <Amount key={name} {...field(name)} required />
-        ))}
-        <Amount {...field('multiplier')} initial={present?.multiplier ?? '1'} required />
-        <Options
-          {...field('stopOrders')}
-          none="none"
-          options={['stop', 'stop_limit', 'stop stop_limit']}
-          nameOf={stopOrdersText}
-        />
-        <Options {...field('settlement')} none="choose" options={['none', 'full', 'spot', 'profit']} />
-        <Amount {...field('moneyDecimals')} hint="such as 2" />
-        <Text {...field('marginRate')} initial={rateIn(present, 'marginRate')} hint="none, or such as 4%" />
-        <Text {...field('maintenanceRate')} initial={rateIn(present, 'maintenanceRate')} hint="half of it" />
-        <Amount {...field('minMargin')} hint="none" />
-        {OPTIONAL.map((name) => (
-          <Text key={name} {...field(name)} hint={HINTS[name]} />
-        ))}
-      </div>
-      {hasRates ? <AllowCloseOut /> : null}
+      {(form) => (
+        <Stored
+          names={VALUES}
+          subject={symbolIn(form)}
+          shown={shownIn(form)}
+          read={shownIn(form) && (() => readInstrument(symbolIn(form)))}
+          texts={textsOfInstrument}
+        >
+          <Fields isNew={present === undefined} />
+          {hasRates ? <AllowCloseOut /> : null}
+        </Stored>
+      )}
     </Action>
+  );
+}
+
+const field = (name: keyof Instrument) => ({ name, label: fieldName(name) });
+
+function Fields({ isNew }: { readonly isNew: boolean }): ReactElement {
+  return (
+    <div className="filters">
+      {isNew ? <Text {...field('symbol')} required /> : null}
+      {CURRENCIES.map((name) => (
+        <Text key={name} {...field(name)} required />
+      ))}
+      {SIZES.map((name) => (
+        <Amount key={name} {...field(name)} required />
+      ))}
+      <Amount {...field('multiplier')} required />
+      <Options
+        {...field('stopOrders')}
+        none="none"
+        options={['stop', 'stop_limit', 'stop stop_limit']}
+        nameOf={stopOrdersText}
+      />
+      <Options {...field('settlement')} none="choose" options={['none', 'full', 'spot', 'profit']} />
+      <Amount {...field('moneyDecimals')} hint="such as 2" />
+      <Text {...field('marginRate')} hint="none, or such as 4%" />
+      <Text {...field('maintenanceRate')} hint="half of it" />
+      <Amount {...field('minMargin')} hint="none" />
+      {OPTIONAL.map((name) => (
+        <Text key={name} {...field(name)} hint={HINTS[name]} />
+      ))}
+    </div>
   );
 }

@@ -5,6 +5,8 @@ import { api, useLive, useMayMoveMoney } from '../api/api';
 import { useInstruments, useNightState } from '../api/books';
 import { moneyColumn, NoPrice } from '../tables/columns';
 import { Amount, closeOutConsent, Consent } from '../actions/fields';
+import { Stored } from '../actions/stored';
+import { startIn } from '../actions/stored-values';
 import { priceText } from '../format/figures';
 import { DayFilter, useDay } from '../tables/filters';
 import { useAwaited } from '../frame/known';
@@ -116,7 +118,7 @@ function Night({ day }: { readonly day: string }): ReactElement {
                   name: 'Action',
                   isNumber: true,
                   text: () => '',
-                  cell: ({ symbol }) => <SetPrice day={day} symbol={symbol} />,
+                  cell: (row) => <SetPrice day={day} shown={row} />,
                 },
               ]}
             />
@@ -140,7 +142,14 @@ function Night({ day }: { readonly day: string }): ReactElement {
   );
 }
 
-function SetPrice({ day, symbol }: Readonly<Record<'day' | 'symbol', string>>): ReactElement {
+function SetPrice({
+  day,
+  shown,
+}: {
+  readonly day: string;
+  readonly shown: Schemas['Night']['prices'][number];
+}): ReactElement {
+  const { symbol } = shown;
   return (
     <Action
       name="Set price"
@@ -154,12 +163,15 @@ function SetPrice({ day, symbol }: Readonly<Record<'day' | 'symbol', string>>): 
             prices: [{ symbol, price: amountIn(form, 'price') }],
             allowFar: form.has('allowFar'),
             ...closeOutConsent(form),
+            expected: startIn(form).expected,
             reason,
           },
         })
       }
     >
-      <Amount label="Price" name="price" required />
+      <Stored names={['price']} shown={shown}>
+        <Amount label="Price" name="price" required />
+      </Stored>
       <Consent name="allowFar">Allow a far price, which differs much from the known ones</Consent>
     </Action>
   );

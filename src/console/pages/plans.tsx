@@ -2,17 +2,20 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { UNCHECKED } from '../../domain/plans';
 import { Action, amountIn, filledIn, textIn } from '../actions/action';
-import { api, useMayMoveMoney } from '../api/api';
-import { useCurrencies, useOwnRules } from '../api/books';
-import { usePlans, type Client } from '../api/client';
+import { api, dataOf, useMayMoveMoney } from '../api/api';
+import { readOwnRules, useCurrencies, useOwnRules } from '../api/books';
+import { readPlan, usePlans, type Client } from '../api/client';
 import { AllowCloseOut, Amount, Options, Text } from '../actions/fields';
+import { Stored } from '../actions/stored';
+import { changedIn, requireChange, startIn, textsOf, type Texts } from '../actions/stored-values';
 import { useAwaited } from '../frame/known';
 import { Badge, Card, FundsHint, Title } from '../frame/parts';
 import { Preview } from '../actions/preview';
 import { limitsText, rateText } from '../trading/rules';
 import type { Schemas } from '../api/schemas';
 import { capitalised, countText, namesText } from '../format/words';
-import { commissionFacts, SetCommission, useOwnSchedules } from './commissions';
+import { commissionFacts, useOwnSchedules } from './commissions';
+import { SetCommission } from './set-commission';
 
 type Plan = Schemas['Plan'];
 
@@ -76,7 +79,7 @@ export function PlansPage(): ReactElement {
             {plan.plan === UNCHECKED ? null : (
               <div className="actions">
                 <EditPlan plan={plan} />
-                <SetFloor {...plan} />
+                <SetFloor plan={plan} />
                 <SetCommission plan={plan.plan} />
               </div>
             )}
@@ -87,12 +90,19 @@ export function PlansPage(): ReactElement {
   );
 }
 
-export function PlanField({ initial = '' }: { readonly initial: string | undefined }): ReactElement {
+export function PlanField({ initial = '' }: { readonly initial?: string | undefined }): ReactElement {
   const names = usePlans().map(({ plan }) => plan);
   return <Options label="Plan" name="plan" none="choose" options={names} initial={initial} required />;
 }
 
-function termsIn(form: FormData, plan: Plan | undefined): Partial<Schemas['PlanChange']> {
+const TERMS = ['margin', 'funds', 'reservePercent', 'closeOut', 'marginPrice', 'marginCheck', 'convert'];
+
+/** A new plan has the close-out. */
+function textsOfPlan(plan: Partial<Plan>): Texts {
+  return { ...textsOf(plan, TERMS), closeOut: plan.margin == null || plan.closeOut === true ? '' : 'off' };
+}
+
+function allTermsIn(form: FormData, plan: Plan | undefined): Partial<Schemas['PlanChange']> {
   const [margin, convert] = [plan?.margin ?? textIn(form, 'margin'), amountIn(form, 'convert')];
   if (margin === '') return { funds: 'cash', reservePercent: amountIn(form, 'reservePercent') || null };
   return {
@@ -104,38 +114,29 @@ function termsIn(form: FormData, plan: Plan | undefined): Partial<Schemas['PlanC
   };
 }
 
-function MarginFields({ closeOut = false, marginPrice, marginCheck, convert = '' }: Partial<Plan>) {
+/** All terms of a new plan, and the changed ones of any other. */
+function termsIn(form: FormData, plan: Plan | undefined): Partial<Schemas['PlanChange']> {
+  const [{ expected }, all] = [startIn(form), allTermsIn(form, plan)];
+  if ((expected['margin'] ?? expected['funds']) === null) return all;
+  const changed = Object.entries(all).filter(([name]) => changedIn(form).includes(name));
+  return requireChange(Object.fromEntries(changed));
+}
+
+function MarginFields(): ReactElement {
   return (
     <>
-      <Options
-        label="Close-out"
-        name="closeOut"
-        none="on"
-        options={['off']}
-        initial={closeOut ? '' : 'off'}
-      />
-      <Options
-        label="Margin price"
-        name="marginPrice"
-        none="present"
-        options={['higher']}
-        initial={marginPrice ?? ''}
-      />
-      <Options
-        label="Margin check"
-        name="marginCheck"
-        none="standard"
-        options={['strict']}
-        initial={marginCheck ?? ''}
-      />
-      <Amount label="Conversion fee, %" name="convert" hint="no conversion" initial={convert} />
+      <Options label="Close-out" name="closeOut" none="on" options={['off']} />
+      <Options label="Margin price" name="marginPrice" none="present" options={['higher']} />
+      <Options label="Margin check" name="marginCheck" none="standard" options={['strict']} />
+      <Amount label="Conversion fee, %" name="convert" hint="no conversion" />
     </>
   );
 }
 
 function EditPlan({ plan }: { readonly plan?: Plan }): ReactElement {
-  const currencies = useCurrencies();
-  const names = usePlans().map((each) => each.plan);
+  const [currencies, plans] = [useCurrencies(), usePlans()];
+  const nameIn = (form: FormData): string => plan?.plan ?? textIn(form, 'plan');
+  const shownIn = (form: FormData) => plans.find((each) => each.plan === nameIn(form));
   return (
     <Action
       name={plan === undefined ? 'New plan' : 'Change terms'}
@@ -148,19 +149,22 @@ function EditPlan({ plan }: { readonly plan?: Plan }): ReactElement {
           : `Changes ${plan.plan} and its ${countText(plan.accounts, 'account')}. An account’s own values stay.`
       }
       question={(form) =>
-        names.includes(textIn(form, 'plan')) ? 'This plan exists. Replace its terms?' : undefined
+        plan === undefined && shownIn(form) !== undefined ? 'This plan exists. Change its terms?' : undefined
       }
       run={(reason, form) => {
-        const body = {
-          plan: plan?.plan ?? textIn(form, 'plan'),
-          ...termsIn(form, plan),
-          ...consentIn(form, reason),
-        };
+        const { expected } = startIn(form);
+        const body = { plan: nameIn(form), ...termsIn(form, plan), expected, ...consentIn(form, reason) };
         return api.POST('/v1/operator/plans', { body }, COPYING);
       }}
     >
       {(form) => (
-        <>
+        <Stored
+          names={TERMS}
+          subject={nameIn(form)}
+          shown={shownIn(form)}
+          read={shownIn(form) && (() => readPlan(nameIn(form)))}
+          texts={textsOfPlan}
+        >
           <div className="filters">
             {plan === undefined ? (
               <>
@@ -168,20 +172,33 @@ function EditPlan({ plan }: { readonly plan?: Plan }): ReactElement {
                 <Options label="Margin in" name="margin" none="none: cash" options={currencies} />
               </>
             ) : null}
-            {'funds' in termsIn(form, plan) ? (
-              <Amount label="Cash reserve, %" name="reservePercent" initial={plan?.reservePercent ?? ''} />
+            {'funds' in allTermsIn(form, plan) ? (
+              <Amount label="Cash reserve, %" name="reservePercent" />
             ) : (
-              <MarginFields {...(plan ?? { closeOut: true })} />
+              <MarginFields />
             )}
           </div>
           {plan?.margin === undefined ? null : <AllowCloseOut />}
-        </>
+        </Stored>
       )}
     </Action>
   );
 }
 
-function SetFloor({ plan, margin }: Plan): ReactElement {
+const symbolsIn = (form: FormData) => textIn(form, 'symbols').match(/[^\s,]+/g);
+
+/** The floor of the chosen symbols, if they have the same. */
+function floorText({ minMarginRates }: Partial<Plan>, form: FormData): string {
+  const [rate, ...others] = new Set(
+    (symbolsIn(form) ?? [null]).map(
+      (name) => minMarginRates?.find(({ symbol }) => symbol === name)?.minMarginRate,
+    ),
+  );
+  return rate === undefined || others.length > 0 ? '' : rateText(rate);
+}
+
+function SetFloor({ plan: shown }: { readonly plan: Plan }): ReactElement {
+  const { plan, margin } = shown;
   return (
     <Action
       name="Set margin"
@@ -189,21 +206,27 @@ function SetFloor({ plan, margin }: Plan): ReactElement {
       isOffered={useMayMoveMoney() && margin !== undefined}
       effect={`The accounts of ${plan} need at least this margin rate, also for open positions. “none” removes it.`}
       run={(reason, form) => {
-        const [rate, symbols] = [textIn(form, 'rate'), textIn(form, 'symbols').match(/[^\s,]+/g)];
+        const [rate, symbols, { expected }] = [textIn(form, 'rate'), symbolsIn(form), startIn(form)];
         const floor = {
           minMarginRate: rate === 'none' ? null : rate,
           ...(symbols === null ? {} : { symbols }),
         };
-        return api.POST(
-          '/v1/operator/plans',
-          { body: { plan, ...floor, ...consentIn(form, reason) } },
-          COPYING,
-        );
+        const body = { plan, ...floor, expected, ...consentIn(form, reason) };
+        return api.POST('/v1/operator/plans', { body }, COPYING);
       }}
     >
-      <Text label="Rate floor" name="rate" hint="such as 3.33%" required />
-      <Text label="Symbols" name="symbols" hint="all that have no rate of their own in this plan" />
-      <AllowCloseOut />
+      {(form) => (
+        <Stored
+          names={['minMarginRates']}
+          shown={shown}
+          read={() => readPlan(plan)}
+          texts={(stored) => ({ rate: floorText(stored, form) })}
+        >
+          <Text label="Rate floor" name="rate" hint="such as 3.33%" required />
+          <Text label="Symbols" name="symbols" hint="all that have no rate of their own in this plan" />
+          <AllowCloseOut />
+        </Stored>
+      )}
     </Action>
   );
 }
@@ -220,12 +243,20 @@ function ChooseDefault({ initial }: { readonly initial: string | undefined }): R
         const body = {
           plan: textIn(form, 'plan'),
           ...filledIn(form, ['existing']),
+          expected: startIn(form).expected,
           ...consentIn(form, reason),
         };
         return api.POST('/v1/operator/plans/default', { body }, COPYING);
       }}
     >
-      <PlanField initial={initial} />
+      <Stored<Pick<Schemas['Plans'], 'defaultPlan'>>
+        names={['defaultPlan']}
+        shown={{ defaultPlan: initial ?? null }}
+        read={() => dataOf(api.GET('/v1/operator/plans'))}
+        texts={({ defaultPlan }) => ({ plan: defaultPlan ?? '' })}
+      >
+        <PlanField />
+      </Stored>
       <Options
         label="Existing accounts without terms join"
         name="existing"
@@ -257,11 +288,18 @@ export function Terms({ accountId }: Client): ReactElement {
           isOffered={useMayMoveMoney()}
           effect={(form) => planText(plans.find((each) => each.plan === textIn(form, 'plan')))}
           run={(reason, form) => {
-            const body = { accountId, plan: textIn(form, 'plan'), ...consentIn(form, reason) };
+            const { expected } = startIn(form);
+            const body = { accountId, plan: textIn(form, 'plan'), expected, ...consentIn(form, reason) };
             return api.PATCH('/v1/operator/trading-rules', { body });
           }}
         >
-          <PlanField initial={name} />
+          <Stored<object>
+            names={['plan']}
+            shown={{ plan: name }}
+            read={async () => (await dataOf(readOwnRules({ accountId }))).rules[0]}
+          >
+            <PlanField />
+          </Stored>
           <AllowCloseOut />
         </Action>
         {plan === undefined && commissions.length === 0 ? null : <SetCommission accountId={accountId} />}

@@ -3,7 +3,10 @@ import { TRIPLE_DAYS } from '../../domain/nights/swap';
 import { Action, amountIn, filledIn, textIn } from '../actions/action';
 import { api, useLive, useMayMoveMoney } from '../api/api';
 import { useSymbols } from '../api/books';
+import { useToday } from '../api/clock';
 import { Amount, closeOutConsent, Consent, Options, Text } from '../actions/fields';
+import { Stored } from '../actions/stored';
+import { startIn } from '../actions/stored-values';
 import { quantityText } from '../format/figures';
 import { Card, Data, FundsHint, Title } from '../frame/parts';
 import type { Column } from '../tables/rows';
@@ -38,12 +41,14 @@ const COLUMNS: readonly Column<Rate>[] = [
   { name: 'Action', isNumber: true, text: () => '', cell: (rate) => <SetRate present={rate} /> },
 ];
 
+const useRates = () => useLive(['swaps'], () => api.GET('/v1/operator/swaps'));
+
 export function SwapsPage(): ReactElement {
   return (
     <Card title="Swap rates" more={<SetRate />}>
       <Title>Swap rates</Title>
       <FundsHint task="set a swap rate" />
-      <Data of={useLive(['swaps'], () => api.GET('/v1/operator/swaps'))}>
+      <Data of={useRates()}>
         {({ rates }) => (
           <DataTable
             name="Swap rates"
@@ -59,23 +64,33 @@ export function SwapsPage(): ReactElement {
   );
 }
 
+const TERMS = ['long', 'short', 'tripleDay', 'pointSize', 'daysPerYear'];
+
+/** The rate in force on the form's first day. The list begins with today's, so that stands for any earlier one. */
+function rateIn(form: FormData, rates: readonly Rate[], today: string): Rate | undefined {
+  const { symbol, plan, from = '' } = filledIn(form, ['symbol', 'plan', 'from']);
+  const day = from > today ? from : today;
+  return rates.findLast((each) => each.symbol === symbol && each.plan === plan && each.from <= day);
+}
+
+const field = (name: keyof Rate) => ({ name, label: fieldName(name) });
+
 function SetRate({ present }: { readonly present?: Rate }): ReactElement {
-  const field = (name: keyof Rate) => ({
-    name,
-    label: fieldName(name),
-    initial: String(present?.[name] ?? ''),
-  });
+  const [rates, today, symbols] = [useRates().data?.rates ?? [], useToday(), useSymbols()];
   const save = (reason: string, form: FormData) => {
     const rate = {
       ...filledIn(form, ['symbol', 'tripleDay']),
       ...filledIn(form, ['long', 'short', 'pointSize'], amountIn),
       ...(textIn(form, 'daysPerYear') === '' ? {} : { daysPerYear: Number(amountIn(form, 'daysPerYear')) }),
     } as Schemas['SwapTerms'];
+    // The form has not shown the rate of a day before that of the list.
+    const isShown = (textIn(form, 'from') || today) >= (rateIn(form, rates, today)?.from ?? today);
     const body = {
       ...filledIn(form, ['plan', 'from']),
       rates: [rate],
       allowHigh: form.has('allowHigh'),
       ...closeOutConsent(form),
+      ...(isShown ? { expected: startIn(form).expected } : {}),
       reason,
     };
     return api.POST('/v1/operator/swaps', { body });
@@ -90,17 +105,38 @@ function SetRate({ present }: { readonly present?: Rate }): ReactElement {
       effect="Clients pay a negative rate each night, and earn a positive one. A first day in the past revises the nights since then."
       run={save}
     >
-      <div className="filters">
-        <Options {...field('symbol')} none="all, swap-free" options={useSymbols()} />
-        <Text {...field('plan')} hint="all plans" />
-        <Text name="from" label="First day" hint="today" />
-        <Amount {...field('long')} required />
-        <Amount {...field('short')} required />
-        <Options {...field('tripleDay')} none="none" options={TRIPLE_DAYS} />
-        <Amount {...field('pointSize')} hint="if in points" />
-        <Amount {...field('daysPerYear')} hint="if in % a year" />
-      </div>
-      <Consent name="allowHigh">Allow a high rate, which seems to be in another unit</Consent>
+      {(form) => (
+        <Stored
+          names={TERMS}
+          subject={
+            JSON.stringify(filledIn(form, ['symbol', 'plan'])) +
+            (textIn(form, 'from') > today ? textIn(form, 'from') : '')
+          }
+          shown={rateIn(form, rates, today)}
+        >
+          <div className="filters">
+            <Options
+              {...field('symbol')}
+              initial={present?.symbol ?? ''}
+              none="all, swap-free"
+              options={symbols}
+            />
+            <Text {...field('plan')} initial={present?.plan ?? ''} hint="all plans" />
+            <Text
+              name="from"
+              label="First day"
+              initial={present !== undefined && present.from > today ? present.from : ''}
+              hint="today"
+            />
+            <Amount {...field('long')} required />
+            <Amount {...field('short')} required />
+            <Options {...field('tripleDay')} none="none" options={TRIPLE_DAYS} />
+            <Amount {...field('pointSize')} hint="if in points" />
+            <Amount {...field('daysPerYear')} hint="if in % a year" />
+          </div>
+          <Consent name="allowHigh">Allow a high rate, which seems to be in another unit</Consent>
+        </Stored>
+      )}
     </Action>
   );
 }

@@ -3,6 +3,8 @@ import { Action, filledIn, textIn } from '../actions/action';
 import { api } from '../api/api';
 import { useVenues, type Position } from '../api/books';
 import { closeOutConsent, Options } from '../actions/fields';
+import { Stored } from '../actions/stored';
+import { startIn } from '../actions/stored-values';
 import { isZero } from '../format/figures';
 import { Age, Badge, Card, Data, SignedQuantity } from '../frame/parts';
 import type { Schemas } from '../api/schemas';
@@ -88,7 +90,8 @@ const EFFECTS: Readonly<Record<Venue['state'], string>> = {
   HALTED: 'gets no new orders, so positions there cannot be closed',
 };
 
-function ChangeState({ venue: { name, state, openOrders } }: { readonly venue: Venue }): ReactElement {
+function ChangeState({ venue }: { readonly venue: Venue }): ReactElement {
+  const { name, state, openOrders } = venue;
   const suggested = state === 'ACTIVE' ? 'HALTED' : 'ACTIVE';
   const stateIn = (form: FormData) => (textIn(form, 'state') || suggested) as Venue['state'];
   const open = openOrders === 0 ? '' : ` Nothing changes for its ${countText(openOrders, 'open order')}.`;
@@ -103,10 +106,19 @@ function ChangeState({ venue: { name, state, openOrders } }: { readonly venue: V
       run={(reason, form) =>
         api.PATCH('/v1/operator/venues/{venue}', {
           params: { path: { venue: name } },
-          body: { state: stateIn(form), reason, ...closeOutConsent(form), ...filledIn(form, ['note']) },
+          body: {
+            state: stateIn(form),
+            expected: startIn(form).expected,
+            reason,
+            ...closeOutConsent(form),
+            ...filledIn(form, ['note']),
+          },
         })
       }
     >
+      {/* The field suggests the other state, and keeps what the operator has decided on. */}
+      <Stored names={['state', 'stateReason']} shown={venue} texts={() => ({})} />
+      <p className="quiet">Now: {tradingStateText(state)}.</p>
       <Options
         label="State"
         name="state"

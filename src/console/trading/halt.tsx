@@ -14,47 +14,33 @@ import { cancelAllIn, openText, SpareStops, useCancelCount } from './cancel-all'
 import { Contained } from '../frame/contained';
 import { causeTasks } from './faults';
 import { AccountField, closeOutConsent } from '../actions/fields';
+import { Stored } from '../actions/stored';
+import { startIn } from '../actions/stored-values';
 import { quantityText } from '../format/figures';
 import type { Schemas } from '../api/schemas';
 import { Age } from '../frame/parts';
 import { isExempt, ruleText, scopeName } from './rules';
 import { namesText } from '../format/words';
-import type { Sender } from '../actions/sender';
+import type { Change, Sender } from '../actions/sender';
 
 type Rule = Schemas['TradingRule'];
-type Change = Schemas['TradingRuleChange'];
 
-/**
- * Changes a rule, but only if nobody has changed it since the operator has opened the dialog.
- * Otherwise two people could undo each other without noticing.
- */
-export async function changeRule(sender: Sender, form: FormData, body: Change): Promise<Answer<Rule>> {
-  const [present] = (await dataOf(readOwnRules(body))).rules;
-  // Halting never has to wait for a second look, unless it would replace somebody else's reason for a halt.
-  const halts = body.state === 'HALTED' && present?.state !== 'HALTED';
-  if (present !== undefined && !halts && present.changedAt > textIn(form, SEEN)) {
-    throw new Error(
-      `somebody has changed this since you have opened the dialog: ${ruleText(present)}. Cancel, and look again`,
-    );
-  }
-  return sender.send(
-    api.PATCH('/v1/operator/trading-rules', {
-      body: { ...body, ...closeOutConsent(form), ...filledIn(form, ['note']) },
-    }),
-  );
+/** The values that say who has decided on a rule's state. Only the time shows a second halt for the same reason. */
+export const STATE_VALUES = ['state', 'stateReason', 'changedAt'];
+
+/** Changes a rule. The kill switch has no `Stored`, so it expects nothing. */
+export function changeRule(form: FormData, change: Schemas['TradingRuleChange']): Change<Rule> {
+  const { expected } = startIn(form);
+  const start =
+    'state' in expected ? { expected: { ...expected, state: expected['state'] ?? 'ACTIVE' } } : {};
+  return api.PATCH('/v1/operator/trading-rules', {
+    body: { ...change, ...start, ...closeOutConsent(form), ...filledIn(form, ['note']) },
+  });
 }
 
 /** The rule with exactly this scope. */
 export function ruleOf(rules: readonly Rule[], { accountId, symbol }: RuleScope): Rule | undefined {
   return rules.find((rule) => rule.accountId === (accountId ?? null) && rule.symbol === (symbol ?? null));
-}
-
-const SEEN = 'seen';
-
-/** A field with the time of the latest change when the dialog was opened. */
-export function Seen(): ReactElement {
-  const [latest] = useState(useStates().data?.lastChangedAt ?? '');
-  return <input type="hidden" name={SEEN} value={latest} />;
 }
 
 /** Stops all trading, or resumes it. It is on every page. */
@@ -81,7 +67,7 @@ function Halt({ isOffered }: Offered): ReactElement {
   const halt = async (reason: string, form: FormData, sender: Sender): Promise<Answer<Rule>> => {
     const accountId = textIn(form, 'accountId');
     const scope = accountId === '' ? {} : { accountId };
-    const rule = await dataOf(changeRule(sender, form, { ...scope, state: 'HALTED', reason }));
+    const rule = await dataOf(sender.send(changeRule(form, { ...scope, state: 'HALTED', reason })));
     if (form.get('cancels') !== null) {
       await dataOf(sender.send(cancelAllIn(form, reason))).catch((cause: unknown) => {
         throw new Error(`trading is halted, but the cancel-all is not confirmed: ${messageOf(cause)}`, {
@@ -133,7 +119,6 @@ function HaltFields({ accountId }: { readonly accountId: string }): ReactElement
   const count = useCancelCount(accountId);
   return (
     <>
-      <Seen />
       <AccountField label="Whose trading" hint="all accounts" />
       <Contained name="The effect on margin accounts">
         <CloseOuts {...(accountId === '' ? {} : { accountId })} halts />
@@ -164,9 +149,13 @@ function Resume({ rule, isOffered }: Offered & { readonly rule: Rule }): ReactEl
       verb="Resume now"
       isOffered={isOffered}
       effect="New orders are accepted again, as far as the limits allow."
-      run={(reason, form, sender) => changeRule(sender, form, { state: 'ACTIVE', reason })}
+      run={(reason, form) => changeRule(form, { state: 'ACTIVE', reason })}
     >
-      <Seen />
+      <Stored
+        names={STATE_VALUES}
+        shown={rule}
+        read={async () => (await dataOf(readOwnRules({}))).rules[0]}
+      />
       <p className="quiet">
         {ruleText(rule)}, <Age at={rule.changedAt} /> ago by {nameOf(rule.changedBy)}
       </p>
