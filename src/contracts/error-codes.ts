@@ -181,6 +181,9 @@ export const problemBody = z
         'IDEMPOTENCY_KEY_REUSED, REPLACE_ID_REUSED and TRANSFER_ID_REUSED: the fields that differ from the first request.',
     }),
     changes: changedValuesField,
+    wasRefused: z.boolean().optional().meta({
+      description: 'TRANSFER_ID_REUSED: true if the first request was refused for good, and moved no money.',
+    }),
     resumeAfter: z.int().optional().meta({
       description:
         'INVALID_REQUEST of a stream of money events, after a restore: discard the events above this number, and continue after the last one that you keep.',

@@ -64,7 +64,7 @@ describe('the life cycle of an action', () => {
     fc.record({ type: fc.constant('edit'), fields }),
     fc.record({ type: fc.constant('press'), fields, question: fc.constantFrom('', 'Sure?') }),
     fc.record({ type: fc.constantFrom('retry', 'fail', 'lose'), text: fc.constant('why') }),
-    fc.record({ type: fc.constantFrom('arm', 'arm', 'arm', 'succeed', 'close') }),
+    fc.record({ type: fc.constantFrom('arm', 'arm', 'arm', 'succeed', 'close', 'vanish') }),
   );
 
   /** Checks each step of any history. */
@@ -97,7 +97,10 @@ describe('the life cycle of an action', () => {
   test('stays closed, and reports what was on its way', () => {
     always((before, event, after) => {
       if (before.phase === 'closed') return after.phase === 'closed';
-      return event.type !== 'close' || (after.fate === 'awaited') === (before.phase === 'sending');
+      return (
+        !['close', 'vanish'].includes(event.type) ||
+        (after.fate === 'awaited') === (before.phase === 'sending')
+      );
     });
   });
 

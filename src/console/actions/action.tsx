@@ -7,6 +7,7 @@ import {
   useState,
   type ReactElement,
   type ReactNode,
+  type RefObject,
   type SubmitEvent,
 } from 'react';
 import { flushSync } from 'react-dom';
@@ -89,6 +90,7 @@ export function Action<T>(props: ActionProps<T>): ReactElement | null {
   const [here] = useLocation();
   // A dialog belongs to the page on which it was opened, also if its button is on every page.
   const [openedAt, setOpenedAt] = useState<string>();
+  const isDismissed = useRef(false);
   const isOpen = openedAt === here;
   if (!isOpen && openedAt !== undefined) setOpenedAt(undefined);
   if (!mayAct || !(isOpen || (props.isOffered ?? true))) return null;
@@ -97,7 +99,9 @@ export function Action<T>(props: ActionProps<T>): ReactElement | null {
       open={isOpen}
       onOpenChange={(opens, { event }) => {
         // The second click of a double click may hit the backdrop.
-        if (!(event instanceof MouseEvent && event.detail > 1)) setOpenedAt(opens ? here : undefined);
+        if (event instanceof MouseEvent && event.detail > 1) return;
+        isDismissed.current = !opens;
+        setOpenedAt(opens ? here : undefined);
       }}
     >
       <Dialog.Trigger className={`button ${lookOf(props)}`}>{props.name}</Dialog.Trigger>
@@ -108,6 +112,7 @@ export function Action<T>(props: ActionProps<T>): ReactElement | null {
           {isOpen ? (
             <ActionForm
               {...props}
+              isDismissed={isDismissed}
               onClose={() => {
                 setOpenedAt(undefined);
               }}
@@ -123,7 +128,10 @@ function lookOf<T>({ isDangerous = false, isMain = false }: ActionProps<T>): str
   return isDangerous ? 'danger' : isMain ? 'main' : '';
 }
 
-type FormProps<T> = ActionProps<T> & { readonly onClose: () => void };
+type FormProps<T> = ActionProps<T> & {
+  readonly isDismissed: RefObject<boolean>;
+  readonly onClose: () => void;
+};
 
 /** True once the strict guard has refused a change whose form doesn't offer the consent. */
 function useNeedsConsent(error: unknown, form: HTMLFormElement | null): boolean {
@@ -143,7 +151,7 @@ function effectOf<T>({ effect }: ActionProps<T>, form: FormData): string {
 /** Joins a form to its life cycle. */
 function useActionForm<T>(props: FormProps<T>) {
   const { name, title = name, question, run, onDone, onClose, ifDoneLate } = props;
-  const { state, error, edit, press } = useLifeCycle<T>();
+  const { state, error, edit, press } = useLifeCycle<T>(props.isDismissed);
   const element = useRef<HTMLFormElement>(null);
   const [form, setForm] = useState(() => new FormData());
   const reread = useCallback(() => {

@@ -32,7 +32,10 @@ interface Events {
   readonly fail: { readonly text: string };
   /** A request may have arrived. */
   readonly lose: { readonly text: string };
+  /** The operator closes the dialog. */
   readonly close: object;
+  /** The page takes the dialog away, because its row has gone or another page is opened. */
+  readonly vanish: object;
 }
 
 export type Event = { [Type in keyof Events]: { readonly type: Type } & Events[Type] }[keyof Events];
@@ -66,18 +69,28 @@ function close({ doubt }: State): State {
   return { ...START, phase: 'closed', ...(doubt && { fate: 'unknown', text: doubt.text }) };
 }
 
+/** A dialog that vanishes with its refusal would seem to have succeeded. */
+function keepRefusal({ text }: State): State {
+  return { ...START, phase: 'closed', ...(text !== '' && { fate: 'failed', text }) };
+}
+
+function leaveOpen(): State {
+  return { ...START, phase: 'closed', fate: 'awaited' };
+}
+
 function settle(fate: Fate): (state: State, event: { readonly text?: string }) => State {
   return (state, { text = '' }) => (state.fate === 'awaited' ? { ...state, fate, text } : state);
 }
 
 /** An event that a row lacks changes nothing. */
 const TABLE: Readonly<Record<Phase, Row>> = {
-  editing: { edit, press, close },
+  editing: { edit, press, close, vanish: keepRefusal },
   asking: {
     edit,
     arm: (state) => ({ ...state, isArmed: true }),
     press: (state, event) => (state.isArmed === true ? press(state, event) : state),
     close,
+    vanish: close,
   },
   sending: {
     retry: ({ sent, ...state }, { text }) => ({
@@ -93,11 +106,17 @@ const TABLE: Readonly<Record<Phase, Row>> = {
       text,
       doubt: { fields: sent?.fields ?? '', text },
     }),
-    close: () => ({ ...START, phase: 'closed', fate: 'awaited' }),
+    close: leaveOpen,
+    vanish: leaveOpen,
   },
-  unknown: { edit, press: (state, event) => (state.isChanged ? press(state, event) : repeat(state)), close },
+  unknown: {
+    edit,
+    press: (state, event) => (state.isChanged ? press(state, event) : repeat(state)),
+    close,
+    vanish: close,
+  },
   // A dialog closes now. A form that is a part of its page begins again.
-  done: { edit, close },
+  done: { edit, close, vanish: close },
   closed: { succeed: settle('done'), fail: settle('failed'), lose: settle('unknown') },
 };
 

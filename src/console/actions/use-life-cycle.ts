@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState, type KeyboardEvent, type MouseEvent } from 'react';
+import { useEffect, useRef, useState, type KeyboardEvent, type MouseEvent, type RefObject } from 'react';
 import { newId } from '../../client/connection';
 import { CONNECTION, dataOf, messageOf, useRefresh, type Answer } from '../api/api';
 import { serverTimeMs } from '../api/clock';
@@ -110,8 +110,8 @@ class LifeCycle<T> {
   }
 }
 
-/** The life cycle of a form. It is closed when its component goes. */
-export function useLifeCycle<T>(): Shown & {
+/** The life cycle of a form. It ends with its component, which `isDismissed` says the operator has wanted. */
+export function useLifeCycle<T>(isDismissed?: RefObject<boolean>): Shown & {
   readonly edit: (fields: string) => void;
   readonly press: (press: Press<T>) => void;
 } {
@@ -122,9 +122,9 @@ export function useLifeCycle<T>(): Shown & {
     const opened = new LifeCycle<T>(setShown, refresh.current);
     cycle.current = opened;
     return () => {
-      opened.take({ type: 'close' });
+      opened.take({ type: isDismissed?.current === false ? 'vanish' : 'close' });
     };
-  }, []);
+  }, [isDismissed]);
   return {
     ...shown,
     edit: (fields) => cycle.current?.take({ type: 'edit', fields }),

@@ -6,18 +6,52 @@ import type { Schemas } from './schemas';
 
 export type Booking = Pick<Schemas['Transfer'], 'transferId' | 'at'> & { readonly wasBookedBefore: boolean };
 
-/** Moves money, and reports whether an earlier request had already done so. */
+/** How often one payment can be refused and entered again. */
+const MAX_TRIES = 20;
+
+/** A refusal uses up its id, so the later tries of `wire-7` are `wire-7~2`, `wire-7~3` and so on. */
+function idOfTry(reference: string, number: number): string {
+  return number === 1 ? reference : `${reference}~${number}`;
+}
+
+/** True if a payment with this reference may have been booked with this id. */
+export function isIdOf(reference: string, transferId: string): boolean {
+  return transferId === reference || transferId.replace(/~\d+$/, '') === reference;
+}
+
+/**
+ * Moves money, and reports whether an earlier request had already done so. It only passes over ids that Tekil has refused for good,
+ * and always in the same order, so a reference is booked once, whoever enters it.
+ */
 export async function sendTransfer(
   sender: Sender,
-  body: Schemas['TransferRequest'] | Schemas['ChargeRequest'],
+  request: Schemas['TransferRequest'],
 ): Promise<Answer<Booking>> {
   const sentAtMs = serverTimeMs();
-  const { answer, replayed } = await ('chargeId' in body
-    ? sender.exchange(api.POST('/v1/operator/charges', { body }, PATIENT))
-    : sender.exchange(api.POST('/v1/operator/transfers', { body }, PATIENT)));
+  for (let number = 1; number <= MAX_TRIES; number += 1) {
+    const body = { ...request, transferId: idOfTry(request.transferId, number) };
+    const { answer, replayed } = await sender.exchange(api.POST('/v1/operator/transfers', { body }, PATIENT));
+    const { data, refusal } = answer;
+    if (refusal === undefined) return { data: bookingOf(data, replayed, sentAtMs) };
+    if (!replayed && refusal.wasRefused !== true) return { refusal };
+  }
+  throw new Error(`${request.transferId} was refused ${MAX_TRIES} times; use another reference`);
+}
+
+/** Like `sendTransfer`. No refusal uses up the id of a charge. */
+export async function sendCharge(sender: Sender, body: Schemas['ChargeRequest']): Promise<Answer<Booking>> {
+  const sentAtMs = serverTimeMs();
+  const { answer, replayed } = await sender.exchange(api.POST('/v1/operator/charges', { body }, PATIENT));
   const { data, refusal } = answer;
   if (refusal !== undefined) return { refusal };
-  const transferId = 'chargeId' in data ? data.chargeId : data.transferId;
-  // The retry after a lost or pending answer is also replayed, but then this call has moved the money.
-  return { data: { transferId, at: data.at, wasBookedBefore: replayed && Date.parse(data.at) < sentAtMs } };
+  return { data: bookingOf({ transferId: data.chargeId, at: data.at }, replayed, sentAtMs) };
+}
+
+/** The retry after a lost or pending answer is also replayed, but then this call has moved the money. */
+function bookingOf(
+  { transferId, at }: Omit<Booking, 'wasBookedBefore'>,
+  replayed: boolean,
+  sentAtMs: number,
+): Booking {
+  return { transferId, at, wasBookedBefore: replayed && Date.parse(at) < sentAtMs };
 }

@@ -23,7 +23,7 @@ import type { Schemas } from '../api/schemas';
 import { minuteText } from '../format/times';
 import { plainWords } from '../format/words';
 import type { Sender } from '../actions/sender';
-import { sendTransfer, type Booking } from '../api/transfers';
+import { isIdOf, sendCharge, sendTransfer, type Booking } from '../api/transfers';
 
 const MAX_CURRENCIES = 200;
 const MAX_ENTRIES = 200;
@@ -64,16 +64,26 @@ function resultText({ transferId, at, wasBookedBefore }: Booking): string {
     : `${transferId} was booked at ${minuteText(at)}`;
 }
 
+/** The latest entries of a balance, the newest first. */
+function useEntries(accountId: string, currency: string | undefined) {
+  const params = { path: { accountId, currency: currency ?? '' }, query: { limit: MAX_ENTRIES } };
+  const read = async () =>
+    currency === undefined
+      ? { data: { entries: [] } }
+      : api.GET('/v1/operator/balances/{accountId}/{currency}/entries', { params });
+  return (
+    useAwaited(useLive<Pick<Schemas['MoneyEntryPage'], 'entries'>>(['entries', 'latest', params], read))
+      ?.entries ?? []
+  );
+}
+
 /** True if the reference is among the latest entries of the balance. */
 function useIsBooked({ accountId, currency, transferId, kind: wanted }: Terms): boolean {
-  const params = { path: { accountId, currency }, query: { limit: MAX_ENTRIES } };
-  const read = () => api.GET('/v1/operator/balances/{accountId}/{currency}/entries', { params });
-  return (useAwaited(useLive(['entries', 'latest', params], read))?.entries ?? []).some(
-    ({ kind, amount, reference }) =>
-      wanted === 'CHARGE'
-        ? reference === `charge:${transferId}`
-        : // An incoming transfer has a reference of the sending account.
-          reference === transferId && kind in KINDS && (kind !== 'TRANSFER' || isNegative(amount)),
+  return useEntries(accountId, currency).some(({ kind, amount, reference }) =>
+    wanted === 'CHARGE'
+      ? reference === `charge:${transferId}`
+      : // An incoming transfer has a reference of the sending account.
+        isIdOf(transferId, reference) && kind in KINDS && (kind !== 'TRANSFER' || isNegative(amount)),
   );
 }
 
@@ -102,7 +112,6 @@ function Outcome(terms: Terms): ReactNode {
   return payout(funds, terms, change);
 }
 
-/** A refusal would use up the reference. */
 function payout(
   { payable, missing, stopped }: Schemas['Funds'],
   { amount, currency }: Terms,
@@ -157,7 +166,7 @@ function send(
     ...closeOutConsent(form),
     reason,
   };
-  return sendTransfer(sender, body);
+  return sendCharge(sender, body);
 }
 
 /** The next balance to write off, once no position can change it. The amount is empty if it depends on an exchange rate. */
@@ -174,6 +183,22 @@ function useDebt(accountId: string): Money | undefined {
   return owed.every((each) => each.currency === own) ? debtOf(equity) : { currency, amount: '' };
 }
 
+/** Two operators who see the same debt get the same reference. A later debt of the same day gets the next one. */
+function useWriteOffReference(accountId: string, currency: string | undefined): string {
+  const first = `${WRITE_OFF_PREFIX}-${useToday()}-${currency ?? ''}`;
+  const balance = useBalances(accountId).find((each) => each.currency === currency)?.balance;
+  // The entries are read apart from the balance, and may already have a colleague's write-off of this debt.
+  const entries = useEntries(accountId, currency);
+  const earlier = entries.slice(
+    Math.max(
+      0,
+      entries.findIndex((entry) => entry.balance === balance),
+    ),
+  );
+  const count = earlier.filter(({ reference }) => reference.startsWith(first)).length;
+  return count === 0 ? first : `${first}-${count + 1}`;
+}
+
 function Move({
   accountId,
   kind,
@@ -183,11 +208,10 @@ function Move({
   const debt = useDebt(accountId);
   const known = [...useCurrencies(), ...useBalances(accountId).map((each) => each.currency)];
   const termsIn = (form: FormData): Terms => termsOf(accountId, kind, form);
-  const today = useToday();
-  // Two operators who see the same debt get the same reference.
+  const writeOff = useWriteOffReference(accountId, kind === 'CORRECTION' ? debt?.currency : undefined);
   const { amount, currency, reference } =
     kind === 'CORRECTION' && debt !== undefined
-      ? { ...debt, reference: `${WRITE_OFF_PREFIX}-${today}-${debt.currency}` }
+      ? { ...debt, reference: writeOff }
       : { amount: '', currency: own, reference: '' };
   return (
     <Action
@@ -221,9 +245,7 @@ function Move({
         <Text label="Reference" name="transferId" initial={reference} hint="of the payment" required />
         {kind === 'TRANSFER' ? <AccountField label="Receiving account" name="toAccountId" required /> : null}
       </div>
-      <p className="quiet">
-        A reference is booked or refused once. If there is no answer, send it again unchanged.
-      </p>
+      <p className="quiet">A reference is booked once, however often it is entered for this account.</p>
     </Action>
   );
 }

@@ -1,4 +1,5 @@
-import { useState, type ReactElement } from 'react';
+import { useCallback, useEffect, useReducer, useState, type ReactElement } from 'react';
+import { isClientOrderId } from '../../domain/order';
 import { Action, amountIn, filledIn, textIn } from '../actions/action';
 import { api, ApiError, dataOf, messageOf, useMayMoveMoney, type Answer } from '../api/api';
 import { useCurrencies } from '../api/books';
@@ -10,8 +11,19 @@ import { PlanField, planText } from './plans';
 import type { Sender } from '../actions/sender';
 import { sendTransfer } from '../api/transfers';
 
-/** The accounts that the open dialog may have opened. A second try continues them; any other may be a colleague's. */
-const begun = new Set<string>();
+/** What the open dialog has stored so far. Its form hides the fields of those steps. */
+interface Progress {
+  /** The id of an opening that may have arrived. Any other account may be a colleague's. */
+  readonly begun?: string | undefined;
+  readonly opened?: string;
+  readonly deposited?: string;
+}
+
+/** A run that is repeated keeps its form, but must see what its earlier attempts have stored. */
+interface Steps {
+  readonly read: () => Progress;
+  readonly record: (step: Progress) => void;
+}
 
 function depositIn(form: FormData) {
   const currency = textIn(form, 'currency').toUpperCase();
@@ -19,83 +31,125 @@ function depositIn(form: FormData) {
 }
 
 /** Tekil takes the same opening for a retry, but the new client's key must not open somebody else's account. */
-async function openAccount(sender: Sender, accountId: string, reason: string, form: FormData): Promise<void> {
-  const isFirstTry = !begun.has(accountId);
+async function openAccount(sender: Sender, steps: Steps, reason: string, form: FormData): Promise<string> {
+  const accountId = textIn(form, 'accountId');
+  const isFirstTry = steps.read().begun !== accountId;
   if (isFirstTry) {
     const { accounts } = await dataOf(api.GET('/v1/operator/accounts', { params: { query: { accountId } } }));
     if (accounts.length > 0) throw new Error(`the account ${accountId} exists already; choose another id`);
   }
-  begun.add(accountId);
+  steps.record({ begun: accountId });
   const body = { accountId, ...filledIn(form, ['plan', 'displayName']), reason };
   const { refusal } = await sender.send(api.POST('/v1/operator/accounts', { body }, PATIENT));
-  if (refusal === undefined) return;
-  if (isFirstTry) begun.delete(accountId);
-  throw new ApiError(refusal);
+  if (refusal !== undefined && (isFirstTry || refusal.fields === undefined)) {
+    if (isFirstTry) steps.record({ begun: undefined });
+    throw new ApiError(refusal);
+  }
+  steps.record({ opened: accountId });
+  if (refusal === undefined) return accountId;
+  throw new Error('the earlier request had opened the account, with its name and plan. Send the rest');
 }
 
-/** Each step can be repeated. The key comes last, because its secret is shown only once. */
-async function takeOnClient(reason: string, form: FormData, sender: Sender): Promise<Answer<CreatedKey>> {
-  const [accountId, deposit] = [textIn(form, 'accountId'), depositIn(form)];
-  await openAccount(sender, accountId, reason, form);
+/** The key comes last, because its secret is shown only once. */
+async function takeOnClient(
+  sender: Sender,
+  steps: Steps,
+  reason: string,
+  form: FormData,
+): Promise<Answer<CreatedKey>> {
+  const deposit = depositIn(form);
+  const hasDeposit = deposit.amount !== '' && steps.read().deposited === undefined;
+  if (hasDeposit && !isClientOrderId(deposit.transferId))
+    throw new Error('the reference must be 1 to 128 ASCII characters without spaces');
+  const accountId = steps.read().opened ?? (await openAccount(sender, steps, reason, form));
   try {
-    if (deposit.amount !== '')
+    if (hasDeposit) {
       await dataOf(sendTransfer(sender, { ...deposit, kind: 'DEPOSIT', accountId, reason }));
+      steps.record({ deposited: `${deposit.amount} ${deposit.currency}` });
+    }
     const body = { accountId, scope: 'trade', reason } as const;
     const { key } = await dataOf(sender.send(api.POST('/v1/operator/api-keys', { body }, PATIENT)));
     return { data: { accountId, key } };
-  } catch (error) {
-    throw new Error(`${messageOf(error)}. The account exists now; send the form again to finish it`, {
-      cause: error,
-    });
+  } catch (cause) {
+    const rest = 'send the form again to finish it, or go on from its page';
+    throw new Error(`${messageOf(cause)}. The account ${accountId} exists now; ${rest}`, { cause });
   }
+}
+
+/** Each opening of the dialog has steps of its own, which `begin` starts. */
+function useSteps(): { readonly progress: Progress; readonly steps: Steps; readonly begin: () => void } {
+  const [own, setOwn] = useState<{ progress: Progress }>({ progress: {} });
+  const [, redraw] = useReducer((count: number) => count + 1, 0);
+  const begin = useCallback(() => {
+    setOwn({ progress: {} });
+  }, []);
+  const record = (step: Progress): void => {
+    own.progress = { ...own.progress, ...step };
+    redraw();
+  };
+  return { progress: own.progress, steps: { read: () => own.progress, record }, begin };
 }
 
 export function NewClient(): ReactElement {
   const [created, setCreated] = useState<CreatedKey>();
   const [plans, currencies] = [usePlans(), useCurrencies()];
+  const { progress, steps, begin } = useSteps();
   const planIn = (form: FormData) => plans.find(({ plan }) => plan === textIn(form, 'plan'));
-  const hasDeposit = (form: FormData): boolean => depositIn(form).amount !== '';
   return (
     <>
       <Action
         name="New client"
-        verb="Open the account"
+        verb={progress.opened === undefined ? 'Open the account' : 'Finish'}
         isMain
         isOffered={useMayMoveMoney()}
         reasons={['Agreement signed']}
         effect="Opens the account, books its first deposit and shows its API key."
-        preview={(form) => <p className="quiet">{planText(planIn(form))}</p>}
-        question={(form) => (hasDeposit(form) ? moneyDoubt(depositIn(form), currencies) : undefined)}
-        run={takeOnClient}
+        preview={(form) =>
+          progress.opened === undefined ? <p className="quiet">{planText(planIn(form))}</p> : null
+        }
+        question={(form) =>
+          depositIn(form).amount === '' ? undefined : moneyDoubt(depositIn(form), currencies)
+        }
+        run={(reason, form, sender) => takeOnClient(sender, steps, reason, form)}
         onDone={setCreated}
         ifDoneLate={UNSEEN_KEY}
       >
-        {(form) => (
-          <>
-            <Text label="Name" name="displayName" />
-            <div className="filters" ref={forgetBegun}>
-              <Text label="Account id" name="accountId" hint="it never changes" required />
-              <PlanField initial={plans.find(({ isDefault }) => isDefault)?.plan} />
-            </div>
-            <div className="filters exits">
-              <Amount label="First deposit" name="amount" hint="none" />
-              <Text
-                label="Currency"
-                name="currency"
-                initial={planIn(form)?.margin ?? ''}
-                required={hasDeposit(form)}
-              />
-              <Text label="Reference" name="transferId" hint="of the payment" required={hasDeposit(form)} />
-            </div>
-          </>
-        )}
+        {(form) => <Fields {...progress} form={form} currency={planIn(form)?.margin} onLeave={begin} />}
       </Action>
       {created === undefined ? null : <Secret key={created.key} created={created} />}
     </>
   );
 }
 
-/** Once the dialog is closed, the account counts as somebody else's. */
-function forgetBegun(): void {
-  begun.clear();
+interface FieldsProps extends Progress {
+  readonly form: FormData;
+  readonly currency: string | undefined;
+  readonly onLeave: () => void;
+}
+
+function Fields({ opened, deposited, form, currency = '', onLeave }: FieldsProps): ReactElement {
+  useEffect(() => onLeave, [onLeave]);
+  const plans = usePlans();
+  const required = depositIn(form).amount !== '';
+  return (
+    <>
+      {opened === undefined ? null : <p className="dot">The account {opened} is open.</p>}
+      <div className="fields" hidden={opened !== undefined}>
+        <Text label="Name" name="displayName" />
+        <div className="filters">
+          <Text label="Account id" name="accountId" hint="it never changes" required />
+          <PlanField initial={plans.find(({ isDefault }) => isDefault)?.plan} />
+        </div>
+      </div>
+      {deposited === undefined ? (
+        <div className="filters exits">
+          <Amount label="First deposit" name="amount" hint="none" />
+          <Text label="Currency" name="currency" initial={currency} required={required} />
+          <Text label="Reference" name="transferId" hint="of the payment" required={required} />
+        </div>
+      ) : (
+        <p className="dot">The deposit of {deposited} is booked.</p>
+      )}
+    </>
+  );
 }

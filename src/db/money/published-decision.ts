@@ -30,8 +30,8 @@ export function noteDryRun({ isDryRun }: Once, step: keyof typeof UNBOOKED): str
 }
 
 export type NoDecision =
-  /** The id was already used for a request that differs in these fields. */
-  | { readonly kind: 'reused'; readonly fields: readonly string[] }
+  /** The id was already used for a request that differs in these fields. If that was refused, no money has moved. */
+  | { readonly kind: 'reused'; readonly fields: readonly string[]; readonly wasRefused?: true }
   /** It is decided, but Kafka doesn't have the decision yet. */
   | { readonly kind: 'pending' }
   /** Nothing was done, because the database may be a backup that lacks this request or others. */
@@ -42,8 +42,11 @@ export interface StoredDecision<Body> {
   readonly isPublished: boolean;
 }
 
+/** Only a transfer can be refused for good. It then has the amount that was available. */
+type Refusable<Body> = StoredDecision<Body> & { readonly refusedAvailable?: string | null };
+
 /** Waits up to `waitMs` for the decision about the id of a request, and checks that it is about the same `content`. */
-export async function awaitDecision<Request, Stored extends StoredDecision<Request>>(
+export async function awaitDecision<Request, Stored extends Refusable<Request>>(
   request: Request,
   content: readonly (keyof Request & string)[],
   find: () => Promise<Stored | undefined>,
@@ -56,5 +59,6 @@ export async function awaitDecision<Request, Stored extends StoredDecision<Reque
   const stored = await pollUntil(findPublished, { timeoutMs: waitMs, intervalMs: POLL_INTERVAL_MS });
   if (stored === undefined) return { kind: 'pending' };
   const fields = content.filter((field) => stored.body[field] !== request[field]);
-  return fields.length > 0 ? { kind: 'reused', fields } : { kind: 'published', stored };
+  if (fields.length === 0) return { kind: 'published', stored };
+  return { kind: 'reused', fields, ...(typeof stored.refusedAvailable === 'string' && { wasRefused: true }) };
 }

@@ -141,9 +141,9 @@ function undecided(noun: 'transfer' | 'charge', id: string, outcome: NoDecision)
   const idName = `${noun}Id`;
   switch (outcome.kind) {
     case 'reused': {
-      const { fields } = outcome;
+      const { fields, wasRefused } = outcome;
       const detail = `this ${idName} was already used for a request that differs in ${fields.join(', ')}`;
-      throw new ProblemError('TRANSFER_ID_REUSED', detail, { facts: { [idName]: id, fields } });
+      throw new ProblemError('TRANSFER_ID_REUSED', detail, { facts: { [idName]: id, fields, wasRefused } });
     }
     case 'pending': {
       const detail = 'the outcome is not final yet; send the same request again to get it';
