@@ -70,13 +70,9 @@ async function perform(run: OrderRun, step: CommandStep): Promise<void> {
       if (step.command === 'NEW_ORDER') showPublication(run, publication);
       return;
     }
-    case 'request cancel': {
-      const command = { ...key, ...cancelRequest(run, step.attempt) };
-      const result = await runActivity(run, 'requestCancel', command, summaryOf(run, step));
-      run.ledger = withRecordedCancel(run.ledger, result, Date.now());
-      showStatus(run, result.status);
+    case 'request cancel':
+      await recordCancel(run, step);
       return;
-    }
     case 'give up':
       await giveUp(run, step);
       return;
@@ -104,6 +100,18 @@ function showPublication(run: OrderRun, publication: Publication): void {
   showDetails(run);
 }
 
+async function recordCancel(
+  run: OrderRun,
+  step: Extract<CommandStep, { readonly do: 'request cancel' }>,
+): Promise<void> {
+  const { accountId, clientOrderId } = run.input.command.request;
+  const command = { accountId, clientOrderId, ...cancelRequest(run, step.attempt) };
+  const result = await runActivity(run, 'requestCancel', command, summaryOf(run, step));
+  run.terms = result.terms ?? run.terms;
+  run.ledger = withRecordedCancel(run.ledger, result, Date.now());
+  showStatus(run, result.status);
+}
+
 /** The database may say that the answer can still be among the reports that aren't booked yet. */
 async function giveUp(run: OrderRun, step: Extract<CommandStep, { readonly do: 'give up' }>): Promise<void> {
   const { accountId, clientOrderId } = run.input.command.request;
@@ -114,6 +122,7 @@ async function giveUp(run: OrderRun, step: Extract<CommandStep, { readonly do: '
   };
   const given = { accountId, clientOrderId, command, attempt, sent, ...(sent && { overdue }) };
   const result = await runActivity(run, 'giveUpCommand', given, summaryOf(run, step));
+  run.terms = result.terms ?? run.terms;
   run.ledger =
     result.waitMs === undefined
       ? withGivenUp(run.ledger, command, result, Date.now())

@@ -48,6 +48,7 @@ async function startTekil(): Promise<Reader> {
       findAlreadyHandled: (executions) => findAlreadyHandled(pool, executions),
       acknowledge: never,
       confirmCancels: never,
+      confirmMoves: never,
       deliver: never,
       recordDuplicate: (execution) => {
         duplicates.add(execution);

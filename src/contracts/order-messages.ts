@@ -123,6 +123,8 @@ export interface RequestCancelResult extends OrderStatusResult {
   readonly isPending: boolean;
   /** When its answer is overdue, if it is pending and was published without the workflow. RFC 3339. */
   readonly answerBy?: string;
+  /** Present if the order is a stop loss that may have moved without the workflow. */
+  readonly terms?: OrderTerms;
 }
 
 /** `expected` has the terms that the sender has read. */
@@ -150,7 +152,7 @@ export interface GivenUpCommand extends OrderKey {
   };
 }
 
-export interface GivenUpResult extends OrderStatusResult {
+export interface GivenUpResult extends Pick<RequestCancelResult, 'status' | 'terms'> {
   /** Present if nothing was recorded, because the answer may be in Tekil's own backlog. The workflow waits this long. */
   readonly waitMs?: number;
   /** The attempt that follows a cancel that was given up. It is recorded already, and must be sent. */

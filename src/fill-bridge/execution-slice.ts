@@ -36,6 +36,8 @@ export interface ExecutionPorts {
   readonly acknowledge: BookReports;
   /** The same for confirmations of cancels. */
   readonly confirmCancels: BookReports;
+  /** The same for confirmations that trailing stops have moved. */
+  readonly confirmMoves: BookReports;
   /** Signals the order's workflow. Resolves once Temporal has accepted the signal. */
   readonly deliver: (batch: ExecutionBatch) => Promise<'order' | 'late'>;
   readonly storeCheckAnswers: (answers: readonly CheckAnswer[]) => Promise<void>;
@@ -123,10 +125,18 @@ export async function processSlice(
   }
   if (executions.length > 0 && control.mayContinue())
     await processExecutions(slice, executions, ports, control, read);
-  if (answers.size === 0 || !control.mayContinue()) return;
+  if (answers.size > 0 && control.mayContinue()) await storeAnswers(slice, answers, ports, control.metrics);
+}
+
+async function storeAnswers(
+  slice: Slice,
+  answers: ParsedSlice['answers'],
+  ports: ExecutionPorts,
+  metrics: Metrics,
+): Promise<void> {
   await ports.storeCheckAnswers([...answers.values()]);
   for (const offset of answers.keys()) slice.done.add(offset);
-  control.metrics.orderChecks.inc({ venue: slice.venue ?? MAIN_VENUE, result: 'answered' }, answers.size);
+  metrics.orderChecks.inc({ venue: slice.venue ?? MAIN_VENUE, result: 'answered' }, answers.size);
 }
 
 async function processExecutions(
@@ -262,8 +272,8 @@ function countDuplicates(
 }
 
 /**
- * Books the acknowledgements and the confirmed cancels of orders about which the slice has nothing else to say. A signal for each
- * would cost more than everything else that happens to such an order, and the fills of other orders would wait behind them.
+ * Books the acknowledgements, and the confirmed cancels and moves, of orders about which the slice has nothing else to say. A signal for
+ * each would cost more than everything else that happens to such an order, and the fills of other orders would wait behind them.
  * @returns the deliveries that remain
  */
 async function bookWithoutWorkflows(
@@ -278,6 +288,7 @@ async function bookWithoutWorkflows(
   const kinds = [
     [ports.acknowledge, alone.filter(({ execution }) => execution.type === 'NEW')],
     [ports.confirmCancels, alone.filter(({ execution }) => confirmsPlainCancel(execution))],
+    [ports.confirmMoves, alone.filter(({ execution }) => execution.type === 'REPLACED')],
   ] as const;
   for (const [book, reports] of kinds) {
     if (reports.length === 0 || !mayContinue()) continue;

@@ -2,6 +2,7 @@ import { loadConfig } from '../config/config';
 import { databaseFault } from '../db/errors';
 import { applyAcknowledgements } from '../db/executions/acknowledgements';
 import { applyCancelConfirmations } from '../db/executions/cancel-confirmations';
+import { applyMoveConfirmations } from '../db/executions/move-confirmations';
 import { findAlreadyHandled } from '../db/executions/dedup';
 import { quarantineMalformed } from '../db/executions/malformed-messages';
 import { takeMovements } from '../db/executions/movements';
@@ -133,6 +134,8 @@ export function connectExecutionPorts(
     acknowledge: (reports) => applyAcknowledgements(pool, reports).catch(leaveToWorkflows),
     confirmCancels: (reports) =>
       applyCancelConfirmations(pool, delivery.withoutRecent(reports)).catch(leaveToWorkflows),
+    confirmMoves: (reports) =>
+      applyMoveConfirmations(pool, delivery.withoutRecent(reports)).catch(leaveToWorkflows),
     deliver: (batch) => delivery.deliver(batch),
     storeCheckAnswers: (answers) =>
       storeCheckAnswers(pool, answers).catch((error: unknown) => {

@@ -118,6 +118,7 @@ describe('the execution consumer', () => {
         findAlreadyHandled: () => Promise.resolve(new Set()),
         acknowledge: () => Promise.resolve(new Set()),
         confirmCancels: () => Promise.resolve(new Set()),
+        confirmMoves: () => Promise.resolve(new Set()),
         deliver: (batch) => deliver(batch),
         recordDuplicate: () => undefined,
         quarantine: () => Promise.resolve(),

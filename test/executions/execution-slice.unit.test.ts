@@ -116,6 +116,7 @@ describe('malformed messages that are too large for one request', () => {
     findAlreadyHandled: () => Promise.resolve(new Set()),
     acknowledge: () => Promise.resolve(new Set()),
     confirmCancels: () => Promise.resolve(new Set()),
+    confirmMoves: () => Promise.resolve(new Set()),
     deliver: () => Promise.resolve('order'),
     recordDuplicate: () => undefined,
     quarantine: () => Promise.resolve(),

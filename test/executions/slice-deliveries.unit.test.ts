@@ -38,6 +38,7 @@ function setup(events: readonly ExecutionEvent[], change: Partial<ExecutionPorts
       return Promise.resolve(new Set(executions));
     },
     confirmCancels: (executions) => ports.acknowledge(executions),
+    confirmMoves: (executions) => ports.acknowledge(executions),
     deliver: ({ executions }) => {
       delivered.push(...executions.map(({ executionId }) => executionId));
       return Promise.resolve('order');
@@ -109,6 +110,12 @@ describe('the executions of an order in a slice', () => {
   test.each([
     ['skip the workflow if there is only an acknowledgement', [ACKNOWLEDGEMENT], ['N'], []],
     ['skip it if there is only a cancel without fills', [CANCEL], ['C'], []],
+    [
+      'skip it if there is only a confirmed move',
+      [{ ...ACKNOWLEDGEMENT, type: 'REPLACED', attempt: 1 }],
+      ['N'],
+      [],
+    ],
     ['go to it if the cancel has no total', [UNCOUNTED_CANCEL], [], ['C']],
     ['all go to it if the cancel follows a fill', [FILL, CANCEL], [], ['F', 'C']],
     ['go to the workflow if there is only a fill', [FILL], [], ['F']],

@@ -19,5 +19,5 @@ export function applyAcknowledgements(
   pool: Pool,
   acknowledgements: readonly HashedExecution[],
 ): Promise<ReadonlySet<HashedExecution>> {
-  return bookPlainReports(pool, ACKNOWLEDGE_ORDERS, acknowledgements, () => ({}));
+  return bookPlainReports(pool, ACKNOWLEDGE_ORDERS, acknowledgements, () => ({ reports: {} }));
 }

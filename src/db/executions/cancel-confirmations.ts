@@ -43,7 +43,7 @@ export async function applyCancelConfirmations(
   const ending = [...before].flatMap(([each, reports]) =>
     endsPlainly(each.execution, reports) ? [each] : [],
   );
-  return bookPlainReports(pool, CONFIRM_CANCELS, ending, (each) => before.get(each) ?? {});
+  return bookPlainReports(pool, CONFIRM_CANCELS, ending, (each) => ({ reports: before.get(each) ?? {} }));
 }
 
 /** Finds nothing while `MAX_CANCELLED_ORDERS` wait. */

@@ -5,13 +5,12 @@ import { decimalText } from '../../domain/decimal';
 import type { Execution } from '../../domain/execution';
 import { statesTrades } from '../../domain/missing-fills';
 import { attentionWithOldReports, raisesDoubt } from '../../domain/old-reports';
-import type { OrderTerms } from '../../domain/order';
 import { advanceOrder, refusedCancelOf, type OrderProgress } from '../../domain/order-progress';
 import { reportOf } from '../../domain/order-state';
 import { isFarAhead } from '../../domain/trading-day';
 import { findAmendedFills } from '../orders/amended-fills';
 import { isOversold, showsLateEntry, showsSecondVenue, storeAttention } from '../orders/attention';
-import type { LockedOrder, OrderEvent } from '../orders/order-updates';
+import { termsForWorkflow, type LockedOrder, type OrderEvent } from '../orders/order-updates';
 import { statusRequestOf, storeCommands } from '../orders/planned-commands';
 import { applyReplacementAnswers, type ReplacementAnswers } from '../orders/replacement-answers';
 import type { PoolClient } from '../pool';
@@ -105,7 +104,7 @@ export async function concludeOrder(
       status: after.status,
       cumulativeQuantity: decimalText(after.cumulativeQuantity),
       ...(after.attention.length === 0 ? {} : { needsAttention: true }),
-      ...(isReplaced ? { terms: termsOf(after) } : {}),
+      ...termsForWorkflow({ ...after, role: order.role }, isReplaced),
       ...(foreignSources.length === 0 ? {} : { foreignSources }),
       ...(refusedCancel === undefined ? {} : { refusedCancel }),
     },
@@ -150,14 +149,6 @@ async function checkCover(
   const attention = withReasons(after.attention, 'uncovered');
   await storeAttention(connection, order, attention);
   return { ...after, attention };
-}
-
-function termsOf({ quantity, limitPrice, stopPrice }: OrderProgress): OrderTerms {
-  return {
-    quantity: decimalText(quantity),
-    ...(limitPrice === null ? {} : { limitPrice }),
-    ...(stopPrice === null ? {} : { stopPrice }),
-  };
 }
 
 /** Applies the executions to the order, one after the other, and describes them for its timeline. */

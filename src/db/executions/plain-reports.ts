@@ -1,6 +1,6 @@
 import type { HashedExecution } from '../../domain/content-hash';
 import { MAX_CLOCK_LAG_MS } from '../../domain/old-reports';
-import { mergeReports, reportOf, type VenueReports } from '../../domain/order-state';
+import { mergeReports, reportOf, type ConfirmedTerms, type VenueReports } from '../../domain/order-state';
 import { MAIN_VENUE } from '../../domain/venue';
 import type { withNamedParameters } from '../named-parameters';
 import { allRows, type Pool } from '../pool';
@@ -8,19 +8,26 @@ import { firstsByIdentity, insertClaims } from './dedup';
 import { timelineDetail } from './order-effect';
 
 /**
- * Books reports that only change their order's status, without its workflow. It is one statement for many orders: the fills of the same
+ * Books reports that only change their order's status or stop price, without its workflow. It is one statement for many orders: the fills of the same
  * partition wait for each round trip, and a process that freezes holds no lock. Locked orders are skipped, so they can't cause a deadlock.
  */
 
+/** What each type of report changes in its order. */
+const CHANGES = {
+  NEW: `status = 'NEW', end_reason = null`,
+  CANCELLED: `status = 'CANCELLED', end_reason = e.after #>> '{ends,CANCELLED,reason}'`,
+  REPLACED: `stop_price = (e.after #>> '{replacement,stopPrice}')::numeric, requested_quantity = null`,
+};
+
 /**
- * The statement for reports whose type becomes their order's status. It has the same effect as `advanceOrder`.
+ * The statement for the reports of one type. It has the same effect as `advanceOrder`.
  * @param condition what the row `o` of `orders` has to be like
- * @param next further parts of the `with` clause, which can read the orders in `booked`
+ * @param next further parts of the `with` clause, which can read the orders in `booked`, and their earlier prices in `expected`
  */
-export function plainReportsSql(type: 'NEW' | 'CANCELLED', condition: string, next = ''): string {
+export function plainReportsSql(type: keyof typeof CHANGES, condition: string, next = ''): string {
   return `
     with expected as materialized (
-      select e.*, '${type}' as event_type
+      select e.*, '${type}' as event_type, o.limit_price, o.stop_price
       from unnest(@accountIds::text[], @clientOrderIds::text[], @symbols::text[], @sides::text[], @sources::text[],
                   @executionIds::text[], @hashes::text[], @times::timestamptz[], @details::jsonb[], @before::jsonb[], @after::jsonb[])
         with ordinality as e (account_id, client_order_id, symbol, side, source, event_id, hash, event_time, detail, before, after, number)
@@ -36,8 +43,7 @@ export function plainReportsSql(type: 'NEW' | 'CANCELLED', condition: string, ne
       returning source, event_id
     ), booked as (
       update orders o
-      set status = '${type}', venue_reports = e.after, venue_order_id = e.after #>> '{venueOrderId,id}',
-          end_reason = e.after #>> '{ends,${type},reason}',
+      set ${CHANGES[type]}, venue_reports = e.after, venue_order_id = e.after #>> '{venueOrderId,id}',
           last_event_sequence = o.last_event_sequence + 1, reported_through = o.last_event_sequence + 1,
           updated_at = clock_timestamp()
       from expected e
@@ -55,13 +61,13 @@ export function plainReportsSql(type: 'NEW' | 'CANCELLED', condition: string, ne
 /**
  * Runs a statement of `plainReportsSql`, and returns the reports that it has booked.
  * @param reports at most one for each order
- * @param reportsBefore what a report's order had when it was read; the report is skipped if that has changed
+ * @param known the reports that a report's order had when it was read, and the terms that it confirms. It is skipped if they have changed
  */
 export async function bookPlainReports(
   pool: Pool,
   statement: ReturnType<typeof withNamedParameters>,
   reports: readonly HashedExecution[],
-  reportsBefore: (report: HashedExecution) => VenueReports,
+  known: (report: HashedExecution) => { readonly reports: VenueReports; readonly terms?: ConfirmedTerms },
 ): Promise<ReadonlySet<HashedExecution>> {
   const firsts = [...firstsByIdentity(reports).values()];
   if (firsts.length === 0) return new Set();
@@ -78,9 +84,9 @@ export async function bookPlainReports(
       hashes: firsts.map(({ contentHash }) => contentHash),
       times: executions.map(({ executedAt }) => executedAt),
       details: executions.map((execution) => JSON.stringify(timelineDetail(execution))),
-      before: firsts.map((report) => JSON.stringify(reportsBefore(report))),
+      before: firsts.map((report) => JSON.stringify(known(report).reports)),
       after: firsts.map((report) =>
-        JSON.stringify(mergeReports(reportsBefore(report), reportOf(report.execution))),
+        JSON.stringify(mergeReports(known(report).reports, reportOf(report.execution, known(report).terms))),
       ),
     }),
   );

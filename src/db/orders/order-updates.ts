@@ -2,7 +2,7 @@ import { assert } from '../../domain/assert';
 import { decimal, decimalText } from '../../domain/decimal';
 import type { QuoteEvidence } from '../../domain/fill-prices';
 import { missingQuantity, statesTrades } from '../../domain/missing-fills';
-import type { OrderKey, Side } from '../../domain/order';
+import type { OrderKey, OrderTerms, Side } from '../../domain/order';
 import type { Role } from '../../domain/order-groups/group';
 import type { OrderProgress } from '../../domain/order-progress';
 import { MAIN_VENUE } from '../../domain/venue';
@@ -35,6 +35,22 @@ export interface LockedOrder extends OrderKey, OrderProgress {
 export interface OrderEvent {
   readonly type: string;
   readonly detail: Readonly<Record<string, unknown>>;
+}
+
+/**
+ * The order's terms, if its workflow may not have them. Its commands contain them, and it hears nothing of the moves of a trailing stop.
+ * @param isReplaced true if it has just passed on a confirmation
+ */
+export function termsForWorkflow(
+  { quantity, limitPrice, stopPrice, role, reports }: OrderProgress & Pick<LockedOrder, 'role'>,
+  isReplaced = false,
+): { readonly terms?: OrderTerms } {
+  if (!isReplaced && (role !== 'stopLoss' || reports.replacement === undefined)) return {};
+  const prices = {
+    ...(limitPrice === null ? {} : { limitPrice }),
+    ...(stopPrice === null ? {} : { stopPrice }),
+  };
+  return { terms: { quantity: decimalText(quantity), ...prices } };
 }
 
 type DecimalColumn = 'quantity' | 'requestedQuantity' | 'cumulativeQuantity' | 'cumulativeCost';

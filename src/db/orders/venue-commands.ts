@@ -15,7 +15,7 @@ import { firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { areReportsWaiting } from './backlogs';
 import { findAnswerDeadline, queueCancel } from './cancels';
-import { lockAcceptedOrder, updateOrder, type LockedOrder } from './order-updates';
+import { lockAcceptedOrder, termsForWorkflow, updateOrder, type LockedOrder } from './order-updates';
 import { giveUpReplacement } from './replacements';
 
 /** Records a cancel that the order's workflow will publish, unless this or a later one is recorded already or the order is terminal. */
@@ -27,15 +27,16 @@ export async function recordCancelRequest(
   return inTransaction(pool, async (connection) => {
     const order = await lockAcceptedOrder(connection, request);
     const { status, cancelAttempt, isCancelPending } = order;
+    const known = { status, ...termsForWorkflow(order) };
     if (isTerminal(status) || attempt <= cancelAttempt) {
       const answerBy = await findAnswerDeadline(connection, request);
-      return { status, attempt: cancelAttempt, isPending: isCancelPending, ...(answerBy && { answerBy }) };
+      return { ...known, attempt: cancelAttempt, isPending: isCancelPending, ...(answerBy && { answerBy }) };
     }
     await updateOrder(connection, order, beginCancel(order, attempt), [
       { type: 'CANCEL_REQUESTED', detail: { attempt, ...sentBy } },
     ]);
     await queueCancel(connection, { orderId: order.id, attempt });
-    return { status, attempt, isPending: true };
+    return { ...known, attempt, isPending: true };
   });
 }
 
@@ -54,7 +55,7 @@ export async function recordGivenUp(pool: Pool, given: GivenUpCommand): Promise<
         ? await giveUpReplacement(connection, order, { ...given, sent })
         : giveUpCommand(order, command, attempt);
     // The venue has answered in the meantime, or this was recorded before.
-    if (progress === undefined) return resultOf(order, given);
+    if (progress === undefined) return { ...resultOf(order, given), ...termsForWorkflow(order) };
     const type = command === 'NEW_ORDER' ? 'UNACKNOWLEDGED' : `${command}_${sent ? 'UNANSWERED' : 'UNSENT'}`;
     const result = resultOf(progress, given);
     const { nextCancel } = result;
@@ -62,7 +63,7 @@ export async function recordGivenUp(pool: Pool, given: GivenUpCommand): Promise<
     const repeated = { type: 'CANCEL_REQUESTED', detail: { attempt: nextCancel, repeats: attempt } };
     if (nextCancel !== undefined) await queueCancel(connection, { orderId: order.id, attempt: nextCancel });
     await updateOrder(connection, order, progress, nextCancel === undefined ? events : [...events, repeated]);
-    return result;
+    return { ...result, ...termsForWorkflow(order) };
   });
 }
 
