@@ -131,7 +131,7 @@ inhibit_rules:
   - source_matchers: ['alertname="ProcessMissing"', 'job="quote-health"']
     target_matchers: &quotes
       - alertname=~"GateClosed|OrdersFail|OrdersExpireUnsent|OrdersOverloaded|ActivitiesRetried|TaskStalled|MeasurementOld"
-      - sample=~"|group_markets|group_wakes|closes|margin_prices|quote_minutes"
+      - sample=~"|group_markets|group_wakes|group_slices|closes|margin_prices|quote_minutes"
     equal: [installation]
   - source_matchers: ['alertname="GateUnreachable"']
     target_matchers: *quotes

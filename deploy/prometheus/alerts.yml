@@ -46,7 +46,7 @@ groups:
       - alert: TaskStalled
         expr: |
           time() - max by (installation, sample) (tekil_sample_timestamp_seconds{
-            sample=~"cancels|mass_cancels|expiries|cancel_follow_ups|group_wakes|group_commands|group_workflows|group_markets|protection|margin_levels|close_outs|closes|order-events|operator-actions|repairs|overdue_replacements"
+            sample=~"cancels|mass_cancels|expiries|cancel_follow_ups|group_wakes|group_slices|group_commands|group_workflows|group_markets|protection|margin_levels|close_outs|closes|order-events|operator-actions|repairs|overdue_replacements"
           }) > 60
         for: 1m
         labels: { severity: page }

@@ -5,7 +5,6 @@ import { isUnsentCommand } from './books';
 import { hasDuePlans } from './order-groups/wakes';
 import { isOpen } from './order-status';
 import { reportsWait } from './orders/backlogs';
-import { ARE_WORKERS_BUSY, LATE_VENUES } from './orders/booking-delay';
 import {
   IS_GIVEN,
   isUnanswered,
@@ -74,12 +73,24 @@ export async function forgetSettled(queryable: Queryable, lane: Lane, limits: Li
   return row !== undefined;
 }
 
-const takeSql = (lane: Lane, isReady: string, sequence = 'c.hand_over_at'): string => `
-  with next as materialized (
-    select c.order_id, c.command, c.attempt, o.account_id, o.client_order_id, o.status from ${WITH_ORDER}
-    where c.lane = '${lane}' and ${IS_DUE} and ${NEEDS_WORKFLOW} and ${isReady}
-    order by ${sequence} limit $2::integer for update of c skip locked
-  )
+const dueIn = (lane: Lane, isReady = 'true'): string => `
+  select c.order_id, c.command, c.attempt, o.account_id, o.client_order_id, o.status from ${WITH_ORDER}
+  where c.lane = '${lane}' and ${IS_DUE} and ${NEEDS_WORKFLOW} and ${isReady}`;
+
+const oldestFirst = (due: string): string =>
+  `${due} order by c.hand_over_at limit $2::integer for update of c skip locked`;
+
+const IS_URGENT = `((c.answer_by > now()) is not true and ${isUnanswered('c', 'o')})`;
+
+/** Each account gets its first turn before any gets its second. A query with a window function can't lock its own rows. */
+const byAccount = (due: string): string => `
+  select due.* from (
+    ${due} order by ${IS_URGENT} desc, row_number() over (partition by o.account_id order by ${IS_URGENT} desc, c.hand_over_at), c.hand_over_at
+  ) due, lateral (select from venue_commands c where ${keyOf('c')} = ${keyOf('due')} and ${IS_DUE} for update skip locked) locked
+  limit $2::integer`;
+
+const takeSql = (next: string): string => `
+  with next as materialized (${next})
   update venue_commands c set ${HAND_OVERS.renew('c')}
   from next o where ${keyOf('c')} = ${keyOf('o')}
   returning c.order_id::text as "orderId", c.command as "command", c.attempt as "attempt",
@@ -95,26 +106,29 @@ const IS_BEHIND_ANSWERS = `c.answer_by >= (
   select min(c.answer_by) - interval '5 s' from ${WITH_ORDER}
   where c.lane = 'cancels' and c.hand_over_at <= now() and o.updated_at > c.answer_by and ${IS_JUST_ANSWERED})`;
 
-const IS_URGENT = `((c.answer_by > now()) is not true and ${isUnanswered('c', 'o')})`;
-
-/** What each lane waits for. */
+/** What each lane waits for. The ends wait for their turns from the budget. */
 const TAKE = {
   cancels: {
     name: 'take-cancel-hand-overs',
-    text: takeSql('cancels', `not ${mustCancelWait('o')} and (${IS_BEHIND_ANSWERS}) is not true`),
+    text: takeSql(
+      oldestFirst(dueIn('cancels', `not ${mustCancelWait('o')} and (${IS_BEHIND_ANSWERS}) is not true`)),
+    ),
   },
   // An order that is at the venue can wait for the plans and the books, because an execution starts its workflow by itself.
   plans: {
     name: 'take-plan-hand-overs',
     text: takeSql(
-      'plans',
-      `(${IS_URGENT} or not ${hasDuePlans()}) and (c.published_at is null or not ${reportsWait('o.venue', 'c.hand_over_at')})`,
-      `${IS_URGENT} desc, c.hand_over_at`,
+      byAccount(
+        dueIn(
+          'plans',
+          `(${IS_URGENT} or not ${hasDuePlans()}) and (c.published_at is null or not ${reportsWait('o.venue', 'c.hand_over_at')})`,
+        ),
+      ),
     ),
   },
   ends: {
     name: 'take-end-hand-overs',
-    text: takeSql('ends', `not exists (${LATE_VENUES}) and not ${ARE_WORKERS_BUSY}`),
+    text: takeSql(oldestFirst(dueIn('ends'))),
   },
 };
 
@@ -153,19 +167,23 @@ export async function endHandOvers(
 
 /** Tekil is behind if a plan or a publication has waited this long. */
 const LATE_AFTER = `interval '5 s'`;
-/** It is also behind if this many orders wait for their workflows. */
+/** It is also behind if this many orders wait for their workflows. Another account's orders count for at most half of that. */
 export const MAX_WAITING_STARTS = 200;
 
-/** Returns true if a new group would have to wait for the work of earlier ones. */
-export async function areGroupsBehind(queryable: Queryable): Promise<boolean> {
+const WAITS_FOR_START = `c.lane = 'plans' and c.hand_over_at <= now() and c.command = 'NEW_ORDER'`;
+
+/** Returns true if a new group of the account would have to wait for the work of earlier ones. */
+export async function areGroupsBehind(queryable: Queryable, accountId = ''): Promise<boolean> {
   const row = await firstRow(queryable, {
     name: 'are-groups-behind',
     text: `
       select where ${hasDuePlans(LATE_AFTER)}
         or exists (select from ${WITH_ORDER}
                    where c.lane = 'plans' and c.publish_at < now() - ${LATE_AFTER} and c.tries = 0 and ${isUnanswered('c', 'o')})
-        or exists (select from venue_commands
-                   where lane = 'plans' and hand_over_at <= now() and command = 'NEW_ORDER' offset ${MAX_WAITING_STARTS - 1})`,
+        or case when exists (select from venue_commands c where ${WAITS_FOR_START} offset ${MAX_WAITING_STARTS - 1}) then (
+          select sum(case account_id when $1::text then count else least(count, ${MAX_WAITING_STARTS / 2}) end) >= ${MAX_WAITING_STARTS}
+          from (select o.account_id, count(*) from ${WITH_ORDER} where ${WAITS_FOR_START} group by o.account_id) waiting) end`,
+    values: [accountId],
   });
   return row !== undefined;
 }

@@ -6,7 +6,14 @@ import { findDueWork } from '../../src/db/due-work';
 import { HAND_OVERS, takeHandOvers } from '../../src/db/hand-overs';
 import { CLOSE_OUTS, takeDueCloseOuts } from '../../src/db/margin/rounds';
 import { acceptGroup } from '../../src/db/order-groups/accept-group';
-import { GROUP_PAGES, GROUP_PLANS, takeDueGroups, takeUnshownGroups } from '../../src/db/order-groups/wakes';
+import { takeDueSlices } from '../../src/db/order-groups/slice-turns';
+import {
+  GROUP_PAGES,
+  GROUP_PLANS,
+  GROUP_SLICES,
+  takeDueGroups,
+  takeUnshownGroups,
+} from '../../src/db/order-groups/wakes';
 import { recordCancels } from '../../src/db/orders/cancels';
 import { INSPECTIONS, takeRunsToInspect } from '../../src/db/orders/failing-runs';
 import { MASS_CANCELS, storeOperatorsCancel, takeMassCancels } from '../../src/db/orders/mass-cancels';
@@ -102,6 +109,7 @@ const SAMPLES: Readonly<Record<string, Sample>> = {
     takeMassCancels,
   ],
   GROUP_PLANS: [GROUP_PLANS, aWake('order'), (each) => takeDueGroups(each, 9)],
+  GROUP_SLICES: [GROUP_SLICES, aWake('slice'), (each) => takeDueSlices(each, 9)],
   GROUP_PAGES: [GROUP_PAGES, aWake('workflow'), (each) => takeUnshownGroups(each, 9)],
   CLOSES: [
     CLOSES,
@@ -211,9 +219,12 @@ describe.each(Object.entries({ ...SAMPLES, ...OTHER_LANES }))('%s', (_, [queue, 
     });
   });
 
-  test.each([
+  test.each<[string, number]>([
     ['is due', 0],
-    ['is from before the clock was put back an hour', 3_600_000],
+    // A slice may be planned for any time, until it is taken.
+    ...(queue === GROUP_SLICES
+      ? []
+      : [['is from before the clock was put back an hour', 3_600_000] as [string, number]]),
   ])('has work, and gives a row that %s', async (_name, ms) => {
     await setup();
     await shift(pool, ms);

@@ -10,6 +10,10 @@ import { findDueWork } from '../../src/db/due-work';
 import { applyAcknowledgements } from '../../src/db/executions/acknowledgements';
 import { recordHeartbeat } from '../../src/db/executions/booking-heartbeats';
 import { applyCancelConfirmations } from '../../src/db/executions/cancel-confirmations';
+import { applyMoveConfirmations, CONFIRM_MOVES } from '../../src/db/executions/move-confirmations';
+import { bookPlainReports } from '../../src/db/executions/plain-reports';
+import { findLoadSigns } from '../../src/db/load';
+import { takeDueSlices } from '../../src/db/order-groups/slice-turns';
 import { findLateOrders } from '../../src/db/orders/late-orders';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
 import { findAlreadyHandled } from '../../src/db/executions/dedup';
@@ -104,6 +108,7 @@ const SWEPT: Readonly<Record<string, RegExp>> = {
   'count-unfinished-repairs': / on order_repairs(_unfinished_idx)?$/,
   'find-copied-movements': /^Index Only Scan on movements$/,
   'find-late-orders': / on waiting_executions\w*$/,
+  'find-load-signs': / on waiting_executions\w*$/,
   'find-publication-state': /^Index Scan on order_events$| on recoveries$/,
   'find-unknown-accounts': / on lost_actions$/,
   'find-unsettled-close': /^Index Only Scan on position_closes$| on position_closes_unsettled$/,
@@ -116,7 +121,6 @@ const SWEPT: Readonly<Record<string, RegExp>> = {
   'number-money-entries': /^Index Only Scan on money_entries$| on money_entries_unnumbered$/,
   'read-protected-positions': / on (open_brackets|position_adjustments_splits|adjustments)$/,
   'record-heartbeat': / on waiting_executions$/,
-  'take-end-hand-overs': / on waiting_executions\w*$/,
   'take-due-close-outs': / on (margin_levels_\w+|close_out_claims(_pkey)?)$/,
   'wake-by-funds': / on (order_groups_live|group_wakes)$/,
   'wake-by-positions':
@@ -210,6 +214,9 @@ describe('no statement of a hot path scans a table:', () => {
     await applyCancelConfirmations(pool, [
       hashExecution(anExecutionOf(order, 'CANCELLED', { cumulativeQuantity: '0' })),
     ]);
+    const move = hashExecution(anExecutionOf(order, 'REPLACED', { attempt: 1 }));
+    await applyMoveConfirmations(pool, [move]);
+    await bookPlainReports(pool, CONFIRM_MOVES, [move], () => ({ reports: {} }));
     await findLateOrders(pool, 1);
     await pool.query('update orders set commission = $1', [
       { perUnit: '1', percent: '0', minimum: '0', multiplier: '1', currency: 'USD', decimals: 2 },
@@ -286,7 +293,9 @@ describe('no statement of a hot path scans a table:', () => {
     await endHandOvers(pool, commands);
     await takeUnshownGroups(pool, 1);
     await forgetShownChanges(pool, [{ wakeIds: [] }]);
-    await areGroupsBehind(pool);
+    await areGroupsBehind(pool, 'a');
+    await takeDueSlices(pool, 1);
+    await findLoadSigns(pool);
     await isStopUnfunded(pool, key);
   };
 

@@ -125,7 +125,7 @@ describeWith('faketime')("when PostgreSQL's clock is put back an hour", () => {
     await sleep(SETTLE_MS);
     const stops = venue.distinctCommands('bracket:sl:1').filter((command) => command === 'NEW_ORDER');
     expect([stops.length, venue.commands('twap:slice:2')]).toEqual([1, []]);
-    expect(await isTrue(`exists (select from group_wakes where group_id = 'twap' and cause = 'time')`)).toBe(
+    expect(await isTrue(`exists (select from group_wakes where group_id = 'twap' and cause = 'slice')`)).toBe(
       true,
     );
   });

@@ -3,13 +3,16 @@ import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { applyCancelConfirmations, MAX_CANCELLED_ORDERS } from '../../src/db/executions/cancel-confirmations';
 import { recordWaitingExecutions } from '../../src/db/executions/waiting-executions';
 import { takeHandOvers } from '../../src/db/hand-overs';
+import { findLoadSigns } from '../../src/db/load';
 import { recordCancels } from '../../src/db/orders/cancels';
 import { findOrder } from '../../src/db/orders/orders';
 import { hashExecution } from '../../src/domain/content-hash';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
 import type { OrderKey } from '../../src/domain/order';
+import { createBudget } from '../../src/services/tasks/budget';
 import { endCancelledOrders } from '../../src/services/tasks/hand-overs';
 import { TemporalUnavailableError } from '../../src/temporal/interfaces';
+import { AMPLE_BUDGET } from '../support/budget';
 import {
   anAcceptedOrder,
   anExecutionOf,
@@ -182,7 +185,7 @@ describe('a confirmation is left to the workflow', () => {
 });
 
 describe('the workflow of a cancelled order', () => {
-  async function setup() {
+  async function setup(budget = AMPLE_BUDGET) {
     const order = await aCancellingOrder();
     await confirm(confirmationOf(order));
     const told: [OrderKey, number][] = [];
@@ -190,7 +193,7 @@ describe('the workflow of a cancelled order', () => {
       told.push([key, attempt]);
       return Promise.resolve('requested' as const);
     });
-    const parts = { pool: database.pool, rules: DEADLINE_RULES, orders: { requestCancel } as never };
+    const parts = { pool: database.pool, rules: DEADLINE_RULES, budget, orders: { requestCancel } as never };
     const turn = () => endCancelledOrders(parts, new AbortController().signal);
     const setTellAt = (time: string) =>
       database.pool.query(`update venue_commands set hand_over_at = ${time}`);
@@ -218,14 +221,24 @@ describe('the workflow of a cancelled order', () => {
   test.each([
     ['in Kafka', `insert into booking_heartbeats values ('main', now() - interval '10 s')`],
     [
-      'in the workflows',
+      'in a single workflow',
       `insert into waiting_executions (source, event_type, execution_id, content_hash, account_id, client_order_id, execution)
-       select 'TEST', 'FILL', n, '', n, n, '{}' from generate_series(1, 10) n`,
+       values ('TEST', 'FILL', 'e', '', 'a', 'o', '{}')`,
     ],
   ])('waits while fills do %s', async (_, delay) => {
-    const { told, turn } = await setup();
+    const { told, turn } = await setup(createBudget(() => findLoadSigns(database.pool)));
     await database.pool.query(delay);
     await turn();
     expect(told).toEqual([]);
+  });
+
+  test('waits for long once Temporal has not answered about another one', async () => {
+    const budget = createBudget(() => Promise.resolve({ isUrgentWorkLate: false, orders: 0, slowOrders: 0 }));
+    const { requestCancel, turn, setTellAt } = await setup(budget);
+    requestCancel.mockRejectedValueOnce(new TemporalUnavailableError('no answer'));
+    await expect(turn()).rejects.toThrow('no answer');
+    await setTellAt('now()');
+    await turn();
+    expect(requestCancel).toHaveBeenCalledTimes(1);
   });
 });

@@ -8,6 +8,7 @@ import { samplePrices } from '../../src/services/tasks/margin-prices';
 import { anInstrument, FULL, PROFIT } from '../money/funded-account';
 import { Client } from '../nights/broker';
 import { TESTER } from '../support/author';
+import { giveMoveTurn } from '../support/budget';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { MarginAccount, Market, SAMPLING } from './market';
 import { ageSamples } from './symbol-states';
@@ -215,6 +216,7 @@ describe('a trailing stop', () => {
     await account.report(stopId!, 'NEW');
     return async (quote: string) => {
       market.quote({ [symbol]: quote });
+      await giveMoveTurn(market.pool, key);
       await advanceDueGroup(market.parts, key);
       return account.list('select trim_scale(stop_price) from order_replacements where account_id = $1');
     };

@@ -10,31 +10,17 @@ import {
   wakeByQuotes,
 } from '../../src/db/order-groups/wakes';
 import { markOrderSeen } from '../../src/db/orders/attention';
-import { importInstruments } from '../../src/db/trading/instruments';
 import { inTransaction } from '../../src/db/transaction';
 import { sentenceOf, type Reason } from '../../src/domain/attention';
 import type { Execution, ExecutionType } from '../../src/domain/execution';
-import { anInstrument, FULL } from '../money/funded-account';
 import { TESTER } from '../support/author';
+import { importDeskInstruments } from './desk-instruments';
 import { api, quoteAt, setGate, setup } from './played-venues';
 import { giveSteadyPrice } from './steady-price';
 
 /** An account on the real database, and a venue in memory with a ledger of its own. A group only plans if something has woken it. */
 
-const STOPS = { ...FULL, stopOrders: 'stop stop_limit' };
-
-beforeAll(() =>
-  importInstruments(
-    api.pool,
-    [
-      anInstrument('ACME', STOPS),
-      anInstrument('LOTS', { ...STOPS, lotSize: '10', minQuantity: '10' }),
-      anInstrument('COIN', { ...STOPS, settlement: 'spot' }),
-      anInstrument('CFD', { ...STOPS, settlement: 'profit' }),
-    ],
-    TESTER,
-  ),
-);
+beforeAll(importDeskInstruments);
 
 export interface VenueOrder {
   readonly id: string;
@@ -82,6 +68,8 @@ export class Desk {
   /** True if the venue moves the price of an order, but never enlarges it. */
   refusesGrowth = false;
   statesTotals = true;
+  /** While it is false, the budget gives trailing stops no turn. */
+  hasTurns = true;
   /** While it is false, all reports wait for `bookLateReports`. */
   isBooking = true;
   /** The orders whose commands get no answer, and those whose cancels are all rejected. */
@@ -92,6 +80,7 @@ export class Desk {
   /** Reports that are on their way. */
   readonly #late: (() => Promise<unknown>)[] = [];
   #lastMs = 0;
+  #price: number | undefined;
 
   private constructor(tekil: Desk['tekil'], symbol: string) {
     this.tekil = tekil;
@@ -121,7 +110,7 @@ export class Desk {
     await this.rest();
     await giveSteadyPrice(this.tekil.pool, this.symbol);
     setGate(quoteAt(price));
-    await wakeByQuotes(this.tekil.pool, new Map([[this.symbol, { bid: price, ask: price }]]));
+    this.#price = price;
     await this.rest();
   }
 
@@ -328,9 +317,17 @@ export class Desk {
       await wakeByFunds(api.deps.pool);
       // Settled brackets leave the list at once, so every test also shows that they come back in time.
       await checkProtection(api.deps.pool, HOUR_MS, 0, this.sound.covered);
-      if (!(await this.plan())) return;
+      if (!(await this.plan()) && !(await this.#trail())) return;
     }
     throw new Error('the groups do not come to rest');
+  }
+
+  /** Gives a turn to each stop that can move at the last quote. Returns false if the venue has got no move. */
+  async #trail(): Promise<boolean> {
+    const price = this.#price;
+    if (price === undefined || !this.hasTurns) return false;
+    await wakeByQuotes(this.tekil.pool, new Map([[this.symbol, { bid: price, ask: price }]]));
+    return (await this.plan()) && this.serve();
   }
 
   /** Lets the longest pause pass. */

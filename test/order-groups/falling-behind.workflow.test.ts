@@ -1,6 +1,7 @@
 import { MAX_UNPUBLISHED } from '../../src/db/orders/outbox';
 import { areGroupsBehind, MAX_WAITING_STARTS } from '../../src/db/hand-overs';
 import { takeDueGroups } from '../../src/db/order-groups/wakes';
+import { AMPLE_BUDGET } from '../support/budget';
 import { fails, setup } from './played-publishers';
 import { api, BRACKET } from './played-venues';
 
@@ -67,13 +68,13 @@ describe('while Tekil is behind', () => {
   });
 
   test('cancelled orders in doubt do not keep new groups out', async () => {
-    const { pool, publish, post, tell } = await setup();
+    const { pool, accountId, publish, post, tell } = await setup();
     for (let tries = 0; tries < 2; tries += 1) await publish(fails(true)).catch(() => undefined);
     await copyCommand(MAX_WAITING_STARTS);
     await post(`/v1/orders/${ENTRY}/cancel`);
     await api.pool.query('truncate group_wakes');
     await tell({ orders: { resume: () => Promise.resolve('started') } })();
-    expect(await areGroupsBehind(pool)).toBe(false);
+    expect(await areGroupsBehind(pool, accountId)).toBe(false);
   });
 
   test("workflows are started after the plans, and only once Temporal's queue has got to the last ones", async () => {
@@ -99,9 +100,10 @@ describe('while Tekil is behind', () => {
   });
 
   test('is what a late plan, a late publication and many unstarted workflows mean', async () => {
-    const { pool, report, advance, publish, change } = await setup();
-    const behind = [await areGroupsBehind(pool)];
-    const after = async (step: Promise<unknown>) => behind.push(await step.then(() => areGroupsBehind(pool)));
+    const { pool, accountId, report, advance, publish, change } = await setup();
+    const behind = [await areGroupsBehind(pool, accountId)];
+    const after = async (step: Promise<unknown>) =>
+      behind.push(await step.then(() => areGroupsBehind(pool, accountId)));
     await after(change(`publish_at = now() - interval '6 s'`));
     await after(publish());
     await report(ENTRY, 'NEW');
@@ -110,5 +112,31 @@ describe('while Tekil is behind', () => {
     await change('hand_over_at = now()');
     await after(copyCommand(MAX_WAITING_STARTS - 1));
     expect(behind).toEqual([false, true, false, true, false, true]);
+    expect(await areGroupsBehind(pool, 'another-account')).toBe(false);
+  });
+
+  test("a group's workflow is only updated with a turn, and a long wait in Temporal's queue is reported", async () => {
+    const { pool, accountId, tell } = await setup();
+    await pool.query('truncate venue_commands, group_wakes');
+    await pool.query(`insert into group_wakes (account_id, group_id, cause) values ($1, 'g', 'workflow')`, [
+      accountId,
+    ]);
+    const [wakeGroup, noteCall] = [jest.fn(() => Promise.resolve()), jest.fn()];
+    const left = jest.fn().mockResolvedValue(1).mockResolvedValueOnce(0);
+    const turn = tell({
+      wakeGroup,
+      budget: { ...AMPLE_BUDGET, left, noteCall },
+      isInQueue: () => Promise.resolve(true),
+    });
+    const calls = [];
+    for (let count = 0; count < 3; count += 1) {
+      await turn();
+      calls.push([wakeGroup.mock.calls.length, noteCall.mock.calls.length]);
+    }
+    expect(calls).toEqual([
+      [0, 0],
+      [1, 1],
+      [1, 2],
+    ]);
   });
 });

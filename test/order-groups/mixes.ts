@@ -14,6 +14,7 @@ export type Action =
   | 'outage'
   | 'quote'
   | 'spike'
+  | 'fallBehind'
   | 'cancelSells';
 
 export interface Mix {
@@ -65,6 +66,10 @@ export const MIXES: Readonly<Record<string, Mix>> = {
   rejections: { actions: ['enter', 'enter', 'reject', 'rejectReplace', 'lose', 'wait'] },
   outages: { actions: ['bracket', 'outage', 'wait'] },
   'trailing stops': { trails: true, actions: ['enter', 'quote', 'quote', 'spike', 'wait'] },
+  'trailing stops that fall behind': {
+    trails: true,
+    actions: ['enter', 'quote', 'fallBehind', 'fallBehind', 'rejectReplace', 'wait'],
+  },
   'trailing stops that cannot grow': {
     trails: true,
     refusesGrowth: true,

@@ -15,6 +15,7 @@ import { createCommandPublisher } from '../../src/services/tasks/outbox';
 import { tellWorkflows } from '../../src/services/tasks/group-workflows';
 import { isInQueue } from '../../src/temporal/group-workflows';
 import { orderRunQuery } from '../../workflows/messages';
+import { AMPLE_BUDGET } from '../support/budget';
 import { DEADLINE_RULES } from '../support/orders';
 import { claimCancels, takeCancelsForWorkflows } from '../support/outbox';
 import { secondText } from '../support/report-time';
@@ -88,6 +89,7 @@ export async function setup(body: object = BRACKET) {
   const tell = (given = {}) =>
     tellWorkflows({
       ...{ pool, orders, rules: orderWorkflowSettings(config), wakeGroup: () => Promise.resolve() },
+      budget: AMPLE_BUDGET,
       isInQueue: (workflowId) => isInQueue(temporal.client, 30_000, workflowId),
       ...given,
     });

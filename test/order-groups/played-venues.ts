@@ -1,6 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import type { GroupBody } from '../../src/contracts/order-groups';
 import { bookExecutions } from '../../src/db/executions/apply-executions';
+import { applyMoveConfirmations } from '../../src/db/executions/move-confirmations';
+import { hashExecution } from '../../src/domain/content-hash';
+import { giveSliceTurn } from '../support/budget';
 import { advanceGroup } from '../../src/db/order-groups/advance-group';
 import { takeDueGroups } from '../../src/db/order-groups/wakes';
 import { findOrder } from '../../src/db/orders/orders';
@@ -65,11 +68,13 @@ export async function setup(maxOrdersWhileBehind = 100) {
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify(body),
     });
-  const advance = (groupId = 'g') =>
-    advanceGroup(
+  const advance = async (groupId = 'g') => {
+    await giveSliceTurn(pool, { accountId, groupId });
+    return advanceGroup(
       { pool: api.deps.pool, askGate, rules: DEADLINE_RULES, maxOrdersWhileBehind },
       { accountId, groupId },
     );
+  };
   const read = async (groupId = 'g') => (await client.get(`/v1/order-groups/${groupId}`)).json as GroupBody;
   const report = async (clientOrderId: string, type: ExecutionType, change: Partial<Execution> = {}) => {
     const order = (await findOrder(pool, { accountId, clientOrderId }))!;
@@ -81,7 +86,12 @@ export async function setup(maxOrdersWhileBehind = 100) {
         ? { quantity: order.quantity, price: order.limitPrice ?? order.stopPrice ?? '100' }
         : {};
     const executions = [{ ...execution, executedAt: reportTimeOf(order), ...trade, ...change }];
-    await bookExecutions(pool, { accountId, clientOrderId, executions });
+    // As fill-bridge does.
+    const moves = await applyMoveConfirmations(
+      pool,
+      type === 'REPLACED' ? executions.map(hashExecution) : [],
+    );
+    if (moves.size === 0) await bookExecutions(pool, { accountId, clientOrderId, executions });
     return execution.executionId;
   };
   /** Answers each command as a venue does, until the group has none. Returns its open orders. */

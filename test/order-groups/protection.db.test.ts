@@ -1,8 +1,7 @@
 import { findFunds } from '../../src/db/money/balances';
 import { closeLostActions, storeLostActions } from '../../src/db/recovery/lost-actions';
 import { Desk } from './desk';
-import { BRACKET, OCO, quoteAt, setGate } from './played-venues';
-import { giveSteadyPrice } from './steady-price';
+import { BRACKET, OCO } from './played-venues';
 
 const { takeProfit, ...OTO } = BRACKET;
 const STOP_MISSING = ['exit_missing', 'stop_missing', 'unprotected'];
@@ -284,12 +283,7 @@ describe('a stop', () => {
       await open()
     ).enter({ ...OTO, stopLoss: { stopPrice: '95', trailingDistance: '5', trailingStep: '1' } });
     desk.faults.rejectsReplace = 1;
-    await giveSteadyPrice(desk.tekil.pool);
-    for (const bid of [130, 101, 120]) {
-      setGate(quoteAt(bid));
-      await desk.tekil.advance();
-      await desk.rest();
-    }
+    for (const bid of [130, 101, 120]) await desk.quote(bid);
     await desk.wait();
     expect((await desk.tekil.read()).orders[1]!.stopPrice).toBe('115');
   });

@@ -77,6 +77,7 @@ class Walk {
         await desk.quote(109);
         await desk.quote(100);
       },
+      fallBehind: () => this.#atRest(() => this.#fallBehind()),
       expire: () =>
         this.#withOrder(isExit, (order) => {
           if (isStop(order)) this.#groupOf(order).isBroken = true;
@@ -121,6 +122,20 @@ class Walk {
     await desk.wait();
     for (const price of await desk.stopPrices())
       demand(price === '89', `the stop has stayed at ${String(price)}`);
+  }
+
+  /** The budget has no turns. The stop still follows its position, but nothing else may move it. */
+  async #fallBehind(): Promise<void> {
+    const desk = this.#desk;
+    const before = await desk.stopPrices();
+    desk.hasTurns = false;
+    await desk.quote(101 + Math.floor(this.#random() * 8));
+    await this.actions().enter();
+    await desk.wait();
+    await this.check();
+    const moved = (await desk.stopPrices()).filter((price) => !before.includes(price));
+    demand(before.length === 0 || moved.length === 0, `the stop has moved to ${moved.join()} without a turn`);
+    desk.hasTurns = true;
   }
 
   /** An entry fills, and two orders in a row time out on their way. Somebody must be called before a third is answered. */

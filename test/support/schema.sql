@@ -435,12 +435,13 @@ create table group_wakes (
   signals integer not null default 0,
   written_in xid8 not null default pg_current_xact_id(),
   constraint group_wakes_pkey PRIMARY KEY (id),
-  constraint group_wakes_cause_check CHECK ((cause = ANY (ARRAY['order'::text, 'request'::text, 'time'::text, 'market'::text, 'workflow'::text, 'position'::text])))
+  constraint group_wakes_cause_check CHECK ((cause = ANY (ARRAY['order'::text, 'request'::text, 'time'::text, 'market'::text, 'workflow'::text, 'position'::text, 'slice'::text])))
 );
 CREATE INDEX group_wakes_due ON public.group_wakes USING btree (due_at);
 CREATE INDEX group_wakes_group ON public.group_wakes USING btree (account_id, group_id);
+CREATE INDEX group_wakes_slices ON public.group_wakes USING btree (due_at) WHERE (cause = 'slice'::text);
 comment on table group_wakes is 'Reasons to plan a group again. The plan deletes them, so a lost signal or workflow loses nothing';
-comment on column group_wakes.cause is 'A row with "workflow" needs no plan: the workflow of the group has to show a change';
+comment on column group_wakes.cause is 'A row with "workflow" needs no plan: the workflow of the group has to show a change. "market" and a taken "slice" are turns from the budget';
 comment on column group_wakes.signals is 'How often the row was taken';
 comment on column group_wakes.written_in is 'A plan also deletes the rows that its own changes have caused';
 

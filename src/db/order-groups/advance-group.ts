@@ -24,7 +24,7 @@ import { checkedDecision, placeExit, placeSlice } from './place-child';
 import { deliveriesOf, roundOf } from './round';
 import { readSituation, type StoredChild, type StoredSituation } from './situation';
 import { isNews, storePlan } from './store-plan';
-import { forgetWakes, settleWakes } from './wakes';
+import { forgetWakes, settleWakes, type Turns } from './wakes';
 import { withQuotes, type AskGate, type VerdictOf } from './with-quotes';
 
 export interface GroupParts {
@@ -97,11 +97,11 @@ export async function planLockedGroup(
   caller: 'acceptance' | 'task' | 'workflow',
 ): Promise<Planned> {
   const { connection, rules } = planning;
-  const [, before] = await together([
+  const [turns, before] = await together([
     forgetWakes(connection, group.request, caller === 'workflow'),
     readSituation(connection, group, rules),
   ]);
-  const { plan, situation, commands } = await carryOut(planning, group, before);
+  const { plan, situation, commands } = await carryOut(planning, group, before, turns);
   const earlier = caller === 'acceptance' ? [] : before.children;
   const placed = situation.children.filter(({ id }) => !earlier.some((child) => child.id === id));
   const [first] = situation.children;
@@ -111,7 +111,11 @@ export async function planLockedGroup(
     first && storePlan(connection, group, plan, first.clientOrderId),
   ]);
   const wakesWorkflow = caller !== 'workflow' && (isNews(group, plan) || placed.length + strays.length > 0);
-  await settleWakes(connection, group.request, { dueMs: plan.wakeAtMs, wakesWorkflow });
+  await settleWakes(connection, group.request, {
+    dueMs: plan.wakeAtMs,
+    awaitsSlice: plan.awaitsSlice === true,
+    wakesWorkflow,
+  });
   return { plan, situation, strays };
 }
 
@@ -120,17 +124,19 @@ async function carryOut(
   planning: Planning,
   group: GroupRow,
   before: StoredSituation,
+  { mayMove, maySlice }: Turns,
 ): Promise<Omit<Planned, 'strays'> & { readonly commands: readonly PlannedCommand[] }> {
   const { connection } = planning;
   const commands: PlannedCommand[] = [];
   let situation = before;
-  let plan = await planWithQuote(planning, situation);
+  const lacksSliceTurn = !maySlice;
+  let plan = mayMove ? await planWithQuote(planning, situation) : planGroup({ ...situation, lacksSliceTurn });
   if (plan.steps.length > 0 || isNews(group, plan) || situation.children.some(needsTotal))
     await lockChildren(connection, situation);
   for (let count = 1; plan.steps.length > 0 && count < MAX_PLANS; count += 1) {
     if (!(await storeSteps(planning, group, situation, plan.steps, commands))) break;
     situation = await readSituation(connection, { ...group, progress: plan }, planning.rules);
-    plan = planGroup(situation);
+    plan = planGroup({ ...situation, lacksSliceTurn });
   }
   if (plan.steps.length > 0) plan = { ...plan, wakeAtMs: situation.nowMs + GATE_PAUSE_MS };
   const requests = await requestTotals(connection, situation.children.filter(needsTotal), 'group');

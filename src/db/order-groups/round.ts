@@ -25,7 +25,9 @@ export function roundOf({ request }: GroupRow, plan: Plan, nowMs: number): Omit<
     ...attention.map((reason) => `Needs attention: ${sentenceOf(reason)}.`),
     ...(nextStep === undefined ? [] : [`Next step: ${nextStep}.`]),
   ].join('\n\n');
-  if (wakeAtMs === undefined) return { details, nextStep, isOver: !isLive(status) };
+  // A slice that waits for its turn gets none from a timer. The workflow is signalled once it is placed.
+  if (wakeAtMs === undefined || (plan.awaitsSlice === true && wakeAtMs <= nowMs))
+    return { details, nextStep, isOver: !isLive(status) };
   const afterMs = Math.max(wakeAtMs - nowMs, 0) + TIMER_DELAY_MS;
   return { details, nextStep, timer: { afterMs, summary: nextStep ?? 'ask the venue again' }, isOver: false };
 }

@@ -1,6 +1,7 @@
 import type { Reason } from '../../domain/attention';
 import { MIN_PLACES, PACE_WINDOW_MS } from '../../domain/closes/admission';
 import type { GroupKey, GroupRequest } from '../../domain/order-groups/group';
+import type { StopBehind } from '../../domain/order-groups/move-turns';
 import {
   findTooLarge,
   findTooSmall,
@@ -35,28 +36,33 @@ const WAKES = defineQueue({
   time: 'due_at',
   lease: { firstMs: RETRY_AFTER_MS, doubling: { counter: 'signals', mostMs: 60_000 } },
   // Such as the next slice of a TWAP.
-  isScheduled: (row) => `${row}.cause = 'time' and ${row}.signals = 0`,
+  isScheduled: (row) => `${row}.cause in ('time', 'slice') and ${row}.signals = 0`,
   duringRecovery: 'goes on',
 });
 /** It reads only the earliest row, because there is one for each waiting TWAP. */
-const hasWork = `exists (select from (select * from group_wakes order by due_at limit 1) w where ${WAKES.isDue('w')})`;
-const wakesWith = (cause: string): Queue =>
+const isFirstDue = (among: string): string =>
+  `exists (select from (select * from group_wakes where ${among} order by due_at limit 1) w where ${WAKES.isDue('w')})`;
+const wakesWith = (cause: string, hasWork = isFirstDue('true')): Queue =>
   defineQueue({ ...WAKES, where: (row) => `${row}.cause ${cause}`, duringRecovery: 'waits', hasWork });
 
-export const GROUP_PLANS = wakesWith(`<> 'workflow'`);
+/** The plans that need no turn from the budget, or have got one. */
+const IS_PLAN = `not in ('workflow', 'slice')`;
+
+export const GROUP_PLANS = wakesWith(IS_PLAN);
+export const GROUP_SLICES = wakesWith(`= 'slice'`, isFirstDue(`cause = 'slice'`));
 export const GROUP_PAGES = wakesWith(`= 'workflow'`);
 
 /** The workflow of a group shows all changes of this time together. */
 const SHOW_AFTER = `interval '1 s'`;
 
 /** Adds the group `g` to each row `w`, unless the commands of its venue can't be published, as SQL. */
-const WITH_GROUP = `
+export const WITH_GROUP = `
   join lateral (select * from order_groups where (account_id, group_id) = (w.account_id, w.group_id) offset 0) g
     on g.venue <> all (array(${BLOCKED_VENUES}))`;
 
 /** True if a group has waited for its plan for this long, as SQL. */
 export const hasDuePlans = (interval = `interval '0'`): string =>
-  `exists (select from group_wakes w ${WITH_GROUP} where w.cause <> 'workflow' and w.due_at <= now() - ${interval})`;
+  `exists (select from group_wakes w ${WITH_GROUP} where w.cause ${IS_PLAN} and w.due_at <= now() - ${interval})`;
 
 /** Queues a planner run for each group, and an update of its page in the Temporal UI. */
 export async function wakeGroups(queryable: Queryable, keys: readonly GroupKey[]): Promise<void> {
@@ -68,23 +74,39 @@ export async function wakeGroups(queryable: Queryable, keys: readonly GroupKey[]
   });
 }
 
+/** What the budget has allowed a plan to do. A plan that anything else has caused neither moves a stop nor places a slice. */
+export interface Turns {
+  readonly mayMove: boolean;
+  readonly maySlice: boolean;
+}
+
 /**
  * Call it before a plan reads anything. A change that it doesn't see then leaves its row.
  * @param isShown true if the group's workflow gets the result
  */
-export async function forgetWakes(queryable: Queryable, key: GroupKey, isShown: boolean): Promise<void> {
-  await queryable.query({
+export async function forgetWakes(queryable: Queryable, key: GroupKey, isShown: boolean): Promise<Turns> {
+  const rows = await allRows<{ cause: string; signals: number }>(queryable, {
     name: 'forget-wakes',
-    text: `delete from group_wakes where account_id = $1::text and group_id = $2::text and ($3::boolean or cause <> 'workflow')`,
+    text: `
+      delete from group_wakes where account_id = $1::text and group_id = $2::text and ($3::boolean or cause <> 'workflow')
+      returning cause as "cause", signals as "signals"`,
     values: [key.accountId, key.groupId, isShown],
   });
+  return {
+    mayMove: rows.some(({ cause }) => cause === 'market'),
+    maySlice: rows.some(({ cause, signals }) => cause === 'slice' && signals > 0),
+  };
 }
 
 /** Deletes the rows that a plan has caused itself, and records when the next one is due and if the workflow has to look. */
 export async function settleWakes(
   queryable: Queryable,
   key: GroupKey,
-  { dueMs, wakesWorkflow }: { readonly dueMs: number | undefined; readonly wakesWorkflow: boolean },
+  {
+    dueMs,
+    awaitsSlice = false,
+    wakesWorkflow,
+  }: { readonly dueMs: number | undefined; readonly awaitsSlice?: boolean; readonly wakesWorkflow: boolean },
 ): Promise<void> {
   await queryable.query({
     name: 'settle-wakes',
@@ -93,10 +115,10 @@ export async function settleWakes(
         delete from group_wakes where account_id = $1::text and group_id = $2::text and written_in = pg_current_xact_id()
       )
       insert into group_wakes (account_id, group_id, cause, due_at)
-      select $1::text, $2::text, 'time', to_timestamp($3::float8 / 1000) where $3::float8 is not null
+      select $1::text, $2::text, $5::text, to_timestamp($3::float8 / 1000) where $3::float8 is not null
       union all
       select $1::text, $2::text, 'workflow', clock_timestamp() + ${SHOW_AFTER} where $4::boolean`,
-    values: [key.accountId, key.groupId, dueMs, wakesWorkflow],
+    values: [key.accountId, key.groupId, dueMs, wakesWorkflow, awaitsSlice ? 'slice' : 'time'],
   });
 }
 
@@ -191,10 +213,14 @@ function wakingOnce(cause: 'market' | 'position', selection: string): string {
     where not exists (select from group_wakes w where (w.account_id, w.group_id, w.cause) = (g.account_id, g.group_id, '${cause}'))`;
 }
 
-async function wakeForPosition(queryable: Queryable, keys: readonly GroupKey[]): Promise<void> {
+async function wakeFor(
+  cause: 'market' | 'position',
+  queryable: Queryable,
+  keys: readonly GroupKey[],
+): Promise<void> {
   if (keys.length === 0) return;
   await queryable.query({
-    text: wakingOnce('position', 'select * from unnest($1::text[], $2::text[]) keys (account_id, group_id)'),
+    text: wakingOnce(cause, 'select * from unnest($1::text[], $2::text[]) keys (account_id, group_id)'),
     values: [keys.map(({ accountId }) => accountId), keys.map(({ groupId }) => groupId)],
   });
 }
@@ -236,7 +262,7 @@ export async function wakeByPositions(queryable: Queryable): Promise<void> {
     const keys = some.flatMap(({ accountId, held, brackets }) =>
       findTooLarge(brackets, held).map(({ groupId }) => ({ accountId, groupId })),
     );
-    await wakeForPosition(queryable, keys);
+    await wakeFor('position', queryable, keys);
   });
 }
 
@@ -249,7 +275,8 @@ export async function wakeByCorrections(queryable: Queryable, sound = new SoundP
     if (grown.length === 0) sound.add(position);
     const limited = grown.find(({ needsRoom }) => needsRoom);
     const room = limited === undefined ? '0' : await findFreeRoom(queryable, limited);
-    await wakeForPosition(
+    await wakeFor(
+      'position',
       queryable,
       grown.filter(({ needsRoom, growth }) => !needsRoom || growth.lte(room)),
     );
@@ -325,21 +352,32 @@ export async function listTrailingSymbols(queryable: Queryable): Promise<string[
   return rows.map(({ symbol }) => symbol);
 }
 
-/** Wakes the groups whose trailing stop can move at these quotes. */
-export async function wakeByQuotes(queryable: Queryable, quotes: ReadonlyMap<string, Quote>): Promise<void> {
-  await queryable.query({
-    text: wakingOnce(
-      'market',
-      `
+/**
+ * Gives turns to the groups whose trailing stop can move at these quotes.
+ * @param choose returns those that get one
+ */
+export async function wakeByQuotes(
+  queryable: Queryable,
+  quotes: ReadonlyMap<string, Quote>,
+  choose = (stops: readonly StopBehind[]): Promise<readonly GroupKey[]> => Promise.resolve(stops),
+): Promise<void> {
+  const stops = await allRows<StopBehind>(queryable, {
+    text: `
       with reached as materialized (
-        select g.account_id, g.group_id, g.symbol, g.venue
-        from order_groups g join jsonb_to_recordset($1::jsonb) as q (symbol text, bid numeric, ask numeric) using (symbol)
-        where ${isLive('g')} and case g.side when 'buy' then q.bid >= g.wake_price else q.ask <= g.wake_price end
+        select g.account_id, g.group_id, g.symbol, g.venue, beyond / (g.request #>> '{stopLoss,trailingDistance}')::numeric as lag
+        from order_groups g join jsonb_to_recordset($1::jsonb) as q (symbol text, bid numeric, ask numeric) using (symbol),
+             lateral (select case g.side when 'buy' then q.bid - g.wake_price else g.wake_price - q.ask end) b (beyond)
+        where ${isLive('g')} and beyond >= 0
+          and not exists (select from group_wakes w where (w.account_id, w.group_id, w.cause) = (g.account_id, g.group_id, 'market'))
+      ), trading as materialized (
+        select * from (select distinct account_id, symbol, venue from reached offset 0) g where ${isTrading('g')}
       )
-      select account_id, group_id from reached g where ${isTrading('g')}`,
-    ),
+      select account_id as "accountId", group_id as "groupId", lag::float8 as "lag" from reached
+      -- A join would be planned for a single row, and compare all pairs.
+      where ((account_id, symbol, venue) in (select * from trading)) is true`,
     values: [JSON.stringify([...quotes].map(([symbol, quote]) => ({ symbol, ...quoteText(quote) })))],
   });
+  if (stops.length > 0) await wakeFor('market', queryable, await choose(stops));
 }
 
 /** Counts the groups that haven't planned for ten seconds although they had to, whether or not they were taken. */

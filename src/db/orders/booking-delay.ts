@@ -28,5 +28,9 @@ const manyWaitSince = (condition: string): string => `
 export const WORKERS_LATE_SINCE = manyWaitSince(`
   ${isNoticed('waiting_executions')} and (${IS_RECENT} or not exists (select from fills where booked_at between ${ago(STUCK_AFTER_MS)} and now()))`);
 
+/** True if any execution waits in its workflow. An account with a stuck one doesn't count, so that it can't hold up the others. */
+export const DOES_EXECUTION_WAIT = `exists (
+  select from waiting_executions group by account_id having min(noticed_at) between ${ago(STUCK_AFTER_MS)} and now())`;
+
 /** True if executions of many accounts have begun to wait lately. Stuck ones never count, because they need the work that this holds back. */
 export const ARE_WORKERS_BUSY = `exists (${manyWaitSince(IS_RECENT)})`;

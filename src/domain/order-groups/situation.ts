@@ -49,7 +49,9 @@ export interface Situation {
   /** The market price on the group's side when it was accepted. Null if a restore has lost it. */
   readonly firstQuote: string | null;
   readonly increments: Increments;
-  /** Absent if the gate is closed or silent, the market is closed, or trading is halted. */
+  /** True if a slice that is due has to wait for its turn from the budget. */
+  readonly lacksSliceTurn?: boolean;
+  /** Absent if the stop has no turn to move, the gate is closed or silent, the market is closed, or trading is halted. */
   readonly quote?: Quote | undefined;
   readonly nowMs: number;
 }
@@ -75,6 +77,8 @@ export interface Plan extends GroupProgress {
   readonly nextStep?: string | undefined;
   /** When to plan again, if nothing happens before. */
   readonly wakeAtMs?: number | undefined;
+  /** True if a slice is due at that time, so that the plan needs a turn. */
+  readonly awaitsSlice?: boolean;
   /** When `protectedQuantity` changes, unless the venue answers. It also counts for a cancelled group. */
   readonly protectedUntilMs?: number | undefined;
   /** The price from which a trailing stop moves: the bid of a long position, the ask of a short one. */

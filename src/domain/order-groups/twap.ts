@@ -46,16 +46,17 @@ function endStatus(before: GroupStatus, isComplete: boolean): GroupStatus {
 }
 
 function planSlice(
-  { request, children, increments, acceptedAtMs, nowMs }: Situation,
+  { request, children, increments, acceptedAtMs, nowMs, lacksSliceTurn }: Situation,
   twap: Twap,
   endMs: number,
-): Pick<Plan, 'steps' | 'nextStep' | 'wakeAtMs'> {
+): Pick<Plan, 'steps' | 'nextStep' | 'wakeAtMs' | 'awaitsSlice'> {
   const intervalMs = twap.intervalSeconds * 1_000;
   const slotAt = (ms: number): number => Math.floor(Math.max(ms - acceptedAtMs, 0) / intervalMs) + 1;
   const endOfSlot = (ms: number): number => acceptedAtMs + slotAt(ms) * intervalMs;
   const waitUntil = (ms: number): ReturnType<typeof planSlice> => ({
     steps: [],
     wakeAtMs: Math.min(ms, endMs),
+    awaitsSlice: ms < endMs,
     nextStep:
       ms < endMs ? `wait for slot ${slotAt(ms)} of ${twap.slices}` : 'wait for the end of the last slot',
   });
@@ -68,7 +69,9 @@ function planSlice(
     increments.lotSize,
   );
   if (quantity.lt(increments.minQuantity)) return waitUntil(endOfSlot(nowMs));
-  return { steps: [sliceOf(request, twap, quantity)], nextStep: 'place a slice' };
+  if (lacksSliceTurn === true)
+    return { steps: [], wakeAtMs: dueMs, awaitsSlice: true, nextStep: 'wait for the turn of a slice' };
+  return { steps: [sliceOf(request, twap, quantity)], awaitsSlice: true, nextStep: 'place a slice' };
 }
 
 export function firstSlice(request: GroupRequest, twap: Twap, increments: Increments): Placement {

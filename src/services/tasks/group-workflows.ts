@@ -11,6 +11,7 @@ import { orderWorkflowId } from '../../domain/order';
 import { groupWorkflowId } from '../../domain/order-groups/group';
 import { isInQueue, startGroupWorkflow, wakeGroupWorkflow } from '../../temporal/group-workflows';
 import { connectOrderWorkflows, orderWorkflowSettings } from '../shared/order-workflows';
+import { budgetOf, timed, type Budget } from './budget';
 import { handOver, type HandOverParts } from './hand-overs';
 import { defineTask } from './task';
 
@@ -20,8 +21,11 @@ import { defineTask } from './task';
 const WORKFLOWS_PER_BATCH = 12;
 /** If the last task of a batch still waits after this time, something else is wrong with its workflow. */
 const MAX_QUEUE_WAIT_MS = 30_000;
+/** An update of a group's workflow takes two workflow tasks and an activity. */
+const TURNS_PER_GROUP = 2;
 
 export interface GroupWorkflowParts extends HandOverParts {
+  readonly budget: Budget;
   readonly wakeGroup: (group: UnshownGroup) => Promise<void>;
   readonly isInQueue: (workflowId: string) => Promise<boolean>;
 }
@@ -32,11 +36,14 @@ export const groupWorkflows = defineTask({
   pauseMs: 250,
   alert: 'page',
   awaits: [hasWorkIn('plans', HAND_OVERS), GROUP_PAGES.hasWork],
-  create: ({ config, pool, temporal: { client } }) => {
+  create: (parts) => {
+    const { config, pool } = parts;
+    const { client } = parts.temporal;
     const rules = orderWorkflowSettings(config);
     return tellWorkflows({
       pool,
       rules,
+      budget: budgetOf(parts),
       // The client shares its connection with a worker.
       orders: connectOrderWorkflows(config, client, pool, true),
       wakeGroup: ({ request, isNew }) =>
@@ -48,18 +55,25 @@ export const groupWorkflows = defineTask({
 
 /** Returns one turn. It takes the next batch once Temporal's queue has got to the end of the last one. */
 export function tellWorkflows(parts: GroupWorkflowParts): () => Promise<void> {
-  const { pool, rules } = parts;
-  let last: { readonly workflowId: string; readonly untilMs: number } | undefined;
-  const told = (workflowId: string): void => {
-    last = { workflowId, untilMs: performance.now() + MAX_QUEUE_WAIT_MS };
+  const { pool, rules, budget } = parts;
+  let last: { readonly workflowId: string; readonly atMs: number; readonly isUpkeep: boolean } | undefined;
+  const isWaiting = async (): Promise<boolean> => {
+    if (last === undefined || performance.now() >= last.atMs + MAX_QUEUE_WAIT_MS) return false;
+    const waitedMs = performance.now() - last.atMs;
+    if (!(await parts.isInQueue(last.workflowId))) return false;
+    // Temporal takes a signal at once, even while it refuses the workers' polls.
+    if (last.isUpkeep) budget.noteCall(waitedMs);
+    return true;
   };
   return async () => {
-    if (last !== undefined && performance.now() < last.untilMs && (await parts.isInQueue(last.workflowId)))
-      return;
+    if (await isWaiting()) return;
     last = undefined;
     await forgetSettled(pool, 'plans', rules);
     const commands = await takeHandOvers(pool, 'plans', WORKFLOWS_PER_BATCH, rules);
-    const groups = await takeUnshownGroups(pool, WORKFLOWS_PER_BATCH);
+    const groups = await takeGroupsInTurn(parts);
+    const told = (workflowId: string): void => {
+      last = { workflowId, atMs: performance.now(), isUpkeep: commands.length === 0 };
+    };
     const handedOver: HandOver[] = [];
     const shown: UnshownGroup[] = [];
     // A workflow that can't be reached holds up no other, and is told again later.
@@ -75,7 +89,7 @@ export function tellWorkflows(parts: GroupWorkflowParts): () => Promise<void> {
       ...groups.map((group) => ({
         ...group.request,
         tell: async () => {
-          await parts.wakeGroup(group);
+          await timed(budget, () => parts.wakeGroup(group));
           shown.push(group);
           told(groupWorkflowId(group.request));
         },
@@ -87,4 +101,12 @@ export function tellWorkflows(parts: GroupWorkflowParts): () => Promise<void> {
     };
     await isolateAtOnce(pool, 'group_workflows', telling, ({ tell }) => tell(), forgetTold);
   };
+}
+
+/** Only the Temporal UI waits for these. The workflows of orders need no turn, because their groups have passed the admission. */
+async function takeGroupsInTurn({ pool, budget }: GroupWorkflowParts): Promise<UnshownGroup[]> {
+  const limit = Math.min(Math.ceil((await budget.left('upkeep')) / TURNS_PER_GROUP), WORKFLOWS_PER_BATCH);
+  const groups = limit === 0 ? [] : await takeUnshownGroups(pool, limit);
+  budget.spend('upkeep', groups.length * TURNS_PER_GROUP);
+  return groups;
 }

@@ -11,6 +11,7 @@ import type { DeadlineRules } from '../../domain/deadlines';
 import { requestOf } from '../../domain/resumed-order';
 import type { OrderWorkflows } from '../../temporal/interfaces';
 import { connectOrderWorkflows, orderWorkflowSettings } from '../shared/order-workflows';
+import { budgetOf, timed, type Budget } from './budget';
 import { defineTask, type OwnParts, type TemporalParts } from './task';
 import { workThrough } from './work-through';
 
@@ -22,8 +23,6 @@ const CANCELS_PER_BATCH = 16;
 const BACKLOG_PAUSE_MS = 2_000;
 /** Nothing waits for the end of these workflows, so a process adds only a few tasks to Temporal's queue. */
 const ENDS_PER_BATCH = 4;
-/** After a full batch of ends, the task rests this many times as long as the batch took. So it slows down when the workers are busy. */
-const REST_FACTOR = 2;
 
 export interface HandOverParts {
   readonly pool: Pool;
@@ -85,27 +84,27 @@ export const cancelledOrders = defineTask({
   alert: 'ticket',
   awaits: [hasWorkIn('ends', HAND_OVERS)],
   create: (given) => {
-    const parts = connect(given);
+    const parts = { ...connect(given), budget: budgetOf(given) };
     return (stopping) => endCancelledOrders(parts, stopping);
   },
 });
 
 /** Ends the workflows of orders whose cancels fill-bridge has booked. */
-export async function endCancelledOrders(parts: HandOverParts, stopping: AbortSignal): Promise<void> {
-  const { pool, rules } = parts;
-  let last: { readonly atMs: number; readonly isFull: boolean } | undefined;
+export async function endCancelledOrders(
+  parts: HandOverParts & { readonly budget: Budget },
+  stopping: AbortSignal,
+): Promise<void> {
+  const { pool, rules, budget } = parts;
   await workThrough(pool, 'cancelled_orders', {
     take: async () => {
-      const restMs = last?.isFull === true ? REST_FACTOR * (performance.now() - last.atMs) : 0;
-      await pause(restMs, undefined, { signal: stopping }).catch(() => undefined);
-      if (stopping.aborted || last?.isFull === false) return [];
-      const [atMs, rows] = [performance.now(), await takeHandOvers(pool, 'ends', ENDS_PER_BATCH, rules)];
-      last = { atMs, isFull: rows.length === ENDS_PER_BATCH };
+      const turns = stopping.aborted ? 0 : Math.min(await budget.left('upkeep'), ENDS_PER_BATCH);
+      const rows = turns === 0 ? [] : await takeHandOvers(pool, 'ends', turns, rules);
+      budget.spend('upkeep', rows.length);
       return rows;
     },
     maxBatches: MAX_BATCHES,
     parallel: ENDS_PER_BATCH,
-    each: (row) => handOver(parts, row),
+    each: (row) => timed(budget, () => handOver(parts, row)),
     afterBatch: (told) => endHandOvers(pool, told),
   });
 }

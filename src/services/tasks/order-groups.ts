@@ -6,14 +6,17 @@ import { CLOSE_OUTS, takeDueCloseOuts } from '../../db/margin/rounds';
 import { advanceDueGroup, type GroupParts } from '../../db/order-groups/advance-group';
 import {
   GROUP_PLANS,
+  GROUP_SLICES,
   listTrailingSymbols,
   takeDueGroups,
   wakeByPositions,
   wakeByQuotes,
 } from '../../db/order-groups/wakes';
+import { takeDueSlices } from '../../db/order-groups/slice-turns';
 import type { AskGate } from '../../db/order-groups/with-quotes';
 import type { Pool } from '../../db/pool';
 import { findSteadyQuotes } from '../../db/valuation/steady-quotes';
+import { chooseMoves, type Waits } from '../../domain/order-groups/move-turns';
 import { perLifecycle } from '../../platform/lifecycle';
 import { keepIdleFor } from '../../platform/postgres-pool';
 import { createGateClient } from '../../quotes/client/gate-client';
@@ -21,6 +24,7 @@ import { createQuoteReader, type QuoteReader } from '../../quotes/client/quote-r
 import { POOLS } from '../shared/connection-budget';
 import { orderWorkflowSettings } from '../shared/order-workflows';
 import { poolOf } from '../shared/process-resources';
+import { budgetOf, type Budget } from './budget';
 import { cancelPublisherOf, commandPublisherOf } from './outbox';
 import { defineTask, type OwnParts, type SendingParts, type TaskTurn } from './task';
 import { workThrough } from './work-through';
@@ -76,6 +80,14 @@ export const groupWakes = defineTask({
   create: planning(planDueGroups, 'closes'),
 });
 
+export const groupSlices = defineTask({
+  ...PLANNING,
+  work: 'place the slices that are due',
+  pauseMs: 100,
+  awaits: [GROUP_SLICES.hasWork],
+  create: (parts) => planning(slicePlanner(budgetOf(parts)))(parts),
+});
+
 export const closeOuts = defineTask({
   ...PLANNING,
   work: 'close out margin accounts',
@@ -98,10 +110,7 @@ export const groupMarkets = defineTask({
   pauseMs: 1_000,
   isShared: true,
   awaits: [WORK.liveGroups],
-  create: (parts) => {
-    const quotesOf = createQuoteReader(gateOf(parts));
-    return () => watchMarkets(parts.pool, quotesOf);
-  },
+  create: (parts) => marketWatcher(parts.pool, createQuoteReader(gateOf(parts)), budgetOf(parts)),
 });
 
 function planDueGroups(parts: GroupParts, afterBatch: () => void): Promise<unknown> {
@@ -116,6 +125,29 @@ function planDueGroups(parts: GroupParts, afterBatch: () => void): Promise<unkno
     each: (key) => advanceDueGroup(batch, key),
     afterBatch,
   });
+}
+
+/** Returns a function that plans as many of the TWAPs whose slices are due as the budget allows. */
+export function slicePlanner(budget: Budget): typeof planDueGroups {
+  let lastAccountId = '';
+  return (parts, afterBatch) => {
+    let batch = parts;
+    return workThrough(parts.pool, 'group_slices', {
+      take: async () => {
+        batch = { ...parts, askGate: sharedByBatch(parts.askGate) };
+        const turns = Math.min(await budget.left('slices'), GROUPS_PER_BATCH);
+        const keys = turns === 0 ? [] : await takeDueSlices(parts.pool, turns, lastAccountId);
+        budget.spend('slices', keys.length);
+        lastAccountId = keys.at(-1)?.accountId ?? lastAccountId;
+        return keys;
+      },
+      maxBatches: MAX_BATCHES,
+      // A connection is left for the plans of stops.
+      parallel: PARALLEL_PLANS - 1,
+      each: (key) => advanceDueGroup(batch, key),
+      afterBatch,
+    });
+  };
 }
 
 /** One price can put many accounts into close-out, so each round expects the symbol of the one before. */
@@ -173,12 +205,20 @@ export function sharedByBatch(askGate: AskGate): AskGate {
   };
 }
 
-/** Returns true if stops trail and this process has no quote for them. Another one may ask a gate that has. */
-async function watchMarkets(pool: Pool, quotesOf: QuoteReader): Promise<boolean> {
-  await wakeByPositions(pool);
-  const symbols = await listTrailingSymbols(pool);
-  if (symbols.length === 0) return false;
-  const quotes = await findSteadyQuotes(pool, await quotesOf(symbols));
-  await wakeByQuotes(pool, quotes);
-  return quotes.size === 0;
+/** Returns one turn. It resolves with true if stops trail and this process has no quote for them. Another one may ask a gate that has. */
+export function marketWatcher(pool: Pool, quotesOf: QuoteReader, budget: Budget): () => Promise<boolean> {
+  let waits: Waits = new Map();
+  return async () => {
+    await wakeByPositions(pool);
+    const symbols = await listTrailingSymbols(pool);
+    if (symbols.length === 0) return false;
+    const quotes = await findSteadyQuotes(pool, await quotesOf(symbols));
+    await wakeByQuotes(pool, quotes, async (stops) => {
+      const round = chooseMoves(stops, await budget.left('moves'), waits);
+      budget.spend('moves', round.chosen.length);
+      ({ waits } = round);
+      return round.chosen;
+    });
+    return quotes.size === 0;
+  };
 }

@@ -8,7 +8,7 @@ import { groupWorkflows } from './group-workflows';
 import { cancelFollowUps, cancelledOrders } from './hand-overs';
 import { marginLevels, marginPrices } from './margin';
 import { orderChecks } from './order-checks';
-import { closeOuts, closes, groupMarkets, groupWakes } from './order-groups';
+import { closeOuts, closes, groupMarkets, groupSlices, groupWakes } from './order-groups';
 import { cancels, groupCommands } from './outbox';
 import { protection } from './protection';
 import { quoteMinutes } from './quote-recorder';
@@ -26,6 +26,7 @@ export const TASKS = {
   cancel_follow_ups: cancelFollowUps,
   cancelled_orders: cancelledOrders,
   group_wakes: groupWakes,
+  group_slices: groupSlices,
   group_commands: groupCommands,
   group_workflows: groupWorkflows,
   group_markets: groupMarkets,
