@@ -171,6 +171,36 @@ describe('the stop goes last', () => {
   });
 });
 
+describe('after the rejected cancels of a take profit have failed a close', () => {
+  async function fail(closeId: string): Promise<void> {
+    desk.stuck.uncancellable.add('g:tp:1');
+    expect((await new Closing(desk, { closeId }).finish()).reason).toBe('the venue does not cancel g:tp:1');
+    desk.stuck.uncancellable.clear();
+  }
+
+  test('each later close has two cancels of its own', async () => {
+    const closing = await setup();
+    for (const closeId of ['first', 'second']) await fail(closeId);
+    const { rows } = await api.pool.query(
+      `select cancel_attempt from orders where account_id = $1 and client_order_id = 'g:tp:1'`,
+      [desk.tekil.accountId],
+    );
+    expect(rows).toEqual([{ cancel_attempt: 4 }]);
+    expect([(await closing.finish()).status, desk.held]).toEqual(['DONE', 0]);
+  });
+
+  test.each([
+    ['its stop fills', () => desk.fill('g:sl:1')],
+    ['another order sells the position', () => desk.trade('sold', -100)],
+  ])('the bracket cancels it again when %s', async (_, flatten) => {
+    await setup();
+    await fail('first');
+    await flatten();
+    await desk.rest();
+    expect([desk.held, desk.resting('takeProfit')]).toEqual([0, {}]);
+  });
+});
+
 describe('a closing order that ends without a total', () => {
   /** The close of 40 has ended. The venue has filled 10 and said so, and maybe more. */
   async function lapsed(unreported = 0, end: 'CANCELLED' | 'EXPIRED' = 'CANCELLED'): Promise<Closing> {

@@ -5,4 +5,7 @@ testRandomDays([
   ['everything', 1],
   ['everything in cash', 1],
 ]);
-testRandomCloses([['several troubles', 7]]);
+testRandomCloses([
+  ['several troubles', 7],
+  ['a venue that recovers', 1],
+]);

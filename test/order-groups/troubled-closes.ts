@@ -27,6 +27,7 @@ const COMMANDS = [
 export const TROUBLES: Readonly<Record<string, Record<'before' | 'during', readonly Step[]>>> = {
   'reports that are not booked': { before: [], during: ['outage', 'outage', 'fillClosing'] },
   'cancels that fail': { before: ['obstruct'], during: ['enter'] },
+  'a venue that recovers': { before: ['refuseOrRecover'], during: [] },
   'ends without a total': { before: [], during: ['hideTotal', 'hideTotal', 'hideTotal', 'buy'] },
   purchases: { before: [], during: PURCHASES },
   'other commands': { before: [], during: COMMANDS },
@@ -81,6 +82,7 @@ class Day {
       cancelGroup: () => this.#cancelGroups(),
       outage: () => this.#outage(),
       obstruct: () => this.#obstruct(),
+      refuseOrRecover: () => this.#refuseOrRecover(),
       hideTotal: () => this.#hideTotal(),
     };
   }
@@ -152,6 +154,8 @@ class Day {
     if (this.#unsettled.length > 0) await this.#desk.wait();
     const { status, reason } = await closing.send();
     this.log.push(`${status} ${reason ?? ''}`);
+    const blamed = /^the venue does not cancel (.+)/.exec(reason ?? '')?.[1];
+    assert(blamed === undefined || this.#desk.stuck.uncancellable.has(blamed), `${blamed} can be cancelled`);
   }
 
   /** The venue answers everything that it has kept back. */
@@ -225,6 +229,14 @@ class Day {
     desk.stuck.silent.add(id);
     await desk.cancel(id);
     await desk.tekil.ageCancels(35);
+  }
+
+  /** The venue rejects the cancels of all take profits during the first close, and takes them during the second. */
+  async #refuseOrRecover(): Promise<void> {
+    const { uncancellable } = this.#desk.stuck;
+    await this.#desk.rest();
+    if (this.#closes.length > 0) uncancellable.clear();
+    else for (const { id } of this.#live(({ role }) => role === 'takeProfit')) uncancellable.add(id);
   }
 
   async #hideTotal(): Promise<void> {

@@ -9,6 +9,7 @@ import { areReportsBooked } from '../executions/booking-heartbeats';
 import { isLive, isPlanned } from '../order-groups/groups';
 import { isTrading, REDEFINITIONS } from '../order-groups/situation';
 import { isOpen } from '../order-status';
+import { failedCancels, latestCancelReason } from '../orders/failed-cancels';
 import { isUnconfirmed } from '../orders/totals';
 import { firstRow, listOf, millisecondsOf, rfc3339, type Queryable } from '../pool';
 import { byKey, closingOrders, isPlainStop } from './closes';
@@ -113,7 +114,7 @@ const ENDED = `
 
 const OPEN_EXIT = `json_build_object(
   'clientOrderId', o.client_order_id, 'role', o.group_role, 'groupId', g.group_id, 'unclaimed', ${unclaimedOf('g')},
-  'liveQuantity', trim_scale(live_quantity(o))::text, 'cancelRejections', o.cancel_rejections, 'unansweredCancels', o.unanswered_cancels,
+  'liveQuantity', trim_scale(live_quantity(o))::text, ${failedCancels('o', latestCancelReason('g'))},
   'isLeaving', o.cancel_requested_at is not null or o.missing_quantity is not null, 'isResizing', o.requested_quantity is not null)`;
 
 const VENUE_EXITS = `

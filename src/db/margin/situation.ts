@@ -8,11 +8,16 @@ import { ARE_BOOKS_COMPLETE } from '../books';
 import { isLive } from '../order-groups/groups';
 import { remainingGroups } from '../orders/remaining-groups';
 import { isClosingOrder } from '../orders/close-link';
+import { failedCancels } from '../orders/failed-cancels';
 import { isUnconfirmed } from '../orders/totals';
 import { firstRow, listOf, millisecondsOf, type Queryable } from '../pool';
 
 /** The pause after failed closing orders stops growing after this many. */
 const COUNTED_FAILURES = 5;
+
+/** When the close-out has claimed the side of an order `o`. */
+const CLAIMED_AT = `(
+  select claimed_at from claims where (symbol, side) = (counted_symbol($1::text, o.client_order_id, o.symbol), o.side))`;
 
 const isHalted = (symbol: string): string =>
   `(combined_rule($1::text, ${symbol}, null, '{}')).state = 'HALTED'`;
@@ -79,7 +84,7 @@ const ORDERS = `
     'price', coalesce(case o.side when 'buy' then c.cost else -c.cost end, o.limit_price, o.stop_price,
                       (o.quote_evidence ->> case o.side when 'buy' then 'ask' else 'bid' end)::numeric)::text,
     'placedAtMs', ${millisecondsOf('o.accepted_at')}, 'changedAtMs', ${millisecondsOf('o.updated_at')},
-    'cancelRejections', o.cancel_rejections, 'unansweredCancels', o.unanswered_cancels,
+    ${failedCancels('o', CLAIMED_AT)},
     'isCancelPending', o.cancel_requested_at is not null) order by o.id), '[]')
   from (select * from orders where id = any (array(select id from watched)) offset 0) o
   left join committed c on c.id = o.id and not c.is_open`;

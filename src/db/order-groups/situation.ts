@@ -10,6 +10,7 @@ import { incrementsOf, type KnownIncrements, type Situation } from '../../domain
 import type { Route } from '../../domain/venue';
 import { awaitedByCloses, closingSince, historyOfClose, unclaimedOf } from './exit-room';
 import { isOpen } from '../order-status';
+import { failedCancels, latestCancelReason } from '../orders/failed-cancels';
 import { cancellingSince } from '../orders/open-orders';
 import { routeOf } from '../orders/orders';
 import { firstRow, millisecondsOf, type Queryable } from '../pool';
@@ -66,7 +67,7 @@ const CHILD = `json_build_object(
   'unconfirmedQuantity', trim_scale(unconfirmed_quantity(o))::text,
   'placedAtMs', ${millisecondsOf('o.accepted_at')}, 'changedAtMs', ${millisecondsOf('o.updated_at')}, 'route', ${routeOf('o')},
   'quote', o.quote_evidence ->> case g.side when 'buy' then 'ask' else 'bid' end,
-  'cancelRejections', o.cancel_rejections, 'unansweredCancels', o.unanswered_cancels, 'isCancelPending', o.cancel_requested_at is not null,
+  ${failedCancels('o', latestCancelReason('g'))}, 'isCancelPending', o.cancel_requested_at is not null,
   'cancellingSinceMs', ${millisecondsOf(cancellingSince('o'))},
   'isCancelledOnRequest', case when ${isOpen('o')} then false else is_cancelled_exit(o) end,
   'replacement', ${latestReplacement('true')}, 'resizing', ${latestReplacement('r.quantity is not null')},
