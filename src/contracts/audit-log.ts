@@ -55,6 +55,9 @@ export const logEntryBody = z
     at: utcField,
     action: z.string(),
     subject: z.string(),
+    detail: z.string().optional().meta({
+      description: 'For people: the trade of a difference, the owner of a key, or that an order was refused.',
+    }),
     reason: z.string(),
     by: z.string(),
     before: valuesField.nullable().meta({ description: 'The old values. Null if there are none.' }),
@@ -69,7 +72,7 @@ export type LogEntryBody = z.output<typeof logEntryBody>;
 
 /** An entry as it is stored. Later versions may add members and actions. */
 export const auditEntry = z.object({
-  ...logEntryBody.shape,
+  ...logEntryBody.omit({ detail: true }).shape,
   id: z.uuid().meta({ description: 'Unique, also across restores.' }),
   input: valuesField.meta({ description: 'What is needed to apply the action again.' }),
 });

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { AuditAction, LogEntryBody } from '../contracts/audit-log';
 import { lowerCase } from '../domain/letter-case';
 import type { OrderKey } from '../domain/order';
+import { detailOf, DIFFERENCE_DETAIL } from './audit-details';
 import type { Names } from './known-names';
 import { exclusive, LOCKS } from './locks';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from './pool';
@@ -133,7 +134,7 @@ const PAGE_START = `
 
 const ENTRIES = `
   select done_at, action, subject, reason, done_by, case when action like '% difference' then input ->> 'source' end as source,
-         id::text, old_value, new_value, same_account, number
+         id::text, old_value, new_value, same_account, number, input
   from audit_log where ${MATCHES_ENTRY}`;
 
 const valuesOfNamed = (column: string): string => `
@@ -141,13 +142,14 @@ const valuesOfNamed = (column: string): string => `
 
 /** What somebody has done to several differences within a minute, for the same reason, is shown as one entry. */
 const SHOWN_ENTRIES = `
-  select id, done_at, action, subject, reason, done_by, old_value, new_value, same_account, number
+  select id, done_at, action, subject, reason, done_by, old_value, new_value, same_account, number, input, null as detail
   from (${ENTRIES}) single where source is null and done_at >= (select at from start)
   union all
   select case when count(*) = 1 then min(id) end, max(done_at), action,
          case when count(*) <= ${MAX_NAMED} then string_agg(subject, ', ' order by length(subject), subject)
               else count(*) || ' of ' || source end,
-         reason, done_by, ${valuesOfNamed('old_value')}, ${valuesOfNamed('new_value')}, same_account, max(number)
+         reason, done_by, ${valuesOfNamed('old_value')}, ${valuesOfNamed('new_value')}, same_account, max(number), null,
+         case when count(*) <= ${MAX_NAMED} then string_agg(${DIFFERENCE_DETAIL}, '; ' order by length(subject), subject) end
   from (${ENTRIES}) difference
   where source is not null and action like '% difference' and done_at between (select date_trunc('minute', at) from start) and 'infinity'
   group by source, action, reason, done_by, same_account, date_trunc('minute', done_at)`;
@@ -184,6 +186,8 @@ async function findActionNames(queryable: Queryable, text: string): Promise<stri
   return rows.map(({ name }) => name);
 }
 
+const NEWEST_FIRST = 'order by l.done_at desc, l.number desc, l.action, l.subject';
+
 /** Lists what operators have done, newest first. */
 export async function listActions(
   queryable: Queryable,
@@ -191,11 +195,13 @@ export async function listActions(
   { subject, before, listed = 0, accountId, by, action }: ActionFilter = {},
 ): Promise<LogEntryBody[]> {
   const names = action === undefined ? undefined : await findActionNames(queryable, action);
-  return allRows<LogEntryBody>(queryable, {
+  const rows = await allRows<Omit<LogEntryBody, 'detail'> & { readonly detail: string | null }>(queryable, {
     text: `
       with start as materialized (${PAGE_START})
-      select ${ENTRY_COLUMNS} from (${SHOWN_ENTRIES}) l where ${IS_BEFORE}
-      order by l.done_at desc, l.number desc, l.action, l.subject offset $7::integer limit $1::integer`,
+      select ${ENTRY_COLUMNS}, coalesce(l.detail, ${detailOf('l')}) as "detail"
+      from (select * from (${SHOWN_ENTRIES}) l where ${IS_BEFORE} ${NEWEST_FIRST} offset $7::integer limit $1::integer) l
+      ${NEWEST_FIRST}`,
     values: [limit, subject, before, accountId, searchFor(by), names, listed],
   });
+  return rows.map(({ detail, ...entry }) => (detail === null ? entry : { ...entry, detail }));
 }

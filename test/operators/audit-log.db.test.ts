@@ -3,8 +3,9 @@ import { listActions } from '../../src/db/audit-log';
 import { THIS_DATABASE } from '../../src/db/books';
 import { refuseMisspeltNames } from '../../src/db/known-names';
 import { migrate } from '../../src/db/migrations';
-import { createApiKey, limitAccount, rotateApiKey } from '../../src/db/operators/api-keys';
+import { createApiKey, limitAccount, revokeApiKey, rotateApiKey } from '../../src/db/operators/api-keys';
 import { isSamePerson, operatorOfKey } from '../../src/db/four-eyes';
+import { sendOrderAsOperator } from '../../src/db/orders/order-actions';
 import type { Pool } from '../../src/db/pool';
 import { decideAdjustment, proposeAdjustment } from '../../src/db/positions/adjustments';
 import { decideDifference } from '../../src/db/reconciliation/differences';
@@ -14,7 +15,7 @@ import { settingOf } from '../../src/db/recovery/settings';
 import { silentLogger } from '../../src/platform/logger';
 import { createReleasedDatabase } from '../releases/stored';
 import { TESTER } from '../support/author';
-import { anAcceptedOrder } from '../support/orders';
+import { anAcceptedOrder, anOrderCommand } from '../support/orders';
 import { withUncheckedAccounts, type TestDatabase } from '../support/test-database';
 import { aDifference, aTransfer } from './action-cases';
 
@@ -167,6 +168,33 @@ describe('the audit log', () => {
     } finally {
       await restored.drop();
     }
+  });
+
+  test('names the position of a break, and the owner of a revoked key', async () => {
+    const account = await anAccount();
+    await decideDifference(pool, { id: await aDifference(account), decision: 'accept', ...TESTER });
+    await revokeApiKey(pool, await aKey('carl'), TESTER);
+    expect(await listActions(pool, 2)).toMatchObject([
+      { detail: 'key of carl' },
+      { detail: expect.stringMatching(`^${account.accountId} \\w+ at \\S+ position$`) },
+    ]);
+  });
+
+  test('says if an order that it lists as sent was refused or not stored', async () => {
+    const { accountId } = await anAccount();
+    const refuse = `update orders set status = 'REFUSED', refusal_code = 'HALTED' where client_order_id = 'refused'`;
+    for (const clientOrderId of ['accepted', 'refused', 'lost']) {
+      const { request } = anOrderCommand({ accountId, clientOrderId });
+      await sendOrderAsOperator(pool, request, TESTER, async () => {
+        if (clientOrderId !== 'lost') await anAcceptedOrder(pool, request);
+        await pool.query(refuse);
+      });
+    }
+    expect((await listActions(pool, 3)).map(({ detail }) => detail)).toEqual([
+      'not stored',
+      'refused with HALTED',
+      undefined,
+    ]);
   });
 
   test('has the right old values of changes that are made at the same time', async () => {
