@@ -1,11 +1,17 @@
 import { Option, type Command } from 'commander';
 import { loadTemporalConfig } from '../config/config';
-import { decimalField } from '../contracts/fields';
-import { DIFFERENCE_DECISIONS, POSITION_CAUSES, type DifferenceBody } from '../contracts/differences';
+import { decimalField, timestampField } from '../contracts/fields';
+import {
+  DIFFERENCE_DECISIONS,
+  POSITION_CAUSES,
+  type DifferenceBody,
+  type ProposalBody,
+} from '../contracts/differences';
 import type { Once } from '../db/once';
 import { decideOnce } from '../db/reconciliation/decide-once';
 import { listDifferences, type DifferenceCommand } from '../db/reconciliation/differences';
 import { recheckDifferences } from '../db/reconciliation/compare-statements';
+import { FIELD_NOUNS, listDifferingFields } from '../domain/trade-differences';
 import { createLogger } from '../platform/logger';
 import { guardCommand } from '../services/shared/installation-pin';
 import { connectExecutionDelivery } from '../services/shared/order-workflows';
@@ -64,6 +70,12 @@ export function registerReconcile(program: Command): void {
         new Option('--price <price>', 'booking price for a position break').argParser(
           parseField(decimalField),
         ),
+      )
+      .addOption(
+        new Option(
+          '--proposed-at <time>',
+          'the time of the proposal that you approve; refused if it was replaced',
+        ).argParser(parseField(timestampField)),
       )
       .option('--also-booked-as <source>', 'adopt the trade although one like it is booked under this source')
       .option('--account <accountId>', 'the account of --order')
@@ -126,12 +138,16 @@ function describeDifference(difference: DifferenceBody): string {
 function cellsOfDifference(difference: DifferenceBody) {
   const { id, kind, source, executionId, accountId, clientOrderId, symbol, theirs, ours } = difference;
   const { proposal, decision, settledAt, money } = difference;
+  const fixed = listDifferingFields(difference).filter((field) =>
+    ['accountId', 'clientOrderId', 'symbol'].includes(field),
+  );
   const sideOf = (trade: DifferenceBody['ours']): string =>
     trade === null
       ? 'nothing'
       : money != null
         ? trade.quantity
         : [trade.side, trade.quantity, trade.busted === true ? 'busted' : trade.price].join(' ') +
+          fixed.map((field) => ` ${FIELD_NOUNS[field]} ${trade[field]}`).join('') +
           (trade.source === undefined ? '' : ` (booked under ${trade.source})`);
   const state =
     settledAt !== null
@@ -139,7 +155,7 @@ function cellsOfDifference(difference: DifferenceBody) {
       : decision !== null
         ? `${decision.decision} by ${decision.by} and ${decision.consentBy}: ${decision.reason}`
         : proposal !== null
-          ? `${proposal.by} proposes to ${proposal.decision} it: ${proposal.reason}`
+          ? describeProposal(proposal)
           : `open since ${difference.foundAt}`;
   const subject = {
     source,
@@ -149,6 +165,11 @@ function cellsOfDifference(difference: DifferenceBody) {
     symbol,
   };
   return { id, kind, ...subject, theirs: sideOf(theirs), ours: sideOf(ours), state };
+}
+
+function describeProposal({ by, decision, kind, price, reason, at }: ProposalBody): string {
+  const terms = `${kind === undefined ? '' : ` as ${kind}`}${price === undefined ? '' : ` at ${price}`}`;
+  return `${by} proposes to ${decision} it${terms}: ${reason}; proposed at ${at}`;
 }
 
 function describeMoney(money: DifferenceBody['money']): string | null {

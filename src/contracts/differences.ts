@@ -12,6 +12,7 @@ import {
   limitField,
   nextCursorField,
   reasonField,
+  timestampField,
   utcField,
 } from './fields';
 
@@ -118,20 +119,37 @@ export const differencePageBody = z
   .strictObject({ differences: z.array(differenceBody), nextCursor: nextCursorField })
   .meta({ id: 'DifferencePage', description: 'Differences, newest first.' });
 
-export const differenceListQuery = z.strictObject({
+/** The members of a query that asks what is about a period, such as a trading day. */
+export const statedPeriodFields = {
+  from: timestampField.optional().meta({ description: 'Only what is about this time or a later one.' }),
+  to: timestampField.optional().meta({ description: 'Only what is about an earlier time.' }),
+};
+
+export const isPeriod = ({ from, to }: Partial<Record<'from' | 'to', string | undefined>>): boolean =>
+  from === undefined || to === undefined || Date.parse(from) < Date.parse(to);
+
+export const NO_PERIOD = { path: ['to'], error: 'must be later than from' };
+
+const differenceSubjects = z.strictObject({
   source: foreignIdField.optional(),
   accountId: accountIdField.optional(),
   kind: choiceField(DIFFERENCE_KINDS).optional(),
-  closed: choiceField(['true', 'false'])
-    .default('false')
-    .transform((text) => text === 'true')
-    .meta({ description: 'If `true`, the list includes differences that are settled or accepted.' }),
-  cursor: cursorField,
-  limit: limitField,
 });
 
+export const differenceListQuery = differenceSubjects
+  .extend({
+    ...statedPeriodFields,
+    closed: choiceField(['true', 'false'])
+      .default('false')
+      .transform((text) => text === 'true')
+      .meta({ description: 'If `true`, the list includes differences that are settled or accepted.' }),
+    cursor: cursorField,
+    limit: limitField,
+  })
+  .refine(isPeriod, NO_PERIOD);
+
 /** The query of `GET /v1/operator/difference-groups`. */
-export const differenceGroupQuery = differenceListQuery.pick({ source: true, accountId: true, kind: true });
+export const differenceGroupQuery = differenceSubjects;
 
 const differenceGroupBody = z
   .strictObject({
@@ -144,7 +162,7 @@ const differenceGroupBody = z
       .meta({ description: 'The other source under which Tekil has booked these trades.' }),
     isAdoptable: z.boolean().meta({
       description:
-        'False if the trades lack an order, are booked under another source, or are missing in the statement.',
+        'False if the trades lack an order, are booked under another source, are missing in the statement, or differ in neither quantity nor price.',
     }),
     proposal: z
       .strictObject({
@@ -169,6 +187,8 @@ export const differenceGroupListBody = z.strictObject({ groups: z.array(differen
 const MAX_DECIDED = 100;
 const IDS_MESSAGE = `must be a list of 1 to ${MAX_DECIDED} ids of differences`;
 
+const seenProposalField = timestampField.nullable();
+
 /** The same decision about several differences. */
 export const differencesDecisionBody = z
   .strictObject({
@@ -177,6 +197,9 @@ export const differencesDecisionBody = z
       .min(1, IDS_MESSAGE)
       .max(MAX_DECIDED, IDS_MESSAGE),
     reason: reasonField,
+    proposedAt: z.record(z.string(), seenProposalField).optional().meta({
+      description: 'By id: the `at` of the proposal that you have seen, as for a single difference.',
+    }),
   })
   .meta({ id: 'DifferencesDecision' });
 
@@ -192,6 +215,10 @@ export const decidedDifferencesBody = z
 export const differenceDecisionBody = z
   .strictObject({
     reason: reasonField,
+    proposedAt: seenProposalField.optional().meta({
+      description:
+        'The `at` of the proposal that you have seen, or null if there was none. The request is refused if somebody has made another one since. Left out: it applies to the present proposal.',
+    }),
     kind: choiceField(POSITION_CAUSES)
       .optional()
       .meta({ description: 'To adopt a position: why it differs. Left out: `OTHER`.' }),

@@ -7,10 +7,12 @@ import {
   choiceField,
   foreignIdField,
   nextCursorField,
+  pageQuery,
   reasonField,
   timestampField,
   utcField,
 } from './fields';
+import { isPeriod, NO_PERIOD, statedPeriodFields } from './differences';
 import { moneySettings } from './statement-lines';
 
 /** The sign between whole digits and decimal places. The other one separates thousands. */
@@ -343,7 +345,13 @@ export const statementBody = z
 export type StatementBody = z.output<typeof statementBody>;
 
 export const importedStatementBody = statementBody
-  .extend({ usage: statementUsage })
+  .extend({
+    usage: statementUsage,
+    openDifferences: z
+      .int()
+      .optional()
+      .meta({ description: 'How many differences of its source are open afterwards. Absent if none is.' }),
+  })
   .meta({ id: 'ImportedStatement' });
 
 export type ImportedStatementBody = z.output<typeof importedStatementBody>;
@@ -351,6 +359,13 @@ export type ImportedStatementBody = z.output<typeof importedStatementBody>;
 export const withdrawStatementBody = z
   .strictObject({ reason: reasonField })
   .meta({ id: 'WithdrawStatementRequest' });
+
+export const statementListQuery = pageQuery
+  .extend({
+    accountId: accountIdField.optional().meta({ description: 'Only those that cover this account.' }),
+    ...statedPeriodFields,
+  })
+  .refine(isPeriod, NO_PERIOD);
 
 export const statementPageBody = z
   .strictObject({ statements: z.array(statementBody), nextCursor: nextCursorField })

@@ -220,9 +220,10 @@ function isSettled(reason: Reason, order: WatchedOrder, answered = NO_ANSWER): b
 /** True if an order with this status shouldn't receive such an execution, so an operator should look at it. */
 export function isSurprising(
   status: OrderStatus,
-  { type, orderStatus }: Pick<Execution, 'type' | 'orderStatus'>,
+  { type, orderStatus, fromStatement }: Pick<Execution, 'type' | 'orderStatus' | 'fromStatement'>,
 ): boolean {
-  if (!isTerminal(status)) return false;
+  // Two operators have looked at what was adopted from a statement.
+  if (!isTerminal(status) || fromStatement === true) return false;
   // The venue still works an order that Tekil considers ended.
   if (type === 'REPLACED' || orderStatus === 'LIVE') return true;
   if (type === 'FILL' || type === 'BUST' || type === 'CORRECT') return true;

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { registerReconcile } from '../../src/cli/reconcile';
 import type { StatementCash, StatementEntry } from '../../src/contracts/statement-lines';
 import type { StatementFormat } from '../../src/contracts/statements';
-import { groupDifferences } from '../../src/db/reconciliation/differences';
+import { groupDifferences } from '../../src/db/reconciliation/difference-groups';
 import {
   adoptByTwo,
   database,

@@ -1,4 +1,5 @@
 import { listActions } from '../../src/db/audit-log';
+import { listUnresolved } from '../../src/db/reconciliation/unresolved';
 import type { Execution, ExecutionBatch } from '../../src/domain/execution';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
@@ -56,7 +57,7 @@ describe('differences with the same cause', () => {
     const decide = (by: HttpClient, decision: string, some = ids) =>
       post(by, `/v1/operator/differences/${decision}`, { ids: some, reason: 'checked' });
     const open = async () =>
-      (await ann.get(`/v1/operator/differences?source=${source}`)).json['differences'] as readonly object[];
+      (await ann.get(`/v1/operator/differences?source=${source}`)).json['differences'] as readonly any[];
     const withdraw = () => post(ann, `${STATEMENTS}/${String(id)}/withdraw`, { reason: 'not ours' });
     return { order, fills, ids, add, decide, open, withdraw };
   }
@@ -168,6 +169,87 @@ describe('differences with the same cause', () => {
     expect(await groupsOf('WRONG')).toMatchObject([
       { bookedAs: 'RIGHT', isAdoptable: false, ids: [expect.any(String), expect.any(String)] },
     ]);
+  });
+
+  test('are only approved with the proposals that the second operator has seen', async () => {
+    const { order, ids, decide, open } = await aStatement('SEEN');
+    delivered.length = 0;
+    const { request: other } = await anAcceptedOrder(api.pool, { accountId: order.request.accountId });
+    const adopt = (by: HttpClient, body: object) =>
+      post(by, `/v1/operator/differences/${ids[0]}/adopt`, { reason: 'checked', ...body });
+    await decide(ann, 'adopt');
+    const proposedAt = Object.fromEntries((await open()).map(({ id, proposal }) => [id, proposal.at]));
+    const moved = {
+      order: { accountId: other.accountId, clientOrderId: other.clientOrderId },
+      proposedAt: proposedAt[ids[0]!],
+    };
+    const { proposal } = await adopt(ann, moved);
+    expect(await adopt(ann, moved)).toMatchObject({ proposal, decision: null });
+    for (const seen of [null, moved.proposedAt])
+      expect(await adopt(bob, { proposedAt: seen })).toMatchObject({ code: 'DECISION_IMPOSSIBLE' });
+    expect(
+      await post(bob, '/v1/operator/differences/adopt', { ids, reason: 'checked', proposedAt }),
+    ).toMatchObject({
+      differences: [{ id: ids[1] }],
+      refusals: [{ id: ids[0], detail: expect.stringContaining('there is another proposal') }],
+    });
+    await adopt(bob, { proposedAt: (proposal as { at: string }).at });
+    expect(delivered.splice(0).map(({ key }) => key.clientOrderId)).toEqual([
+      order.request.clientOrderId,
+      other.clientOrderId,
+    ]);
+  });
+
+  /** Imports the only fill of a filled order, with a change. */
+  async function aChangedTrade(source: string, change: Partial<Execution>) {
+    const order = await anAcceptedOrder(api.pool, { accountId: source.toLowerCase(), quantity: '1' });
+    const fill = anExecutionOf(order, 'FILL', { source, quantity: '1' });
+    await applyTo(api.pool, order, fill);
+    const imported = await post(ann, STATEMENTS, {
+      source,
+      name: 'a',
+      content: contentOf([{ ...fill, ...change }]),
+    });
+    const [group] = await groupsOf(source);
+    const decide = (by: HttpClient, decision: string) =>
+      post(by, `/v1/operator/differences/${group!.ids[0]}/${decision}`, { reason: 'checked' });
+    const unresolved = async () =>
+      (await listUnresolved(api.pool)).filter(({ accountId }) => accountId === order.request.accountId);
+    return { order, fill, imported, group, decide, unresolved };
+  }
+
+  test('can only be accepted if nothing but the order differs, and the refusal names it', async () => {
+    const { order, imported, group, decide, unresolved } = await aChangedTrade('CUT', {
+      clientOrderId: 'e2',
+    });
+    expect([imported, group]).toMatchObject([{ openDifferences: 1 }, { isAdoptable: false }]);
+    expect((await decide(ann, 'adopt'))['detail']).toContain(
+      `the order e2 instead of ${order.request.clientOrderId}`,
+    );
+    for (const by of [ann, bob]) await decide(by, 'accept');
+    expect(await unresolved()).toEqual([]);
+  });
+
+  test('leave nothing unresolved once an adopted price is booked, and are listed with their day', async () => {
+    const { order, fill, decide, unresolved } = await aChangedTrade('PRICE', { price: '1.2' });
+    for (const by of [ann, bob]) await decide(by, 'adopt');
+    expect(await unresolved()).toMatchObject([{ breaks: 1 }]);
+    await applyTo(api.pool, order, ...delivered.splice(0)[0]!.executions);
+    expect(await unresolved()).toEqual([]);
+    const listed = async (fromHours: number, toHours: number) => {
+      const [from, to] = [fromHours, toHours].map((hours) =>
+        new Date(Date.parse(fill.executedAt) + hours * 3_600_000).toISOString(),
+      );
+      const query = `accountId=${order.request.accountId}&from=${from}&to=${to}`;
+      const paths = [`${STATEMENTS}?${query}`, `/v1/operator/differences?closed=true&${query}`];
+      return Promise.all(paths.map(async (path) => (await ann.get(path)).json));
+    };
+    expect(await listed(-1, 1)).toMatchObject([
+      { statements: [{ source: 'PRICE' }] },
+      { differences: [{ decision: { by: expect.any(String), consentBy: expect.any(String) } }] },
+    ]);
+    expect(await listed(1, 2)).toMatchObject([{ statements: [] }, { differences: [] }]);
+    expect(await listed(2, 1)).toMatchObject([{ errors: [{ field: 'to' }] }, { errors: [{ field: 'to' }] }]);
   });
 
   test('are decided a hundred at a time', async () => {

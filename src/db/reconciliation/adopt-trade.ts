@@ -8,6 +8,7 @@ import type { OrderKey } from '../../domain/order';
 import { unfilledQuantity } from '../../domain/order-state';
 import { isAtTimeOf, isProvisional, type OrderFill } from '../../domain/provisional-fills';
 import { canonicalTimestamp } from '../../domain/timestamp';
+import { findUncorrectable } from '../../domain/trade-differences';
 import { bookExecutionsWithin } from '../executions/apply-executions';
 import { findContradiction } from '../executions/contradictions';
 import { listOrderFills, markProvisional, replacementsOf } from '../executions/provisional-fills';
@@ -30,12 +31,14 @@ export async function adoptedTrade(
   return { adopted: await batchOf(connection, difference) };
 }
 
-/** Says why the adoption of a trade with an execution id would be parked or quarantined; undefined if it would be booked. */
+/** Says why the adoption of a trade would change nothing, or would be parked or quarantined; undefined if it would be booked. */
 export async function findBookingFault(
   connection: PoolClient,
   difference: DifferenceBody,
 ): Promise<string | undefined> {
   const { executionId, theirs, accountId, clientOrderId } = difference;
+  const uncorrectable = findUncorrectable(difference);
+  if (uncorrectable !== undefined) return uncorrectable;
   if ([executionId, theirs, accountId, clientOrderId].includes(null) || isContentId(executionId))
     return undefined;
   const { key, executions } = await batchOf(connection, difference);

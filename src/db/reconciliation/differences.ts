@@ -1,14 +1,10 @@
-import type {
-  DifferenceBody,
-  DifferenceDecision,
-  DifferenceGroupBody,
-  ProposalBody,
-} from '../../contracts/differences';
+import type { DifferenceBody, DifferenceDecision, ProposalBody } from '../../contracts/differences';
 import { BROKERS_TRADE_ADVICE } from '../../domain/adjustment';
 import { assert } from '../../domain/assert';
 import type { ExecutionBatch } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
 import { isContentId } from '../../domain/content-matching';
+import { canonicalTimestamp } from '../../domain/timestamp';
 import { recordAction, type Action, type Author } from '../audit-log';
 import { requireCompleteBooks } from '../books';
 import { lockMovements } from '../money/movement-locks';
@@ -22,6 +18,7 @@ import { adoptPosition, type AdoptedPosition } from './adopt-position';
 import { adoptedTrade, adoptProvisional, findBookingFault, replacesOrder } from './adopt-trade';
 import { compareDifference, lockSource } from './compare-statements';
 import { DifferenceRefusedError } from './difference-refused';
+import { isDifferenceIn, type StatedPeriod } from './stated-period';
 
 const COLUMNS = `
   id::text as "id", source as "source", kind as "kind", execution_id as "executionId", account_id as "accountId",
@@ -29,19 +26,22 @@ const COLUMNS = `
   ${rfc3339('found_at')} as "foundAt", proposal as "proposal", decision as "decision",
   ${rfc3339('settled_at')} as "settledAt"`;
 
-export const isOpenDifference = (difference: string): string =>
-  `(${difference}.settled_at is null and ${difference}.decision ->> 'decision' is distinct from 'accept')`;
+/** An adopted trade is booked by its order's workflow, and its row is only settled by the next comparison. */
+export const isOpenDifference = (difference: string): string => `(
+  ${difference}.settled_at is null and case ${difference}.decision ->> 'decision' when 'accept' then false when 'adopt' then (
+    select kind is not null from compare_statements(${difference}.source, array[${difference}.execution_id], '{}', '{}')
+    where ${difference}.execution_id is not null offset 0) is not false else true end)`;
 const NEEDS_FUNDS =
   'approving an adoption needs the right to move money: an API key with --funds, or one of OIDC_FUNDS_GROUPS';
 const ID = /^\d{1,18}$/;
 
-interface DifferenceSubjects {
+export interface DifferenceSubjects {
   readonly source?: string | undefined;
   readonly accountId?: string | undefined;
   readonly kind?: DifferenceBody['kind'] | undefined;
 }
 
-export interface DifferenceFilter extends DifferenceSubjects {
+export interface DifferenceFilter extends DifferenceSubjects, StatedPeriod {
   /** Includes those that are settled or accepted. */
   readonly closed: boolean;
   readonly beforeId?: string | undefined;
@@ -51,7 +51,7 @@ export interface DifferenceFilter extends DifferenceSubjects {
 /** Lists differences between statements and fills, newest first. */
 export async function listDifferences(
   queryable: Queryable,
-  { source, accountId, kind, closed, beforeId, limit }: DifferenceFilter,
+  { source, accountId, kind, closed, beforeId, limit, from, to }: DifferenceFilter,
 ): Promise<DifferenceBody[]> {
   return allRows<DifferenceBody>(queryable, {
     text: `
@@ -61,38 +61,9 @@ export async function listDifferences(
         and ($3::bigint is null or d.id < $3::bigint)
         and ($5::text is null or d.account_id = $5::text)
         and ($6::text is null or d.kind = $6::text)
+        and (coalesce($7::timestamptz, $8::timestamptz) is null or ${isDifferenceIn('d', '$7', '$8')})
       order by d.id desc limit $4::integer`,
-    values: [source, closed, beforeId, limit, accountId, kind],
-  });
-}
-
-/** How many differences are grouped at most. When these are decided, the next ones follow. */
-const MAX_GROUPED = 10_000;
-
-/** Groups the differences that nobody has decided yet by their cause, and by what was proposed. */
-export async function groupDifferences(
-  queryable: Queryable,
-  { source, accountId, kind }: DifferenceSubjects,
-): Promise<DifferenceGroupBody[]> {
-  return allRows<DifferenceGroupBody>(queryable, {
-    text: `
-      select source as "source", kind as "kind", booked_as as "bookedAs", is_adoptable as "isAdoptable", money_kind as "moneyKind",
-             proposal as "proposal", ${rfc3339('min(found_at)')} as "foundAt", array_agg(id::text order by id desc) as "ids"
-      from (
-        select d.id, d.source, d.kind, d.found_at, d.ours ->> 'source' as booked_as, d.money ->> 'kind' as money_kind,
-               (d.proposal ? 'superseded') is not true and (d.kind = 'POSITION' or d.kind <> 'MISSING_THERE' and d.ours ->> 'source' is null
-                 and d.account_id is not null and coalesce(d.money ->> 'kind' <> 'BALANCE', d.client_order_id is not null)) as is_adoptable,
-               case when d.proposal is not null then jsonb_strip_nulls(jsonb_build_object(
-                 'decision', d.proposal -> 'decision', 'by', d.proposal -> 'by', 'superseded', d.proposal -> 'superseded')) end as proposal
-        from statement_differences d
-        where d.settled_at is null and d.decision is null
-          and ($1::text is null or d.source = $1::text)
-          and ($2::text is null or d.account_id = $2::text)
-          and ($3::text is null or d.kind = $3::text)
-        order by d.id desc limit $4::integer) latest
-      group by source, kind, booked_as, is_adoptable, money_kind, proposal
-      order by count(*) desc, source, kind`,
-    values: [source, accountId, kind, MAX_GROUPED],
+    values: [source, closed, beforeId, limit, accountId, kind, from, to],
   });
 }
 
@@ -116,6 +87,8 @@ export interface DifferenceCommand extends Pick<ProposalBody, 'kind' | 'price'> 
   readonly order?: OrderKey | undefined;
   /** Confirms that the trade is another one than that of this source, which is booked already. */
   readonly alsoBookedAs?: string | undefined;
+  /** The `at` of the proposal that the operator has seen, or null if there was none. Absent: whichever it has. */
+  readonly proposedAt?: string | null | undefined;
   /** False: an adoption can be proposed, but not approved. */
   readonly mayMoveMoney?: boolean;
 }
@@ -136,6 +109,7 @@ export async function decideDifference(
     await compareAgain(connection, command);
     const locked = await lockDifference(connection, id);
     if (locked === undefined) throw new DifferenceRefusedError('unknown', `there is no difference ${id}`);
+    refuseUnseenProposal(locked, command);
     if (isRepeat(locked, command)) return { difference: locked, ...(await undelivered(connection, locked)) };
     const open = await dropFailedAdoption(connection, locked, decision);
     refuseClosed(open, command);
@@ -155,6 +129,19 @@ export async function decideDifference(
     }
     return { difference, ...trade };
   });
+}
+
+/**
+ * Nobody approves or replaces a proposal that they haven't seen. Their own is no surprise, so a request can be repeated.
+ * @throws {DifferenceRefusedError}
+ */
+function refuseUnseenProposal({ proposal }: DifferenceBody, { proposedAt, by }: DifferenceCommand): void {
+  if (proposedAt === undefined || proposal === null || proposal.by === by) return;
+  if (proposedAt !== null && canonicalTimestamp(proposedAt) === canonicalTimestamp(proposal.at)) return;
+  throw new DifferenceRefusedError(
+    'impossible',
+    `there is another proposal since ${proposal.at}, to ${proposal.decision} it (${proposal.reason}). Read that one, and decide again`,
+  );
 }
 
 /** Releases up to 0.7.0 stored adoptions that could book nothing. Such a break can still be accepted. */

@@ -22,6 +22,7 @@ import {
 import { compareAmounts } from './compare-money';
 import { matchTrades } from './content-trades';
 import { PAGE_ROWS } from './pages';
+import { isStatementIn, type StatedPeriod } from './stated-period';
 import { StatementAmounts } from './statement-amounts';
 import { StatementDigest } from './statement-digest';
 import { findSourceFormat, keepSourceFormat, type SourceFormat } from './statement-sources';
@@ -283,13 +284,20 @@ export async function findImportTimes(queryable: Queryable, source: string): Pro
 /** Lists imported statements, newest first. */
 export async function listStatements(
   queryable: Queryable,
-  page: { readonly source?: string; readonly beforeId?: string | undefined; readonly limit: number },
+  page: StatedPeriod & {
+    readonly source?: string;
+    readonly accountId?: string | undefined;
+    readonly beforeId?: string | undefined;
+    readonly limit: number;
+  },
 ): Promise<StatementBody[]> {
   return allRows<StatementBody>(queryable, {
     text: `
       select ${COLUMNS} from statements s
       where ($1::text is null or s.source = $1::text) and ($2::bigint is null or s.id < $2::bigint)
+        and ($4::text = any (s.accounts)) is not false
+        and (coalesce($5::timestamptz, $6::timestamptz) is null or ${isStatementIn('s', '$5', '$6')})
       order by s.id desc limit $3::integer`,
-    values: [page.source, page.beforeId, page.limit],
+    values: [page.source, page.beforeId, page.limit, page.accountId, page.from, page.to],
   });
 }

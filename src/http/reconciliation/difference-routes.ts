@@ -15,11 +15,8 @@ import type { Once } from '../../db/once';
 import { recheckDifferences } from '../../db/reconciliation/compare-statements';
 import { decideOnce } from '../../db/reconciliation/decide-once';
 import { DifferenceRefusedError } from '../../db/reconciliation/difference-refused';
-import {
-  groupDifferences,
-  listDifferences,
-  type DifferenceCommand,
-} from '../../db/reconciliation/differences';
+import { groupDifferences } from '../../db/reconciliation/difference-groups';
+import { listDifferences, type DifferenceCommand } from '../../db/reconciliation/differences';
 import type { ExecutionBatch } from '../../domain/execution';
 import { orderWorkflowId } from '../../domain/order';
 import { holderOf, operatorOf } from '../authentication';
@@ -119,7 +116,7 @@ function decisionOfOne(decision: DifferenceDecision, summary: string): Operation
     permission: 'operate',
     summary,
     description:
-      'The first request is a proposal. It is carried out when a second operator, with a key of another account, sends the same decision. To approve an adoption, that key needs `--funds`. Repeating a request changes nothing.',
+      'The first request is a proposal. It is carried out when a second operator, with a key of another account, sends the same decision. With `proposedAt`, it approves only the proposal that it has seen. To approve an adoption, that key needs `--funds`. Repeating a request changes nothing.',
     params: z.object({ differenceId: z.string().meta({ description: 'The `id` of the difference' }) }),
     body: { schema: differenceDecisionBody, example: EXAMPLE_REASON },
     answer: { description: 'The difference', schema: differenceBody, example: EXAMPLE_DIFFERENCE },
@@ -164,7 +161,8 @@ function decisionOfMany(decision: DifferenceDecision, summary: string): Operatio
       },
     },
     errors: ['ORDERS_MISSING', 'TEMPORAL_UNAVAILABLE'],
-    async handle(deps, { body: { ids, reason }, response, once }) {
+    async handle(deps, { body: { ids, reason, proposedAt = {} }, response, once }) {
+      const seen = new Map(Object.entries(proposedAt));
       const command = {
         decision,
         reason,
@@ -172,7 +170,12 @@ function decisionOfMany(decision: DifferenceDecision, summary: string): Operatio
         mayMoveMoney: holderOf(response).mayMoveMoney,
       };
       const result = await once.runSteps(deps.pool, {
-        prepare: () => decideEach(deps, ids, command, once),
+        prepare: () =>
+          decideEach(
+            deps,
+            ids.map((id) => ({ ...command, id, proposedAt: seen.get(id) })),
+            once,
+          ),
         change: (_, decided) => Promise.resolve(decided),
       });
       return noting(response, result);
@@ -185,17 +188,17 @@ const MAX_NOTES = 20;
 /** Decides one difference after the other, because a refusal must not undo the others. */
 async function decideEach(
   { pool, executions }: ApiDeps & OperatorDeps,
-  ids: readonly string[],
-  command: Omit<DifferenceCommand, 'id'>,
+  commands: readonly DifferenceCommand[],
   once: Once,
 ) {
   const differences: DifferenceBody[] = [];
   const refusals: { readonly id: string; readonly detail: string }[] = [];
   const adopted: ExecutionBatch[] = [];
   const notes: string[] = [];
-  for (const id of ids) {
+  for (const command of commands) {
+    const { id } = command;
     try {
-      const decided = await decideOnce(pool, once.part(id), { ...command, id });
+      const decided = await decideOnce(pool, once.part(id), command);
       differences.push(decided.difference);
       notes.push(...decided.notes);
       if (decided.adopted !== undefined) adopted.push(decided.adopted);

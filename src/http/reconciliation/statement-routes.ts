@@ -1,15 +1,16 @@
 import { z } from 'zod';
-import { pageQuery } from '../../contracts/fields';
 import {
   importedStatementBody,
   importStatementBody,
   previewStatementBody,
   statementBody,
+  statementListQuery,
   statementPageBody,
   statementPreviewBody,
   withdrawStatementBody,
 } from '../../contracts/statements';
 import { findSourcesOf } from '../../db/positions/fill-list';
+import { countOpenDifferences } from '../../db/reconciliation/differences';
 import { importStatementFile } from '../../db/reconciliation/import-statement-file';
 import { findSourceFormat } from '../../db/reconciliation/statement-sources';
 import { listStatements, withdrawStatement } from '../../db/reconciliation/statements';
@@ -112,16 +113,16 @@ export const STATEMENT_OPERATIONS = {
     route: 'GET /v1/operator/statements',
     permission: 'observe',
     summary: 'List the imported statements of brokers, newest first',
-    query: pageQuery,
+    query: statementListQuery,
     answer: {
       description: 'A page of statements',
       schema: statementPageBody,
       example: { statements: [EXAMPLE_STATEMENT], nextCursor: null },
     },
-    async handle({ pool }, { query: { cursor, limit } }) {
+    async handle({ pool }, { query: { cursor, limit, ...filter } }) {
       const place = cursor === undefined ? {} : { beforeId: decodeCursor(cursor, ID) };
       const { items, nextCursor } = pageOf(
-        await listStatements(pool, { ...place, limit: limit + 1 }),
+        await listStatements(pool, { ...filter, ...place, limit: limit + 1 }),
         limit,
         ({ id }) => id,
       );
@@ -150,10 +151,12 @@ export const STATEMENT_OPERATIONS = {
       schema: importedStatementBody,
       example: { ...EXAMPLE_STATEMENT, usage: EXAMPLE_USAGE },
     },
-    handle({ pool }, { body: { content, contentEncoding, ...named }, response, once }) {
+    async handle({ pool }, { body: { content, contentEncoding, ...named }, response, once }) {
       const file = bytesOf(content, contentEncoding);
       const statement = { ...named, file, importedBy: operatorOf(response) };
-      return refusing(() => importStatementFile(pool, statement, once));
+      const imported = await refusing(() => importStatementFile(pool, statement, once));
+      const openDifferences = await countOpenDifferences(pool, imported.source);
+      return { ...imported, ...(openDifferences > 0 && { openDifferences }) };
     },
   }),
   previewStatement: operation({

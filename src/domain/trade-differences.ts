@@ -1,0 +1,44 @@
+/** What differs between a trade of a statement and its fill. Decimals are canonical text. */
+
+/** A correction changes these. */
+export const CORRECTABLE_FIELDS = ['quantity', 'price'] as const;
+
+/** A fill keeps these for good. */
+const FIXED_FIELDS = ['accountId', 'clientOrderId', 'symbol', 'side'] as const;
+
+export type TradeField = (typeof CORRECTABLE_FIELDS | typeof FIXED_FIELDS)[number];
+
+type Compared = Readonly<Partial<Record<TradeField, string | undefined>>>;
+
+interface Break {
+  readonly kind: string;
+  readonly theirs: Compared | null;
+  readonly ours: Compared | null;
+}
+
+export const FIELD_NOUNS: Readonly<Record<TradeField, string>> = {
+  quantity: 'quantity',
+  price: 'price',
+  accountId: 'account',
+  clientOrderId: 'order',
+  symbol: 'symbol',
+  side: 'side',
+};
+
+/** A field that the statement leaves out doesn't differ. */
+export function listDifferingFields({ kind, theirs, ours }: Break): TradeField[] {
+  if (kind !== 'DIFFERENT' || theirs === null || ours === null) return [];
+  return [...CORRECTABLE_FIELDS, ...FIXED_FIELDS].filter(
+    (field) => theirs[field] !== undefined && ours[field] !== undefined && theirs[field] !== ours[field],
+  );
+}
+
+/** Says why no correction can end a break; undefined if one would change the books. */
+export function findUncorrectable(found: Break): string | undefined {
+  const fields = listDifferingFields(found);
+  if (fields.length === 0 || CORRECTABLE_FIELDS.some((field) => fields.includes(field))) return undefined;
+  const differences = fields.map(
+    (field) => `the ${FIELD_NOUNS[field]} ${found.theirs?.[field]} instead of ${found.ours?.[field]}`,
+  );
+  return `the statement has ${differences.join(' and ')}, and adopting only corrects a quantity or a price. Accept the break, or have the venue bust the trade and report it again`;
+}
