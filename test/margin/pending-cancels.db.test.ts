@@ -12,6 +12,16 @@ beforeEach(async () => {
 });
 afterAll(() => database.drop());
 
+test('the rejected cancels of an earlier request do not hold up a close-out', async () => {
+  const account = await market.accountA();
+  await new ClosingDesk(market, account).rest('stop', '200000', { stopPrice: '1' });
+  for (const attempt of [1, 2]) await account.report('stop', 'CANCEL_REJECTED', { attempt });
+  await market.hold({ EURUSD: '1.06' });
+  await market.closeOut();
+  await market.closeOut();
+  expect(await account.cancelled()).toEqual(['stop']);
+});
+
 describe('while a holding waits for a cancel, another one', () => {
   const HOUR_MS = 3_600_000;
   const OTHER = `${GBP} sell 10000`;
