@@ -1,3 +1,4 @@
+import { FIELD_NOUNS, findUncorrectable, listDifferingFields } from '../../domain/trade-differences';
 import { priceText, quantityText } from './figures';
 import type { Schemas } from '../api/schemas';
 import { minuteText } from './times';
@@ -26,7 +27,9 @@ export function lacksOrder({ executionId, accountId, clientOrderId }: Difference
   return executionId !== null && (accountId === null || clientOrderId === null);
 }
 
-export function canAdopt({ kind, money, proposal }: Difference): boolean {
+export function canAdopt(difference: Difference): boolean {
+  const { kind, money, proposal } = difference;
+  if (findUncorrectable(difference) !== undefined) return false;
   return proposal?.superseded !== true && kind !== 'MISSING_THERE' && money?.kind !== 'BALANCE';
 }
 
@@ -51,12 +54,19 @@ export function breakText(kind: string, moneyKind: DifferenceGroup['moneyKind'])
     : differenceText(kind).replace('A trade', AMOUNTS[moneyKind]);
 }
 
+/** The kind of a break, with the fields in which its trade differs. */
+export function kindText(difference: Difference): string {
+  const { kind, money } = difference;
+  const nouns = money == null ? listDifferingFields(difference).map((field) => FIELD_NOUNS[field]) : [];
+  return breakText(kind, money?.kind) + (nouns.length === 0 ? '' : `: ${nouns.join(', ')}`);
+}
+
 /** The source, and the id of the trade or movement. */
 export function referenceText({ source, executionId, money }: Difference): string {
   return `${source} ${executionId ?? money?.executionId ?? money?.movementId ?? ''}`;
 }
 
-export function tradeText(trade: Difference['ours']): string {
+function tradeText(trade: Difference['ours']): string {
   if (trade === null) return 'nothing';
   const { side = '', quantity, price, busted, source } = trade;
   return [
@@ -68,6 +78,41 @@ export function tradeText(trade: Difference['ours']): string {
   ]
     .filter((part) => part !== '')
     .join(' ');
+}
+
+/** One side of a break. Its account, order and symbol are only named if they differ. */
+export function versionText(difference: Difference, side: 'theirs' | 'ours'): string {
+  const trade = difference[side];
+  const named = listDifferingFields(difference)
+    .filter((field) => ['accountId', 'clientOrderId', 'symbol'].includes(field))
+    .map((field) => `${FIELD_NOUNS[field]} ${trade?.[field]}`);
+  return [tradeText(trade), ...named].join(', ');
+}
+
+/** Everything that a decision about a break concerns, as names and texts. */
+export function factsOf(difference: Difference, nameOf: NameOf): (readonly [string, string])[] {
+  const { id, accountId, symbol, theirs, ours, proposal } = difference;
+  const facts = {
+    [`Break ${id}`]: kindText(difference),
+    Account: accountId ?? '',
+    [difference.money == null ? 'Symbol' : 'Currency']: symbol,
+    From: [referenceText(difference).trim(), minuteText(theirs?.executedAt ?? ours?.executedAt ?? '')]
+      .filter((part) => part !== '')
+      .join(', '),
+    Statement: versionText(difference, 'theirs'),
+    Tekil: versionText(difference, 'ours'),
+    Order: orderText(difference),
+    Proposal: proposal === null ? '' : `${proposal.decision}${termsText(proposal)}`,
+    By: proposal === null ? '' : deedText(nameOf(proposal.by), proposal.at, proposal.reason),
+  };
+  return Object.entries(facts).filter(([, text]) => text !== '');
+}
+
+/** An operator can name the order of a missing trade. */
+function orderText({ kind, clientOrderId, theirs }: Difference): string {
+  if (kind !== 'MISSING_HERE' || clientOrderId === null || clientOrderId === theirs?.clientOrderId)
+    return clientOrderId ?? '';
+  return `${clientOrderId}, although the statement names ${theirs?.clientOrderId ?? 'none'}`;
 }
 
 export function decisionText(difference: Difference, nameOf: NameOf): string {
@@ -95,6 +140,7 @@ export function causeText({ kind, bookedAs, isAdoptable, moneyKind, proposal }: 
   const text = breakText(kind, moneyKind);
   if (proposal?.superseded === true) return `${text}: its statement was withdrawn or replaced`;
   if (moneyKind != null) return text;
+  if (kind === 'DIFFERENT' && !isAdoptable) return `${text}: only its account, order, symbol or side`;
   if (bookedAs !== null) return `${text}: it is booked under ${bookedAs}`;
   return isAdoptable || kind === 'MISSING_THERE' ? text : `${text}: the statement names no order for it`;
 }
@@ -103,20 +149,25 @@ export function causeText({ kind, bookedAs, isAdoptable, moneyKind, proposal }: 
 interface Subject {
   readonly count: number;
   readonly proposal: (Pick<Proposal, 'decision' | 'by'> & Partial<Proposal>) | null;
+  /** The order on which an adopted trade is booked, if that isn't the statement's. */
+  readonly order?: string | undefined;
+  /** True if the operator has just typed that order, instead of the proposal's. */
+  readonly isOtherOrder?: boolean;
 }
 
 /** Says whether a click decides, or only proposes: it takes two people. */
 export function decisionEffect(
   decision: DecisionName,
-  { count, proposal }: Subject,
+  { count, proposal, order, isOtherOrder = false }: Subject,
   own: string,
   nameOf: NameOf,
 ): string {
   const [it, what] = count === 1 ? ['it', 'the break'] : ['them', countText(count, 'break')];
-  const effect =
-    decision === 'adopt'
+  const booking =
+    order === undefined
       ? 'changes the books to what the statement shows'
-      : `closes ${what} without a change`;
+      : `books the trade on the order ${order}`;
+  const effect = decision === 'adopt' ? booking : `closes ${what} without a change`;
   if (proposal === null)
     return `You propose this. It ${effect} as soon as a second operator agrees (four-eyes approval).`;
   const isOwn = proposal.by === own;
@@ -124,6 +175,8 @@ export function decisionEffect(
   if (proposal.decision !== decision) {
     return `${isOwn ? 'You have' : `${name} has`} proposed to ${proposal.decision} ${it}. You replace that with a new proposal.`;
   }
+  if (isOtherOrder)
+    return `This is a new proposal, which replaces ${isOwn ? 'yours' : `that of ${name}`}. It ${effect} as soon as a second operator agrees.`;
   if (isOwn) return 'You have proposed this already. A second operator has to agree.';
   const reason = proposal.reason === undefined ? '' : ` (“${proposal.reason}”)`;
   return `You confirm what ${name} has proposed${reason}: this ${effect}${termsText(proposal)}, now.`;

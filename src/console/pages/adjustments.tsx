@@ -8,6 +8,7 @@ import { useAwaited } from '../frame/known';
 import { Card, Clock, Data } from '../frame/parts';
 import type { Schemas } from '../api/schemas';
 import { DataTable } from '../tables/table';
+import { minuteText } from '../format/times';
 import { deedText, plainWords } from '../format/words';
 
 type Adjustment = Schemas['Adjustment'];
@@ -70,10 +71,11 @@ export function Adjustments({ position }: { readonly position?: Position }): Rea
   );
 }
 
-function changeText({ kind, quantity, price, ratio, newSymbol, source }: Adjustment): string {
+function changeText({ kind, quantity, price, ratio, lotSize, newSymbol, source }: Adjustment): string {
   return [
     plainWords(kind),
     ratio ?? '',
+    lotSize === undefined ? '' : `in whole lots of ${quantityText(lotSize)}`,
     newSymbol === undefined ? '' : `to ${newSymbol}`,
     quantity === undefined ? '' : quantityText(quantity),
     price === undefined ? '' : `at ${price}`,
@@ -90,7 +92,8 @@ function decisionText({ decision }: Adjustment, nameOf: (by: string) => string):
 }
 
 function Decide({ adjustment }: { readonly adjustment: Adjustment }): ReactElement {
-  const { id, proposedBy, accountId, symbol, reason: proposed } = adjustment;
+  const { id, proposedBy, accountId, symbol, reason: proposed, at } = adjustment;
+  const when = at === undefined ? '' : `, with effect from ${minuteText(at)} UTC`;
   const nameOf = usePeople();
   const isOwn = proposedBy === `api-key:${useSession()?.keyId ?? ''}`;
   const mayMoveMoney = useMayMoveMoney();
@@ -103,7 +106,7 @@ function Decide({ adjustment }: { readonly adjustment: Adjustment }): ReactEleme
         <Action
           name="Book"
           title="Book this adjustment"
-          effect={`Changes the position of ${accountId} in ${symbol} now, as ${nameOf(proposedBy)} has proposed (“${proposed}”): ${changeText(adjustment)}.`}
+          effect={`Changes the position of ${accountId} in ${symbol} now, as ${nameOf(proposedBy)} has proposed (“${proposed}”): ${changeText(adjustment)}${when}.`}
           run={(reason, form) =>
             api.POST('/v1/operator/adjustments/{adjustmentId}/book', {
               params: { ...params, query: form.has('allowCloseOut') ? { allowCloseOut: 'true' } : {} },
@@ -115,7 +118,7 @@ function Decide({ adjustment }: { readonly adjustment: Adjustment }): ReactEleme
       <Action
         name="Discard"
         title="Discard this adjustment"
-        effect="The position stays as it is."
+        effect={`The position of ${accountId} in ${symbol} stays as it is. ${nameOf(proposedBy)} has proposed (“${proposed}”): ${changeText(adjustment)}${when}.`}
         run={(reason) =>
           api.POST('/v1/operator/adjustments/{adjustmentId}/discard', { params, body: { reason } })
         }

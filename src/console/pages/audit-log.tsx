@@ -17,8 +17,9 @@ const SAME_ACCOUNT = 'same account as the proposal';
 const SUMMED_CHANGES = 3;
 const MAX_SHOWN_CHANGES = 500;
 
-/** The subject of a changed rule ends with the code of a trading state. */
-function subjectText({ subject }: Entry): string {
+/** The server explains a bare id. The subject of a changed rule ends with the code of a trading state. */
+function subjectText({ action, subject, detail }: Entry): string {
+  if (detail !== undefined) return `${action.endsWith(' difference') ? 'break ' : ''}${subject} (${detail})`;
   const state = TRADING_STATES.find((each) => subject.endsWith(` ${each}`));
   if (state === undefined) return subject;
   return `${subject.slice(0, -state.length - 1)}: ${tradingStateText(state).toLowerCase()}`;

@@ -3,7 +3,7 @@ import { Link } from 'wouter';
 import { Action } from '../actions/action';
 import { api, useLive } from '../api/api';
 import { useInstruments, usePeople } from '../api/books';
-import { boundsOf } from '../api/clock';
+import { boundsOf, useToday } from '../api/clock';
 import { amountText, moneyText, quantityText, roundedPrice } from '../format/figures';
 import { fillColumns } from '../orders/fill-columns';
 import { Known } from '../frame/known';
@@ -13,6 +13,7 @@ import { DataTable } from '../tables/table';
 import { minuteText } from '../format/times';
 import { countText, deedText, plainWords } from '../format/words';
 import { DayBalances } from './balances';
+import { DayReconciliation } from './reconciliation';
 import { UnresolvedList, unresolvedWarning, useUnresolved } from './unresolved';
 
 type Report = Schemas['DayReport'];
@@ -39,6 +40,7 @@ export function DayPage(key: DayKey): ReactElement {
             {data.balances === undefined ? null : <DayBalances balances={data.balances} />}
             <Trades report={data} />
             <Changes report={data} />
+            <DayReconciliation {...data} />
           </>
         )}
       </Data>
@@ -103,6 +105,8 @@ function openText(count: number, noun: string): string {
 
 function CloseDay(key: DayKey): ReactElement {
   const unresolved = useUnresolved(key.accountId);
+  const today = useToday();
+  if (key.day >= today) return <span className="quiet">It can be closed once it has ended.</span>;
   return (
     <Action
       name="Close the day"

@@ -1,7 +1,8 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
+import { findUncorrectable } from '../../domain/trade-differences';
 import { Action, textIn } from '../actions/action';
-import { api, useLive, useMayMoveMoney, useSession } from '../api/api';
+import { api, useLive, useMayMoveMoney } from '../api/api';
 import { usePeople } from '../api/books';
 import {
   canAdopt,
@@ -18,6 +19,7 @@ import { AccountField, Amount, Options, Text } from '../actions/fields';
 import { amountOf } from '../format/figures';
 import type { Schemas } from '../api/schemas';
 import { plainWords, setAsideText } from '../format/words';
+import { SeenBreaks, seenIn, useOwnName } from './seen-breaks';
 
 type Body = Schemas['DifferenceDecision'];
 
@@ -29,7 +31,7 @@ export function DifferenceDecision({ difference }: { readonly difference: Differ
   if (!isOpen(difference)) {
     return (
       <>
-        {text} {isLate(difference) ? <Outcome difference={difference} /> : null}
+        {text} {isLate(difference) ? <Unbooked difference={difference} /> : null}
       </>
     );
   }
@@ -41,13 +43,39 @@ export function DifferenceDecision({ difference }: { readonly difference: Differ
   );
 }
 
+/** Releases up to 0.10.0 let operators adopt what no correction can book. */
+function Unbooked({ difference }: { readonly difference: Difference }): ReactElement {
+  return findUncorrectable(difference) === undefined ? (
+    <Outcome difference={difference} />
+  ) : (
+    <Accept difference={difference} />
+  );
+}
+
 function pathOf({ id }: Difference) {
   return { params: { path: { differenceId: id } } };
 }
 
-function useEffectOf(decision: DecisionName, { proposal }: Difference): string {
-  const own = `api-key:${useSession()?.keyId ?? ''}`;
-  return decisionEffect(decision, { count: 1, proposal }, own, usePeople());
+/** The break as the dialog shows it. */
+function shownIn(form: FormData, present: Difference): Difference {
+  return seenIn(form)?.first ?? present;
+}
+
+function useEffectOf(decision: DecisionName, present: Difference): (form: FormData) => string {
+  const [own, nameOf] = [useOwnName(), usePeople()];
+  return (form) => {
+    const { kind, proposal, accountId, clientOrderId, theirs } = shownIn(form, present);
+    const typed = textIn(form, 'clientOrderId');
+    const isOtherOrder = typed !== '' && (typed !== clientOrderId || accountId === null);
+    const named = typed === '' ? clientOrderId : typed;
+    const order =
+      kind === 'MISSING_HERE' && named !== null && named !== theirs?.clientOrderId ? named : undefined;
+    return decisionEffect(decision, { count: 1, proposal, order, isOtherOrder }, own, nameOf);
+  };
+}
+
+function bodyOf(reason: string, form: FormData, present: Difference): Body {
+  return { reason, proposedAt: shownIn(form, present).proposal?.at ?? null };
 }
 
 function Accept({ difference }: { readonly difference: Difference }): ReactElement {
@@ -55,13 +83,15 @@ function Accept({ difference }: { readonly difference: Difference }): ReactEleme
     <Action
       name="Accept"
       effect={useEffectOf('accept', difference)}
-      run={(reason) =>
+      run={(reason, form) =>
         api.POST('/v1/operator/differences/{differenceId}/accept', {
           ...pathOf(difference),
-          body: { reason },
+          body: bodyOf(reason, form, difference),
         })
       }
-    />
+    >
+      <SeenBreaks present={[difference]} />
+    </Action>
   );
 }
 
@@ -82,12 +112,22 @@ function Adopt({ difference }: { readonly difference: Difference }): ReactElemen
       run={(reason, form) =>
         api.POST('/v1/operator/differences/{differenceId}/adopt', {
           ...pathOf(difference),
-          body: { reason, ...(bookedAs === undefined ? {} : { alsoBookedAs: bookedAs }), ...detailsIn(form) },
+          body: {
+            ...bodyOf(reason, form, difference),
+            ...(bookedAs === undefined ? {} : { alsoBookedAs: bookedAs }),
+            ...detailsIn(form),
+          },
         })
       }
     >
-      {lacksOrder(difference) ? <OrderFields /> : <OtherOrder {...difference} />}
-      {kind === 'POSITION' && proposal?.decision !== 'adopt' ? <PositionFields /> : null}
+      <SeenBreaks present={[difference]}>
+        {(shown) => (
+          <>
+            {lacksOrder(shown) ? <OrderFields /> : <OtherOrder {...shown} />}
+            {kind === 'POSITION' && shown.proposal?.decision !== 'adopt' ? <PositionFields /> : null}
+          </>
+        )}
+      </SeenBreaks>
     </Action>
   );
 }
@@ -107,7 +147,11 @@ function OtherOrder({ kind, executionId, accountId, clientOrderId }: Difference)
   return (
     <>
       <input type="hidden" name="accountId" value={accountId ?? ''} />
-      <Text label="Client order id" name="clientOrderId" hint={clientOrderId ?? ''} />
+      <Text
+        label="Client order id, to propose another order"
+        name="clientOrderId"
+        hint={clientOrderId ?? ''}
+      />
     </>
   );
 }

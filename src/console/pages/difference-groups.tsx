@@ -1,24 +1,29 @@
+import { keepPreviousData } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Action } from '../actions/action';
-import { api, useLive, useMayMoveMoney, useSession, type Answer } from '../api/api';
+import { api, readAll, useLive, useMayMoveMoney, useRead, type Answer } from '../api/api';
 import { usePeople } from '../api/books';
 import {
   causeText,
   decisionEffect,
   mayAdopt,
   type DecisionName,
+  type Difference,
   type DifferenceGroup,
 } from '../format/differences';
 import { doInBatches } from '../actions/do-each';
 import { quantityText } from '../format/figures';
+import { useAwaited } from '../frame/known';
 import { Age } from '../frame/parts';
 import { ShortTable } from '../tables/rows';
 import type { Schemas } from '../api/schemas';
 import { capitalised } from '../format/words';
 import type { Sender } from '../actions/sender';
+import { SeenBreaks, seenIn, useOwnName } from './seen-breaks';
 
 /** The API decides this many differences in one request. */
 const MAX_DECIDED = 100;
+const SLOWLY_MS = 10_000;
 const PATIENT = { timeoutMs: 60_000 };
 
 export interface DifferenceFilter {
@@ -80,38 +85,76 @@ function Decision({ group }: { readonly group: DifferenceGroup }): ReactElement 
 }
 
 function DecideAll({
-  group: { ids, kind, proposal },
+  group,
   decision,
 }: {
   readonly group: DifferenceGroup;
   readonly decision: DecisionName;
 }): ReactElement {
-  const nameOf = usePeople();
-  const own = `api-key:${useSession()?.keyId ?? ''}`;
+  const [own, nameOf] = [useOwnName(), usePeople()];
+  const effect = (form: FormData): string => {
+    const seen = seenIn(form);
+    if (seen === undefined)
+      return decisionEffect(decision, { count: group.ids.length, proposal: group.proposal }, own, nameOf);
+    const { first, proposedAt } = seen;
+    // Each break has its own reason and terms.
+    const proposal =
+      first?.proposal == null ? null : { decision: first.proposal.decision, by: first.proposal.by };
+    return decisionEffect(decision, { count: Object.keys(proposedAt).length, proposal }, own, nameOf);
+  };
   return (
     <Action
-      name={`${capitalised(decision)} all ${quantityText(String(ids.length))}`}
-      hasPublicReason={kind === 'POSITION' && decision === 'adopt'}
-      effect={decisionEffect(decision, { count: ids.length, proposal }, own, nameOf)}
-      run={(reason, _, sender) => decideAll(sender, decision, ids, reason)}
-    />
+      name={`${capitalised(decision)} all ${quantityText(String(group.ids.length))}`}
+      hasPublicReason={group.kind === 'POSITION' && decision === 'adopt'}
+      effect={effect}
+      run={(reason, form, sender) => {
+        // Before the breaks are shown, no proposal counts as seen.
+        const proposedAt = seenIn(form)?.proposedAt ?? Object.fromEntries(group.ids.map((id) => [id, null]));
+        return decideAll(sender, decision, { proposedAt, reason });
+      }}
+    >
+      <GroupBreaks group={group} />
+    </Action>
   );
+}
+
+/** Reads the breaks of a group, without those whose proposal is no longer the group's. */
+function GroupBreaks({
+  group: { source, kind, ids, proposal },
+}: {
+  readonly group: DifferenceGroup;
+}): ReactElement | null {
+  const members = new Set(ids);
+  const belongs = ({ id, proposal: own }: Difference): boolean =>
+    members.has(id) && own?.decision === proposal?.decision && own?.by === proposal?.by;
+  const breaks = useAwaited(
+    useRead({
+      queryKey: ['differences', 'of group', ids[0], ids.at(-1), ids.length, proposal],
+      queryFn: () =>
+        readAll(
+          (page) => api.GET('/v1/operator/differences', { params: { query: { source, kind, ...page } } }),
+          ({ differences }) => differences.filter(belongs),
+        ),
+      placeholderData: keepPreviousData,
+      gcTime: 0,
+      refetchInterval: SLOWLY_MS,
+    }),
+  );
+  return breaks === undefined ? null : <SeenBreaks present={breaks} />;
 }
 
 /** Decides exactly the differences that were listed, whatever has been found or settled since. */
 function decideAll(
   sender: Sender,
   decision: DecisionName,
-  ids: readonly string[],
-  reason: string,
+  {
+    proposedAt,
+    reason,
+  }: { readonly proposedAt: Readonly<Record<string, string | null>>; readonly reason: string },
 ): Promise<Answer<number>> {
-  return doInBatches(
-    ids,
-    MAX_DECIDED,
-    (batch) =>
-      sender.send(
-        api.POST(`/v1/operator/differences/${decision}`, { body: { ids: batch, reason } }, PATIENT),
-      ),
-    sender.signal,
-  );
+  const send = (batch: [string, string | null][]) => {
+    const body = { ids: batch.map(([id]) => id), proposedAt: Object.fromEntries(batch), reason };
+    return sender.send(api.POST(`/v1/operator/differences/${decision}`, { body }, PATIENT));
+  };
+  return doInBatches(Object.entries(proposedAt), MAX_DECIDED, send, sender.signal);
 }

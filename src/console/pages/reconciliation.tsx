@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { orderPath, useFilter } from '../frame/address';
 import { api, useMayAct, usePages } from '../api/api';
 import { usePeople, useSources } from '../api/books';
-import { breakText, decisionText, referenceText, tradeText, type Difference } from '../format/differences';
+import { decisionText, kindText, referenceText, versionText, type Difference } from '../format/differences';
 import { AccountChoice, Check, Choice } from '../tables/filters';
 import { Age, Card, Data, Id, Title } from '../frame/parts';
 import type { Column } from '../tables/rows';
@@ -12,7 +12,7 @@ import { DIFFERENCE_KINDS, differenceText } from '../format/words';
 import { DifferenceDecision } from './difference-decision';
 import { DifferenceGroups, type DifferenceFilter } from './difference-groups';
 import { StatementUpload } from './statement-upload';
-import { Statements } from './statements';
+import { Statements, type StatedDay } from './statements';
 
 export function ReconciliationPage(): ReactElement {
   return (
@@ -33,12 +33,6 @@ function Differences(): ReactElement {
     ...(kind === undefined ? {} : { kind: kind as Difference['kind'] }),
   };
   const query = { ...filter, ...(closed === undefined ? {} : { closed: 'true' as const }) };
-  const { paging, ...differences } = usePages(
-    ['differences', query],
-    (page) => api.GET('/v1/operator/differences', { params: { query: { ...query, ...page } } }),
-    (page) => page.differences,
-  );
-  const nameOf = usePeople();
   return (
     <Card title="Breaks">
       <div className="filters">
@@ -48,29 +42,57 @@ function Differences(): ReactElement {
         <Check label="Include closed" name="closed" />
       </div>
       <DifferenceGroups filter={filter} />
-      <Data of={differences}>
-        {(rows) => (
-          <DataTable
-            name="Breaks"
-            noun="break"
-            rows={rows}
-            keyOf={({ id }) => id}
-            empty="There are no breaks."
-            {...paging}
-            columns={columnsOf(nameOf)}
-          />
-        )}
-      </Data>
+      <BreakTable query={query} />
     </Card>
+  );
+}
+
+/** The broker's statements of an account's trading day, and their breaks with what was decided. */
+export function DayReconciliation({ accountId, from, to }: StatedDay): ReactElement {
+  return (
+    <>
+      <Statements day={{ accountId, from, to }} />
+      <Card title="Breaks">
+        <BreakTable query={{ accountId, from, to, closed: 'true' }} />
+      </Card>
+    </>
+  );
+}
+
+function BreakTable({
+  query,
+}: {
+  readonly query: DifferenceFilter & Partial<StatedDay> & { readonly closed?: 'true' };
+}): ReactElement {
+  const { paging, ...differences } = usePages(
+    ['differences', query],
+    (page) => api.GET('/v1/operator/differences', { params: { query: { ...query, ...page } } }),
+    (page) => page.differences,
+  );
+  const nameOf = usePeople();
+  return (
+    <Data of={differences}>
+      {(rows) => (
+        <DataTable
+          name="Breaks"
+          noun="break"
+          rows={rows}
+          keyOf={({ id }) => id}
+          empty="There are no breaks."
+          {...paging}
+          columns={columnsOf(nameOf)}
+        />
+      )}
+    </Data>
   );
 }
 
 function columnsOf(nameOf: (by: string) => string): readonly Column<Difference>[] {
   return [
-    { name: 'Break', isMinor: true, text: ({ kind, money }) => breakText(kind, money?.kind) },
+    { name: 'Break', isMinor: true, text: kindText },
     { name: 'Symbol', text: ({ symbol }) => symbol },
-    { name: 'Statement', text: ({ theirs }) => tradeText(theirs) },
-    { name: 'Tekil', text: ({ ours }) => tradeText(ours) },
+    { name: 'Statement', text: (difference) => versionText(difference, 'theirs') },
+    { name: 'Tekil', text: (difference) => versionText(difference, 'ours') },
     {
       // Who has decided it and why can be long, so it follows the two versions.
       name: 'Decision',

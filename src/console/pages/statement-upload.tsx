@@ -135,10 +135,15 @@ function useUpload(source: string, file: File | undefined) {
   };
 }
 
-function importText({ trades, positions, notes = [] }: Schemas['ImportedStatement']): string {
-  return [`${countText(trades, 'trade')} and ${countText(positions, 'position')} compared`, ...notes].join(
-    '. ',
-  );
+function importText({
+  source,
+  trades,
+  positions,
+  openDifferences = 0,
+  notes = [],
+}: Schemas['ImportedStatement']): string {
+  const compared = `${countText(trades, 'trade')} and ${countText(positions, 'position')} compared`;
+  return [compared, `${source} has ${countText(openDifferences, 'open break')}`, ...notes].join('. ');
 }
 
 const BUTTONS = { read: 'Read', answer: 'Apply answers', confirm: 'Apply answers', compare: 'Compare' };

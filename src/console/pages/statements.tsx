@@ -10,16 +10,18 @@ import { countText, deedText } from '../format/words';
 
 type Statement = Schemas['Statement'];
 
+export type StatedDay = Readonly<Record<'accountId' | 'from' | 'to', string>>;
+
 /** The statements that were compared. One that was imported by mistake can be withdrawn. */
-export function Statements(): ReactElement {
+export function Statements({ day }: { readonly day?: StatedDay }): ReactElement {
   const nameOf = usePeople();
   const { paging, ...statements } = usePages(
-    ['statements'],
-    (page) => api.GET('/v1/operator/statements', { params: { query: page } }),
+    ['statements', day],
+    (page) => api.GET('/v1/operator/statements', { params: { query: { ...day, ...page } } }),
     (page) => page.statements,
   );
   return (
-    <Card title="Statements">
+    <Card title={day === undefined ? 'Statements' : 'Statements of the broker'}>
       <Data of={statements}>
         {(rows) => (
           <DataTable
