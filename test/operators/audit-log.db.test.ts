@@ -176,7 +176,7 @@ describe('the audit log', () => {
     await revokeApiKey(pool, await aKey('carl'), TESTER);
     expect(await listActions(pool, 2)).toMatchObject([
       { detail: 'key of carl' },
-      { detail: expect.stringMatching(`^${account.accountId} \\w+ at \\S+ position$`) },
+      { detail: expect.stringMatching(`^${account.accountId} \\w+ at \\S+ position$`) as string },
     ]);
   });
 

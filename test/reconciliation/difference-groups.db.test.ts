@@ -1,3 +1,4 @@
+import type { DifferenceBody } from '../../src/contracts/differences';
 import { listActions } from '../../src/db/audit-log';
 import { listUnresolved } from '../../src/db/reconciliation/unresolved';
 import type { Execution, ExecutionBatch } from '../../src/domain/execution';
@@ -57,7 +58,7 @@ describe('differences with the same cause', () => {
     const decide = (by: HttpClient, decision: string, some = ids) =>
       post(by, `/v1/operator/differences/${decision}`, { ids: some, reason: 'checked' });
     const open = async () =>
-      (await ann.get(`/v1/operator/differences?source=${source}`)).json['differences'] as readonly any[];
+      (await ann.get(`/v1/operator/differences?source=${source}`)).json['differences'] as DifferenceBody[];
     const withdraw = () => post(ann, `${STATEMENTS}/${String(id)}/withdraw`, { reason: 'not ours' });
     return { order, fills, ids, add, decide, open, withdraw };
   }
@@ -178,7 +179,7 @@ describe('differences with the same cause', () => {
     const adopt = (by: HttpClient, body: object) =>
       post(by, `/v1/operator/differences/${ids[0]}/adopt`, { reason: 'checked', ...body });
     await decide(ann, 'adopt');
-    const proposedAt = Object.fromEntries((await open()).map(({ id, proposal }) => [id, proposal.at]));
+    const proposedAt = Object.fromEntries((await open()).map(({ id, proposal }) => [id, proposal!.at]));
     const moved = {
       order: { accountId: other.accountId, clientOrderId: other.clientOrderId },
       proposedAt: proposedAt[ids[0]!],
@@ -191,7 +192,7 @@ describe('differences with the same cause', () => {
       await post(bob, '/v1/operator/differences/adopt', { ids, reason: 'checked', proposedAt }),
     ).toMatchObject({
       differences: [{ id: ids[1] }],
-      refusals: [{ id: ids[0], detail: expect.stringContaining('there is another proposal') }],
+      refusals: [{ id: ids[0], detail: expect.stringContaining('there is another proposal') as string }],
     });
     await adopt(bob, { proposedAt: (proposal as { at: string }).at });
     expect(delivered.splice(0).map(({ key }) => key.clientOrderId)).toEqual([
@@ -246,7 +247,7 @@ describe('differences with the same cause', () => {
     };
     expect(await listed(-1, 1)).toMatchObject([
       { statements: [{ source: 'PRICE' }] },
-      { differences: [{ decision: { by: expect.any(String), consentBy: expect.any(String) } }] },
+      { differences: [{ decision: { decision: 'adopt', consentReason: 'checked' } }] },
     ]);
     expect(await listed(1, 2)).toMatchObject([{ statements: [] }, { differences: [] }]);
     expect(await listed(2, 1)).toMatchObject([{ errors: [{ field: 'to' }] }, { errors: [{ field: 'to' }] }]);

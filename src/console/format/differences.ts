@@ -155,19 +155,24 @@ interface Subject {
   readonly isOtherOrder?: boolean;
 }
 
+function changeText(decision: DecisionName, { count, order }: Subject): string {
+  if (decision === 'accept')
+    return `closes ${count === 1 ? 'the break' : countText(count, 'break')} without a change`;
+  return order === undefined
+    ? 'changes the books to what the statement shows'
+    : `books the trade on the order ${order}`;
+}
+
 /** Says whether a click decides, or only proposes: it takes two people. */
 export function decisionEffect(
   decision: DecisionName,
-  { count, proposal, order, isOtherOrder = false }: Subject,
+  subject: Subject,
   own: string,
   nameOf: NameOf,
 ): string {
-  const [it, what] = count === 1 ? ['it', 'the break'] : ['them', countText(count, 'break')];
-  const booking =
-    order === undefined
-      ? 'changes the books to what the statement shows'
-      : `books the trade on the order ${order}`;
-  const effect = decision === 'adopt' ? booking : `closes ${what} without a change`;
+  const { count, proposal, isOtherOrder } = subject;
+  const it = count === 1 ? 'it' : 'them';
+  const effect = changeText(decision, subject);
   if (proposal === null)
     return `You propose this. It ${effect} as soon as a second operator agrees (four-eyes approval).`;
   const isOwn = proposal.by === own;
@@ -175,7 +180,7 @@ export function decisionEffect(
   if (proposal.decision !== decision) {
     return `${isOwn ? 'You have' : `${name} has`} proposed to ${proposal.decision} ${it}. You replace that with a new proposal.`;
   }
-  if (isOtherOrder)
+  if (isOtherOrder === true)
     return `This is a new proposal, which replaces ${isOwn ? 'yours' : `that of ${name}`}. It ${effect} as soon as a second operator agrees.`;
   if (isOwn) return 'You have proposed this already. A second operator has to agree.';
   const reason = proposal.reason === undefined ? '' : ` (“${proposal.reason}”)`;
