@@ -107,8 +107,8 @@ export class FixEngine {
     missing: (message) => {
       this.#events.onMissing?.(new FixMessage(message));
     },
-    sent: (reference) => {
-      this.#settle(reference, 'sent');
+    sent: (reference, message) => {
+      this.#settle(reference, message);
     },
     unsent: (reference) => {
       this.#settle(reference, undefined);
@@ -158,11 +158,12 @@ export class FixEngine {
 
   /**
    * Sends a message, unless it is too late.
-   * @returns false if it certainly wasn't sent
+   * @returns the message with its header, or undefined if it certainly wasn't sent
    * @throws {Error} if nobody knows
    */
-  async send(fields: FixFields, deadlineMs: number): Promise<boolean> {
-    return (await this.#request('send', String(deadlineMs), formatFields(fields))) !== undefined;
+  async send(fields: FixFields, deadlineMs: number): Promise<FixMessage | undefined> {
+    const text = await this.#request('send', String(deadlineMs), formatFields(fields));
+    return text === undefined ? undefined : new FixMessage(text);
   }
 
   /** False if no message with this ClOrdID (11) was sent since a time. */

@@ -1,14 +1,11 @@
 import { loadAdapterConfig } from '../config/config';
 import { openEngineDatabase } from '../fix/engine-database';
-import { topicNames } from '../kafka/topics';
 import { runProcess } from '../platform/lifecycle';
 import { createLogger } from '../platform/logger';
 import { createMetrics, type Metrics } from '../platform/metrics';
 import { showProbeIn } from '../platform/probe/show-result';
 import { startSampler, type Sample } from '../platform/sampler';
 import { readFixSettings, startFixAdapter, type FixAdapter } from '../venues/fix';
-import { schemaOf } from '../venues/kit/open-journal';
-import { keepReportingReadiness } from '../venues/kit/readiness';
 import { awaitJournal } from './shared/await-installation';
 import { awaitServers } from './shared/await-servers';
 import { fixEngineOf, fixLoginOf, openFixAddress, readFixFile } from './shared/fix-session';
@@ -55,7 +52,12 @@ export async function runFixAdapter(): Promise<void> {
     const databaseUrl = config.VENUE_DATABASE_URL ?? config.DATABASE_URL;
     const engineDatabase = await openEngineDatabase(databaseUrl, logger);
     lifecycle.started('database tunnel', engineDatabase.close);
+    const started = {
+      checkLine: (): Promise<void> => Promise.reject(new Error('it is starting')),
+      adminUrl: '',
+    };
     const options = {
+      reportedLine: { check: () => started.checkLine(), adminUrl: () => started.adminUrl },
       settings,
       engine: await fixEngineOf(config, logger),
       login: fixLoginOf(config),
@@ -83,24 +85,19 @@ export async function runFixAdapter(): Promise<void> {
     const samples = [sampleOfLine(adapter, source, metrics), sampleOfJournal(adapter, source, metrics)];
     startSampler({ lifecycle, metrics, logger }, samples, SAMPLE_INTERVAL_MS);
     const checks = { line: () => adapter.line.checkReady() };
+    started.checkLine = checks.line;
     // Outside the session's hours the process is ready, but orders would expire.
     const tradingChecks = {
       schedule: () =>
         adapter.line.isScheduled ? Promise.resolve() : Promise.reject(new Error('the session is closed')),
     };
     const { kafka, ...sending } = adapter.checks;
-    const adminUrl = await openAdminServer(
+    started.adminUrl = await openAdminServer(
       lifecycle,
       config,
       { logger, metrics, tradingChecks },
       { ...checks, ...sending },
       { kafka },
-    );
-    const { venueCommands: commandTopic } = topicNames(config.KAFKA_TOPIC_PREFIX);
-    const place = { databaseUrl, schema: schemaOf(options.groupId), commandTopic, adminUrl };
-    lifecycle.started(
-      'readiness',
-      keepReportingReadiness(place, { ...checks, ...adapter.checks }, logger).stop,
     );
   });
 }

@@ -1,4 +1,6 @@
 import { randomUUID } from 'node:crypto';
+import type { OrderKey } from '../../src/domain/order';
+import { readTraffic, type Traffic } from '../../src/venues/kit/stored-messages';
 import type { KafkaMessage } from 'kafkajs';
 import pino from 'pino';
 import type { InstrumentTerms, VenueInstrument } from '../../src/contracts/instrument-names';
@@ -22,6 +24,7 @@ export interface FixHarness {
   /** The lines of the adapter's log. */
   readonly log: readonly string[];
   /** Runs a statement in which `journal.` stands for the adapter's schema. */
+  trafficOf(order: OrderKey): Promise<Traffic>;
   query(text: string, values?: string[]): Promise<Record<string, unknown>[]>;
   send(...commands: readonly VenueCommand[]): Promise<void>;
   /** Sends a command for a symbol that the venue calls differently. */
@@ -93,6 +96,7 @@ export async function startFixHarness(
     topics,
     messages: listener.messages,
     log,
+    trafficOf: (order) => readTraffic(database.pool, order),
     query: async (text, values) =>
       (await database.pool.query<Record<string, unknown>>(text.replaceAll('journal.', `${groupId}.`), values))
         .rows,

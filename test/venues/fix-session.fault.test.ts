@@ -21,6 +21,19 @@ describe('a session with the default settings', () => {
     expect(await line.tekil.waitForType(order, 'FILL')).toMatchObject({ quantity: '10', price: '1.08' });
   });
 
+  test('keeps the order as it was sent, and counts a fill that comes again', async () => {
+    const order = await line.open('repeated');
+    for (let copy = 0; copy < 3; copy += 1) line.venue.send('8', `11=${idOf(order)}|17=again|${TRADE}`);
+    const { readable } = await line.arrival('D', order);
+    await waitFor('both to be recorded', async () => {
+      expect(await line.tekil.trafficOf(order)).toMatchObject({
+        sent: [{ raw: readable }],
+        duplicates: [{ type: 'FILL', executionId: expect.stringContaining('again') as string, count: 2 }],
+      });
+      return true;
+    });
+  });
+
   test('begins each entry of a group with its first field', async () => {
     const message = await line.arrival('D', await line.open('group'));
     for (const each of [message, line.venue.logons[0]])

@@ -1,6 +1,11 @@
 import { createLogger } from '../../src/platform/logger';
 import { openJournal } from '../../src/venues/kit/open-journal';
-import { checkReadiness, findAdminUrl, keepReportingReadiness } from '../../src/venues/kit/readiness';
+import {
+  checkReadiness,
+  findAdminUrl,
+  isLineReported,
+  keepReportingReadiness,
+} from '../../src/venues/kit/readiness';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 
@@ -12,8 +17,13 @@ beforeAll(async () => {
 });
 afterAll(() => database.drop());
 
-async function startAdapter(schema: string, commandTopic: string, line: () => Promise<void>) {
-  const place = { databaseUrl: database.url, schema, commandTopic, adminUrl: `http://${schema}:1` };
+async function startAdapter(
+  schema: string,
+  commandTopic: string,
+  line: () => Promise<void>,
+  adminUrl = `http://${schema}:1`,
+) {
+  const place = { databaseUrl: database.url, schema, commandTopic, adminUrl: () => adminUrl };
   const journal = await openJournal({ ...place, onFatal: () => undefined }, logger);
   await journal.close();
   return keepReportingReadiness(place, { line }, logger);
@@ -51,6 +61,15 @@ describe('the readiness of an adapter', () => {
     await awaitResult('commands', 'ok', 'two is ready');
     expect(await findAdminUrl(database.pool, 'commands')).toBe('http://two:1');
     await successor.stop();
+  });
+
+  test("says nothing about the line if it has only the kit's checks", async () => {
+    const adapter = await startAdapter('three', 'own', () => Promise.resolve(), '');
+    await awaitResult('own', 'ok', 'three is ready');
+    await adapter.stop();
+    expect(await findAdminUrl(database.pool, 'own')).toBeUndefined();
+    expect(await isLineReported(database.pool, 'own')).toBe(false);
+    expect(await isLineReported(database.pool, 'commands')).toBe(true);
   });
 
   test('is unknown in the journal of an earlier kit', async () => {

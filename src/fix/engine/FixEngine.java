@@ -123,7 +123,7 @@ public class FixEngine implements ApplicationExtended {
     boolean canSend = !isEnding && (database == null || database.isReachable())
         && System.currentTimeMillis() <= deadline && session != null && session.isLoggedOn() && !logonSocket.isClosing();
     if (!canSend) tell("unsent", reference);
-    else if (session.send(message)) tell("sent", reference);
+    else if (session.send(message)) tell("sent", reference, message.toString());
     else {
       tell("lost", reference);
       // After the next logon, both sides find out what is missing.

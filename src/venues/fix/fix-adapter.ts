@@ -17,6 +17,7 @@ import {
   type VenueAdapterOptions,
 } from '../kit';
 import { translateWithChecks, type CheckContext, type CheckedTranslation } from './check-answer';
+import type { RecordingKit } from '../kit/venue-adapter';
 import { FixLine, type LineEvents, type LineOptions } from './fix-line';
 import { isoTime, type FixMessage } from '../../fix/fix-message';
 import { REJECTIONS, type Translation } from './incoming';
@@ -87,7 +88,7 @@ export async function startFixAdapter(options: FixAdapterOptions): Promise<FixAd
 export class FixAdapter {
   readonly line: FixLine;
   readonly #options: FixAdapterOptions;
-  readonly #kit: StartedAdapter;
+  readonly #kit: RecordingKit;
   readonly #settings: FixSettings;
   readonly #logger: Logger;
   readonly #fates: OrderFates;
@@ -96,7 +97,7 @@ export class FixAdapter {
   readonly #requireLock = coalesced(() => this.checks.journal());
   readonly #stopping = new AbortController();
 
-  constructor(kit: StartedAdapter, options: FixAdapterOptions) {
+  constructor(kit: RecordingKit, options: FixAdapterOptions) {
     this.#options = options;
     this.#kit = kit;
     this.#settings = options.settings;
@@ -167,7 +168,8 @@ export class FixAdapter {
     const message = messageOf(command, history, this.#instrumentOf(named ?? command), this.#settings, now);
     if (command.command !== 'STATUS_REQUEST') this.#fates.sending(command);
     try {
-      await this.line.send(message, sendBy, priorityOf(command), orderId);
+      const sent = await this.line.send(message, sendBy, priorityOf(command), orderId);
+      if (command.command !== 'STATUS_REQUEST') this.#kit.recordSent(command.id, sent.readable);
     } catch (error) {
       if (isNew && error instanceof NotSentError) this.#fates.settled(orderId);
       throw error;

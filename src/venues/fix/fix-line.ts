@@ -155,12 +155,13 @@ export class FixLine {
    * Sends a message. Of those that wait for their turn, cancels go first, then urgent orders, and checks last.
    * @throws {NotSentError} if it certainly wasn't sent. After any other error nobody knows
    */
-  async send(message: FixFields, sendBy: string, priority: Priority, orderId?: string): Promise<void> {
+  async send(message: FixFields, sendBy: string, priority: Priority, orderId?: string): Promise<FixMessage> {
     this.requireUp();
     await this.#turns.next(priority, orderId);
     this.requireUp();
-    const isSent = await this.#engine.send(message, Date.parse(sendBy));
-    if (!isSent) throw new NotSentError('the FIX line is down, or it is too late');
+    const sent = await this.#engine.send(message, Date.parse(sendBy));
+    if (sent === undefined) throw new NotSentError('the FIX line is down, or it is too late');
+    return sent;
   }
 
   /** False if no message with this id of ours was sent since a time. */

@@ -54,6 +54,10 @@ export interface VenueAdapterOptions {
   readonly onFatal?: (error: unknown) => void;
   /** For monitoring. Called with each result of the probe of the journal's database. */
   readonly onProbe?: ((result: ProbeResult) => void) | undefined;
+  /** For fix-adapter, whose line and admin server `tekil status` finds in the journal. `check` rejects while it can't send. */
+  readonly reportedLine?:
+    | { readonly check: () => Promise<void>; readonly adminUrl: () => string }
+    | undefined;
   readonly logger?: Logger;
 }
 

@@ -10,13 +10,14 @@ import { listJournals } from './stored-messages';
 const INTERVAL_MS = 2_000;
 const TIMEOUT_MS = 2_000;
 /** Several turns, each of which can wait for its checks, a connection and its statement. */
-const MAX_AGE_SECONDS = 20;
+const MAX_AGE_SECONDS = 15;
 
 interface Place {
   readonly databaseUrl: string;
   readonly schema: string;
   readonly commandTopic: string;
-  readonly adminUrl: string;
+  /** Empty unless the checks include the line to the venue. */
+  readonly adminUrl: () => string;
 }
 
 interface Report {
@@ -49,7 +50,7 @@ export function keepReportingReadiness(
         `insert into readiness (command_topic, admin_url, fault, reported_at) values ($1::text, $2::text, $3::text, now())
          on conflict (only_row) do update
          set command_topic = excluded.command_topic, admin_url = excluded.admin_url, fault = excluded.fault, reported_at = excluded.reported_at`,
-        [commandTopic, adminUrl, fault],
+        [commandTopic, adminUrl(), fault],
       );
     } catch (error) {
       logger.warn({ err: error }, 'could not store whether the adapter is ready');
@@ -82,7 +83,13 @@ export async function checkReadiness(journals: Pool, commandTopic: string): Prom
 /** Returns the admin server of the adapter that reports for this topic. The port of a silent one may be another program's by now. */
 export async function findAdminUrl(journals: Pool, commandTopic: string): Promise<string | undefined> {
   const latest = await findLatestReport(journals, commandTopic);
-  return latest !== undefined && latest.ageSeconds <= MAX_AGE_SECONDS ? latest.adminUrl : undefined;
+  const isCurrent = latest !== undefined && latest.ageSeconds <= MAX_AGE_SECONDS;
+  return isCurrent && latest.adminUrl !== '' ? latest.adminUrl : undefined;
+}
+
+/** Returns true if the reports for this topic cover the line to the venue, and not only the kit's own parts. */
+export async function isLineReported(journals: Pool, commandTopic: string): Promise<boolean> {
+  return ((await findLatestReport(journals, commandTopic))?.adminUrl ?? '') !== '';
 }
 
 async function findLatestReport(journals: Pool, commandTopic: string): Promise<Report | undefined> {

@@ -19,6 +19,7 @@ import { checkListedFill, mayRepeatListed, onlyListedFills } from './listed-fill
 import { orderStateOf, unreportedEnd } from './order-state';
 import { doubtIfOutdated } from './outdated-answers';
 import { checkTerms, hasRoom, statementOf } from './report-checks';
+import type { RepeatedReport } from './traffic-log';
 import { concludeFromUnknown, MAX_ANSWER_AGE_MS, wasAtVenue, type Resend } from './unknown-order';
 import {
   digestOf,
@@ -53,6 +54,8 @@ type Channel = 'stream' | 'answer' | 'proven';
 export class ReportBatch {
   readonly reports: StoredReport[] = [];
   readonly resends: Resend[] = [];
+  /** The executions that the venue has sent again without being asked. */
+  readonly repeated: RepeatedReport[] = [];
   readonly #orders = new Set<OrderRecord>();
   readonly #declared: Declarations;
   readonly #lastSentAtMs: (orderId: string) => number;
@@ -139,6 +142,9 @@ export class ReportBatch {
     const [first] = stored;
     if (first === undefined || (first.notice ?? first.statement?.held) !== undefined) return;
     const isNew = order.executions.length > known;
+    const { event, digest } = first;
+    if (!isNew && channel === 'stream' && event !== undefined && digest !== undefined)
+      this.repeated.push({ event, digest });
     for (const copy of new Set([...(isNew ? heldReportsOf(first.digest, order) : []), report]))
       this.reports.push(...applyFees(copy, first.event, order, origin));
     this.#noteDoubts(report, effectOf(stored, isStatus || isNew), order);

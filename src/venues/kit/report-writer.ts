@@ -29,6 +29,7 @@ import {
 import type { IdentifiedCommand } from './journal-commands';
 import type { AnsweredCheck, OpenChecks } from './open-checks';
 import { ReportBatch } from './report-batch';
+import type { TrafficLog } from './traffic-log';
 import { readReport, type StoredReport, type VenueMovement, type VenueReport } from './venue-report';
 
 interface WriterParts {
@@ -36,6 +37,7 @@ interface WriterParts {
   readonly declared: Declarations;
   readonly publisher: { readonly wake: (queue: Queue) => void };
   readonly sender: Pick<CommandSender, 'ask' | 'resend' | 'lastSentAtMs'>;
+  readonly traffic?: Pick<TrafficLog, 'addRepeated'>;
   readonly checks?: Pick<OpenChecks, 'take'>;
 }
 
@@ -239,8 +241,9 @@ export class ReportWriter {
     return answer === undefined ? [] : [answer];
   }
 
-  async #commit({ reports, changes, resends }: ReportBatch, position?: string): Promise<void> {
+  async #commit({ reports, changes, resends, repeated }: ReportBatch, position?: string): Promise<void> {
     if (reports.length > 0 || position !== undefined) await this.#save(reports, changes, position);
+    for (const report of repeated) this.#parts.traffic?.addRepeated(report);
     for (const resend of resends) this.#parts.sender.resend(resend);
   }
 

@@ -18,6 +18,18 @@ export interface SentCommand {
   readonly content: Readonly<Record<string, unknown>>;
 }
 
+/** What an adapter has sent to its venue about an order, and what it has got again. Each is left out if there is none. */
+export interface Traffic {
+  sent?: { readonly sentAt: string; readonly raw: string }[];
+  duplicates?: {
+    readonly source: string;
+    readonly type: string;
+    readonly executionId: string;
+    readonly count: number;
+    readonly lastAt: string;
+  }[];
+}
+
 /** An order has more of them only if somebody is testing. */
 const MAX_MESSAGES = 1_000;
 
@@ -57,6 +69,38 @@ const REPORT_TIMES = (journal: string): string => `
   order by r.number
   limit $3::int`;
 
+const SENT = (journal: string): string => `
+  select ${rfc3339('s.sent_at')} as "sentAt", s.raw
+  from ${journal}.orders o join ${journal}.commands c on c.order_id = o.id join ${journal}.sent_messages s on s.command_id = c.id
+  where o.account_id = $1::text and o.client_order_id = $2::text
+  order by s.sent_at
+  limit $3::int`;
+
+const REPEATED = (journal: string): string => `
+  select r.event ->> 'source' as source, r.event ->> 'type' as type, r.event ->> 'executionId' as "executionId",
+         d.count::float8 as count, ${rfc3339('d.last_at')} as "lastAt"
+  from ${journal}.orders o join ${journal}.reports r on r.order_id = o.id join ${journal}.repeated_reports d on d.report_number = r.number
+  where o.account_id = $1::text and o.client_order_id = $2::text and r.event is not null
+  order by d.last_at
+  limit $3::int`;
+
+/** Reads the traffic of an order. The journal of an earlier kit lacks its tables. */
+export async function readTraffic(pool: Pool, order: OrderKey): Promise<Traffic> {
+  const { rows } = await pool.query<{ journal: string }>(
+    `select journal from unnest($1::text[]) journal where has_table_privilege(to_regclass(journal || '.sent_messages'), 'select')`,
+    [await findJournals(pool)],
+  );
+  const journals = rows.map(({ journal }) => journal);
+  const sent = await readFrom<NonNullable<Traffic['sent']>[number]>(journals, pool, order, SENT);
+  const duplicates = await readFrom<NonNullable<Traffic['duplicates']>[number]>(
+    journals,
+    pool,
+    order,
+    REPEATED,
+  );
+  return { ...(sent.length === 0 ? {} : { sent }), ...(duplicates.length === 0 ? {} : { duplicates }) };
+}
+
 /** Reads when adapters have stored and sent the commands of an order, and when they have stored its reports. */
 export async function readJournalTimes(pool: Pool, order: OrderKey): Promise<JournalTimes> {
   const journals = await findJournals(pool);
@@ -75,11 +119,12 @@ export async function readStoredMessages(pool: Pool, order: OrderKey): Promise<S
 export async function readVenueMessages(
   pool: Pool,
   order: OrderKey,
-): Promise<{ commands: SentCommand[]; reports: StoredMessage[] }> {
+): Promise<{ commands: SentCommand[]; reports: StoredMessage[] } & Traffic> {
   const journals = await findJournals(pool);
   return {
     commands: await readFrom(journals, pool, order, COMMANDS),
     reports: await readFrom(journals, pool, order, REPORTS),
+    ...(await readTraffic(pool, order)),
   };
 }
 

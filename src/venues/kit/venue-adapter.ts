@@ -31,8 +31,10 @@ import { createOrderReader, type OrderReader } from './order-reader';
 import { findAdapterGroup } from './consumer-groups';
 import { Predecessors } from './predecessors';
 import { startPublisher } from './publisher';
+import { keepReportingReadiness } from './readiness';
 import { ReportWriter } from './report-writer';
 import { refuseRivals } from './rival-adapters';
+import { TrafficLog } from './traffic-log';
 import type { VenueMovement } from './venue-report';
 
 export interface VenueAdapter {
@@ -63,10 +65,15 @@ export interface RunningAdapter extends VenueAdapter {
 /** Programs may implement a released type themselves, so each addition gets a type of its own. */
 export type StartedAdapter = RunningAdapter & Pick<OrderReader, 'messagesOf'>;
 
-/** The result of `startVenueAdapter`. */
 export interface AdapterKit extends StartedAdapter {
   /** `openOrders`, and also the orders that were sent without an answer so far, and the ended ones that still lack fills. */
   readonly unfinishedOrders: () => Promise<readonly IdentifiedCommand[]>;
+}
+
+/** The result of `startVenueAdapter`. */
+export interface RecordingKit extends AdapterKit {
+  /** Keeps the message with which a command went to the venue, for `tekil order show`. It must contain no secret. */
+  readonly recordSent: (commandId: string, raw: string) => void;
 }
 
 const LEAVE_GROUP_MS = 3_000;
@@ -85,7 +92,7 @@ type Stop = () => Promise<void>;
  * Connects a venue to Tekil. Does every duty of docs/venue-adapters.md but the conversation with the venue.
  * @throws if an option is invalid, a server can't be reached, the journal is pinned to another address, or the adapter is `exclusive` and another one is trading
  */
-export async function startVenueAdapter(options: VenueAdapterOptions): Promise<AdapterKit> {
+export async function startVenueAdapter(options: VenueAdapterOptions): Promise<RecordingKit> {
   const stops: Stop[] = [];
   const stopAll = async (): Promise<void> => {
     for (const stop of stops.toReversed()) await stop();
@@ -100,7 +107,7 @@ export async function startVenueAdapter(options: VenueAdapterOptions): Promise<A
 }
 
 /** Starts the parts of an adapter, and adds to `stops` how each one is stopped. */
-async function startParts(options: VenueAdapterOptions, stops: Stop[]): Promise<Omit<AdapterKit, 'stop'>> {
+async function startParts(options: VenueAdapterOptions, stops: Stop[]): Promise<Omit<RecordingKit, 'stop'>> {
   const declared = declarationsOf(options);
   const {
     source,
@@ -141,13 +148,14 @@ async function startParts(options: VenueAdapterOptions, stops: Stop[]): Promise<
     { journal, declared, report, send: (...call) => options.send(...call) },
     logger,
   );
+  const traffic = new TrafficLog(pool, logger);
   const writer: ReportWriter = new ReportWriter(
-    { pool, declared, publisher, sender, checks: sender.checks },
+    { pool, declared, publisher, sender, traffic, checks: sender.checks },
     logger,
   );
   const check = createOrderChecker({ pool, sender, writer }, logger);
   const intake: CommandIntake = new CommandIntake({ lock, sender, writer, check, options }, logger);
-  stops.push(...[publisher, writer, sender, consumer].map((part) => () => part.stop()));
+  stops.push(...[traffic, publisher, writer, sender, consumer].map((part) => () => part.stop()));
 
   const place = { kafka, pool, topic, schema, stream: await readStreamName(kafka, topic) };
   if (declared.exclusive) await refuseRivals(place, 'unannounced', logger);
@@ -159,18 +167,48 @@ async function startParts(options: VenueAdapterOptions, stops: Stop[]): Promise<
   await intake.open(progress, new Predecessors(place, progress, declared.exclusive));
   const keepMs = declared.keepEndedOrdersMs ?? (progress.prunesByDefault ? DEFAULT_KEEP_MS : Infinity);
   if (keepMs <= PRUNING.maxKeepMs) stops.push(keepPruning(lock, keepMs, logger).stop);
+  const checks = {
+    commands: () => consumer.check(),
+    journal: () => lock.check(),
+    kafka: () => producer.check(),
+  };
+  stops.push(reportReadiness(options, topic, checks, logger));
+  const position = progress.position ?? undefined;
+  return { schema, report, position, checks, ...accessTo(pool, writer, traffic) };
+}
+
+/** The functions with which an adapter reads its journal, and adds to it. */
+function accessTo(
+  pool: Pool,
+  writer: ReportWriter,
+  traffic: TrafficLog,
+): Omit<RecordingKit, 'stop' | 'schema' | 'report' | 'position' | 'checks'> {
   return {
-    schema,
-    report,
     reportMovements: (movements) => writer.writeMovements(movements),
+    recordSent: (id, raw) => {
+      traffic.addSent(id, raw);
+    },
     movementWaitSeconds: () => readMovementWaitSeconds(pool),
-    position: progress.position ?? undefined,
     ...createOrderReader(pool),
     openOrders: () => readOpenOrders(pool),
     unfinishedOrders: () => readUnfinishedOrders(pool),
     backlog: () => readBacklog(pool),
-    checks: { commands: () => consumer.check(), journal: () => lock.check(), kafka: () => producer.check() },
   };
+}
+
+function reportReadiness(
+  { databaseUrl, groupId, reportedLine: line }: VenueAdapterOptions,
+  commandTopic: string,
+  checks: RunningAdapter['checks'],
+  logger: Logger,
+): Stop {
+  const place = {
+    databaseUrl,
+    schema: schemaOf(groupId),
+    commandTopic,
+    adminUrl: line?.adminUrl ?? (() => ''),
+  };
+  return keepReportingReadiness(place, { ...(line && { line: line.check }), ...checks }, logger).stop;
 }
 
 function startPublishers(
