@@ -1,15 +1,17 @@
 import { Option, type Command } from 'commander';
 import { orderResource, type OrderBody } from '../contracts/order-api';
 import { listSetAside } from '../db/executions/set-aside-events';
+import { listTimeline, type TimelineRow } from '../db/operators/timeline';
 import { listDuplicates } from '../db/orders/duplicates';
-import { findOrderOrigin, listOrderEvents, type OrderRow } from '../db/orders/orders';
+import { findOrderOrigin, type OrderRow } from '../db/orders/orders';
 import type { Pool } from '../db/pool';
+import { askerText, type Asker } from '../domain/askers';
 import { decimal, decimalText, ZERO } from '../domain/decimal';
 import { isTerminal } from '../domain/order';
 import { quoteText } from '../domain/price';
 import { quoteOf } from '../domain/quote-gate';
 import { createQuoteReader } from '../quotes/client/quote-reader';
-import { readStoredMessages } from '../venues/kit/stored-messages';
+import { readStoredMessages, readTraffic } from '../venues/kit/stored-messages';
 import { requireNamedOrder } from './named-order';
 import { describeSteps, readSteps } from './order-steps';
 import { jsonOption, printOne, type ReadOptions } from './output';
@@ -74,10 +76,11 @@ async function readLife(pool: Pool, journals: Pool, order: OrderRow) {
     order: orderResource(order),
     remainingQuantity: remainingQuantity(order),
     ...(await findOrderOrigin(pool, key)),
-    events: await listOrderEvents(pool, key, { afterSequence: 0, limit: MAX_EVENTS }),
+    events: await listTimeline(pool, order, { afterSequence: 0, limit: MAX_EVENTS }),
     duplicates: await listDuplicates(pool, key, MAX_DUPLICATES),
     setAside: await listSetAside(pool, { ...key, decided: true, limit: MAX_SET_ASIDE }),
     messages: await readStoredMessages(journals, key),
+    adapter: await readTraffic(journals, key),
   };
 }
 
@@ -131,9 +134,14 @@ function summarise(order: OrderBody, market: string): string {
 }
 
 function describeLife(order: OrderRow, life: Awaited<ReturnType<typeof readLife>>): string {
-  const { quote, answer, events, duplicates, setAside, messages } = life;
+  const { quote, answer, events, duplicates, setAside, messages, adapter } = life;
+  const { sent = [], duplicates: repeated = [] } = adapter;
   const timeline = [
-    ...events.map(({ recordedAt, type, detail }) => `${recordedAt}  ${type}  ${textOf(detail)}`),
+    ...events.map(describeEvent),
+    ...sent.map(({ sentAt, raw }) => `${sentAt}  TO THE VENUE  ${raw}`),
+    ...repeated.map(
+      ({ lastAt, ...duplicate }) => `${lastAt}  DUPLICATE AT THE ADAPTER  ${textOf(duplicate)}`,
+    ),
     ...duplicates.map(({ lastAt, ...duplicate }) => `${lastAt}  DUPLICATE  ${textOf(duplicate)}`),
     ...setAside.map(({ id, setAsideAt, detail }) => `${setAsideAt}  NOT APPLIED (${id})  ${detail}`),
     ...messages.map(({ receivedAt, raw, fault }) =>
@@ -148,6 +156,11 @@ function describeLife(order: OrderRow, life: Awaited<ReturnType<typeof readLife>
     `answer   ${answer?.body ?? 'deleted after the dedup window'}`,
     ...timeline.toSorted((a, b) => timeOf(a).localeCompare(timeOf(b))),
   ].join('\n');
+}
+
+function describeEvent({ recordedAt, type, detail: { askedBy, ...detail } }: TimelineRow): string {
+  const asker = askedBy === undefined ? '' : `  (${askerText(askedBy as Asker)})`;
+  return `${recordedAt}  ${type}  ${textOf(detail)}${asker}`;
 }
 
 function timeOf(line: string): string {

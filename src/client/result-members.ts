@@ -37,6 +37,7 @@ export const RESULT_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   'GET /v1/operator/income 200': ['days'],
   'GET /v1/operator/instrument-names 200': ['names'],
   'GET /v1/operator/instruments 200': ['instruments'],
+  'GET /v1/operator/lights 200': ['lights'],
   'GET /v1/operator/log 200': ['entries'],
   'GET /v1/operator/margin 200': ['accounts'],
   'GET /v1/operator/margin/close-out-price 200': ['price', 'isKnown'],

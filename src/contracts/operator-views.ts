@@ -123,7 +123,7 @@ const duplicateBody = z
     count: z.int(),
     lastAt: utcField,
   })
-  .meta({ id: 'Duplicate', description: 'What arrived again within a minute and changed nothing.' });
+  .meta({ id: 'Duplicate', description: 'What arrived again and changed nothing.' });
 
 export type DuplicateBody = z.output<typeof duplicateBody>;
 
@@ -144,8 +144,14 @@ export const orderLifeBody = z
       .record(z.string(), z.unknown())
       .nullable()
       .meta({ description: "The quote gate's verdict on the order, with the data behind it." }),
-    events: z.array(orderEventBody).meta({ description: 'The first 500 events.' }),
-    duplicates: z.array(duplicateBody).meta({ description: 'The latest 200, oldest first.' }),
+    events: z
+      .array(orderEventBody)
+      .meta({
+        description: 'The first 500 events. Each request has `askedBy` in its detail, if that is known.',
+      }),
+    duplicates: z
+      .array(duplicateBody)
+      .meta({ description: 'The latest 200, oldest first. Each minute has its own.' }),
     setAside: z.array(setAsideBody).meta({ description: 'Executions that were not applied.' }),
     actions: z.array(logEntryBody).meta({ description: 'What operators have done about it, newest first.' }),
     attention: z
@@ -183,6 +189,8 @@ export type RunBody = z.output<typeof runBody>;
 
 export const runListBody = z.strictObject({ runs: z.array(runBody) }).meta({ id: 'WorkflowRunList' });
 
+const sentMessageBody = z.strictObject({ sentAt: utcField, raw: z.string() });
+
 export const venueMessagesBody = z
   .strictObject({
     commands: z
@@ -204,6 +212,14 @@ export const venueMessagesBody = z
         }),
       )
       .meta({ description: 'What the venue has sent.' }),
+    sent: z
+      .array(sentMessageBody)
+      .exactOptional()
+      .meta({ description: 'Orders, changes and cancels as fix-adapter has sent them.' }),
+    duplicates: z
+      .array(duplicateBody)
+      .exactOptional()
+      .meta({ description: 'What the venue has sent again, and its adapter has dropped.' }),
   })
   .meta({
     id: 'VenueMessages',

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { ORDER_STATUSES } from '../domain/order';
 import { PARTIES } from '../domain/order-steps';
 import { utcField } from './fields';
 
@@ -11,12 +12,23 @@ const orderStepBody = z
     }),
     startedAt: utcField,
     durationMs: z.int(),
+    isLongest: z.literal(true).exactOptional(),
+    isOpen: z
+      .literal(true)
+      .exactOptional()
+      .meta({ description: 'The step has not ended, and counts up to now.' }),
   })
   .meta({ id: 'OrderStep' });
 
 export const orderStepListBody = z
   .strictObject({
     steps: z.array(orderStepBody),
+    total: z
+      .strictObject({ status: z.enum(ORDER_STATUSES), durationMs: z.int() })
+      .exactOptional()
+      .meta({
+        description: 'The time from the request until the end was booked. Left out while the order is open.',
+      }),
     traceId: z
       .string()
       .meta({ description: 'The id of its OpenTelemetry trace, which exists if the order was traced' }),

@@ -1,7 +1,21 @@
 import { z } from 'zod';
+import { LIGHT_NAMES, LIGHT_STATES } from '../domain/lights';
 import { choiceField, reasonField, utcField } from './fields';
 
-/** What operators see of FIX sessions and of `tekil recover`. */
+/** What operators see of the system's state, of FIX sessions and of `tekil recover`. */
+
+const lightBody = z
+  .strictObject({
+    name: z.enum(LIGHT_NAMES),
+    state: z.enum(LIGHT_STATES).meta({ description: 'Green, grey, amber or red.' }),
+    text: z.string().meta({ description: 'For people.', examples: ['Executions up to date'] }),
+  })
+  .meta({ id: 'Light' });
+
+export const lightListBody = z.strictObject({ lights: z.array(lightBody) }).meta({
+  id: 'LightList',
+  description: 'All are `good` only if no check has failed, and nothing is halted.',
+});
 
 const fixSessionBody = z
   .strictObject({

@@ -2,6 +2,8 @@
 
 /** Booking is late from this delay on. Closes allow twice as much, so new risk stops first. */
 export const LATE_AFTER_MS = 2_500;
+/** From this delay on, a person should know: the console's header and `tekil status` show it. */
+export const BEHIND_AFTER_MS = 10_000;
 /** A heartbeat that has advanced this far beyond a waiting execution shows that other reports have passed it. */
 export const PASSED_AFTER_MS = 240_000;
 /** An execution is recorded when it has waited in its workflow for at least this time, and at most twice as long. */

@@ -14,6 +14,8 @@ export interface OrderStep {
   readonly parties: readonly Party[];
   readonly startedAt: string;
   readonly durationMs: number;
+  /** Only for the last step, if it hasn't ended. */
+  readonly isOpen?: true;
 }
 
 interface CommandAttempt {
@@ -53,6 +55,8 @@ export interface OrderTimes {
   readonly events: readonly RecordedEvent[];
   readonly publications: readonly PublishedCommand[];
   readonly journal: JournalTimes;
+  /** The present time, if the order hasn't ended and `events` has all its events. */
+  readonly openAt?: string | undefined;
 }
 
 type Activity = Pick<OrderStep, 'name' | 'parties'>;
@@ -60,6 +64,7 @@ type Activity = Pick<OrderStep, 'name' | 'parties'>;
 /** The end of a step. */
 interface Mark extends Activity {
   readonly atMs: number;
+  readonly isOpen?: true;
 }
 
 /** A command on its way to the venue, or a report on its way back. */
@@ -106,7 +111,7 @@ const WORKING: Activity = { name: 'Working the order', parties: ['venue'] };
 const CLOCK_TOLERANCE_MS = 1_000;
 
 /**
- * Returns the steps of an order up to its latest stored time. Each begins where the one before it ends, and steps without a
+ * Returns the steps of an order up to its latest stored time, or to `openAt`. Each begins where the one before it ends, and steps without a
  * duration are left out. Of two things that overlap, the one that began first gets the time.
  */
 export function orderSteps(times: OrderTimes): OrderStep[] {
@@ -114,7 +119,10 @@ export function orderSteps(times: OrderTimes): OrderStep[] {
   if (first === undefined) return [];
   const decidedMs = Date.parse(first.recordedAt);
   const name = first.type === 'REFUSED' ? 'Refusing the order' : 'Accepting the order';
-  const marks = [{ name, parties: ['tekil'], atMs: decidedMs } as const, ...marksOf(passagesOf(times))];
+  const marks = [
+    { name, parties: ['tekil'], atMs: decidedMs } as const,
+    ...marksOf(passagesOf(times), times),
+  ];
   const steps: OrderStep[] = [];
   let nowMs = Math.min(Date.parse(times.receivedAt ?? first.recordedAt), decidedMs);
   for (const { atMs, ...activity } of marks) {
@@ -126,7 +134,7 @@ export function orderSteps(times: OrderTimes): OrderStep[] {
 }
 
 /** Joins the passages with the waits between them. */
-function marksOf(passages: readonly Passage[]): Mark[] {
+function marksOf(passages: readonly Passage[], times: OrderTimes): Mark[] {
   const marks: Mark[] = [];
   let awaited: Passage | undefined;
   for (const passage of passages) {
@@ -136,7 +144,26 @@ function marksOf(passages: readonly Passage[]): Mark[] {
     // A fill doesn't answer a cancel.
     if (passage.type === undefined || (awaited?.answers?.includes(passage.type) ?? true)) awaited = passage;
   }
-  return marks;
+  return awaited === undefined ? marks : [...marks, ...openMarks(awaited.next, times)];
+}
+
+/** The wait that hasn't ended. Once the adapter has a report that isn't booked, the time is Tekil's. */
+function openMarks(wait: Activity, { openAt, events, journal }: OrderTimes): Mark[] {
+  if (openAt === undefined) return [];
+  const open = { atMs: Date.parse(openAt), isOpen: true } as const;
+  // The event of a quarantined report has its type in the detail.
+  const booked = new Set(
+    events.map(({ type, detail }) => [detail['type'] ?? type, detail['executionId']].join()),
+  );
+  const waiting = journal.reports.find(
+    ({ type, executionId }) =>
+      type in REPORTS && type !== 'STATUS' && !booked.has([type, executionId].join()),
+  );
+  if (waiting === undefined) return [{ ...wait, ...open }];
+  return [
+    { ...wait, atMs: Math.min(Date.parse(waiting.storedAt), open.atMs) },
+    { name: `Booking the ${REPORTS[waiting.type] ?? ''}`, parties: ['tekil'], ...open },
+  ];
 }
 
 function passagesOf(times: OrderTimes): Passage[] {

@@ -240,8 +240,11 @@ describe('the command line', () => {
       update order_events set recorded_at = '2026-03-14T09:26:00.02Z' where account_id = 'late';
       insert into publications select id, '2026-03-14T09:26:14.02Z', 1, 'NEW_ORDER' from orders where account_id = 'late'`);
     expect((await tekil('order show slow --steps')).out.trimEnd().split('\n')).toEqual([
-      '2026-03-14T09:26:00.000Z   0.020 s  Tekil  Accepting the order',
-      '2026-03-14T09:26:00.020Z  14.000 s  Tekil  Publishing the order  (longest)',
+      expect.stringMatching(/^2026-03-14T09:26:00.000Z +0.020 s  Tekil +Accepting the order$/),
+      expect.stringMatching(/^2026-03-14T09:26:00.020Z +14.000 s  Tekil +Publishing the order$/),
+      expect.stringMatching(
+        /^2026-03-14T09:26:14.020Z .* adapter or venue  Delivering .*  \(not ended, longest\)$/,
+      ),
       'trace 949e3560bfe3b2b4846ad8e698ed6a78',
     ]);
     expect(await json('order show slow --steps')).toHaveProperty('steps.1', {
@@ -250,6 +253,12 @@ describe('the command line', () => {
       startedAt: '2026-03-14T09:26:00.020Z',
       durationMs: 14_000,
     });
+    await tekil('order cancel slow --reason late --by carl');
+    expect((await tekil('order show slow')).out).toMatch(/CANCEL_REQUESTED .*  \(by carl: late\)$/m);
+    await desk.api.pool.query(`
+      update orders set status = 'CANCELLED' where account_id = 'late';
+      update order_events set type = 'CANCELLED', recorded_at = '2026-03-14T09:27:54.6Z' where account_id = 'late' and sequence = 2`);
+    expect((await tekil('order show slow --steps')).out).toMatch(/\ncancelled after 1 min 55 s\ntrace /);
   });
 
   test('names what is unresolved when it closes a day, beside the report', async () => {

@@ -13,11 +13,11 @@ import {
   roundedPrice,
   sumByCurrency,
 } from '../../src/console/format/figures';
-import { stepsOf, type Story } from '../../src/console/orders/life';
+import { refusalsOf, stepsOf, type Story } from '../../src/console/orders/life';
+import { withAskers } from '../../src/domain/askers';
 import { remarkOf } from '../../src/console/positions/margin';
 import { marketText, withUnquoted } from '../../src/console/quotes/market';
 import { limitOf, ruleText } from '../../src/console/trading/rules';
-import { stepText } from '../../src/console/format/times';
 import { effectText, priceQuestion } from '../../src/console/orders/trades';
 import {
   attentionText,
@@ -45,7 +45,6 @@ describe('the console shows', () => {
     ['a fee in a coin', moneyText('-0.0075', 'BNB'), '−0.0075 BNB'],
     ['a loss in yen', moneyText('-10350.4', 'JPY'), '−10,350 JPY'],
     ['a loss that rounds to nothing', moneyText('-0.001', 'USD'), '0.00 USD'],
-    ['the duration of a step', stepText(1_240), '1.2 s'],
     ['the field of an error', fieldName('maxOrderQuantity'), 'Max order quantity'],
     [
       'a message of the API',
@@ -270,29 +269,30 @@ test('the life of an order is told in the order in which things happened', () =>
       { ...event(1, 'ACCEPTED'), recordedAt: at('53.560000') },
       event(2, 'FILL', fill),
       event(3, 'NEW', { executedAt: at('53.5') }),
-      event(4, 'CANCEL_REQUESTED', { keyId: '1' }),
+      event(4, 'CANCEL_REQUESTED', { askedBy: { role: 'staff', name: 'petra' } }),
     ],
     duplicates: [
       { source: null, type: 'RETRY', executionId: null, count: 2, lastAt: at('54.100000') },
       { source: 'LMAX', type: 'FILL', executionId: 'E-1', count: 1, lastAt: at('54.100000') },
       { source: 'LMAX', type: 'FILL', executionId: 'E-1', count: 1, lastAt: at('59.100000') },
     ],
-    actions: [],
-    nameOf: (by) => (by === 'api-key:1' ? 'petra' : by),
-    commands: [
-      { sentAt: at('53.566'), content: { command: 'NEW_ORDER', attempt: 1, sendBy: at('58.566') } },
-      { sentAt: at('59.000'), content: { command: 'STATUS_REQUEST', attempt: 1 } },
-    ],
+    messages: {
+      duplicates: [{ source: 'LMAX', type: 'FILL', executionId: 'E-1', count: 1, lastAt: at('59.100000') }],
+      commands: [
+        { sentAt: at('53.566'), content: { command: 'NEW_ORDER', attempt: 1, sendBy: at('58.566') } },
+        { sentAt: at('59.000'), content: { command: 'STATUS_REQUEST', attempt: 1 } },
+      ],
+    },
     instrument: EURUSD,
   });
   expect(steps.map(({ strong = '', title, detail = '' }) => [strong, title, detail].join('|'))).toEqual([
     '|Submitted by acme|the client sent it 3 times and got the same answer each time',
-    '|Accepted at 1.08449|quote 58 ms old, within all limits',
+    "|Accepted|the market's bid was 1.08449; quote 58 ms old, within all limits",
     '|Published for the adapter|may be sent until 09:26:58',
     '|At the venue|',
     'Filled 4|at 1.20000|position of acme 0 → −4',
-    '|Cancel sent to the venue|asked by petra',
-    '|The same fill again, twice|changed nothing',
+    '|Cancel sent to the venue|by petra',
+    '|The same fill again, 3 times|changed nothing',
   ]);
 });
 
@@ -304,18 +304,19 @@ test('a cancel that Tekil has sent by itself is not put down to the client', () 
         answer: null,
         quote: null,
         duplicates: [],
-        actions: [],
-        nameOf: String,
       },
-      events: [
-        { sequence: 1, type: 'CANCEL_REQUESTED', detail: { attempt: 1 }, recordedAt: requestedAt },
-        {
-          sequence: 2,
-          type: 'CANCELLED',
-          detail: { reason: 'on request' },
-          recordedAt: '2026-03-14T10:00:01Z',
-        },
-      ],
+      events: withAskers(
+        [
+          { sequence: 1, type: 'CANCEL_REQUESTED', detail: { attempt: 1 }, recordedAt: requestedAt },
+          {
+            sequence: 2,
+            type: 'CANCELLED',
+            detail: { reason: 'on request' },
+            recordedAt: '2026-03-14T10:00:01Z',
+          },
+        ],
+        { order: { ...order, ...terms }, entries: [], staff: [] },
+      ),
     }).map(({ title, detail = '' }) => `${title}|${detail}`);
   const expireAt = '2026-03-14T10:00:00Z';
   expect(told({ expireAt }, '2026-03-14T10:00:00.200000Z')).toEqual([
@@ -326,6 +327,20 @@ test('a cancel that Tekil has sent by itself is not put down to the client', () 
     'Cancel sent to the venue|by its group',
     'Cancelled|on request',
   ]);
+});
+
+test.each([
+  ['CANCEL_REQUESTED CANCEL_REJECTED FILL', ['The venue has refused the cancel']],
+  ['REPLACE_REFUSED CANCEL_REQUESTED', ['The change was refused']],
+  ['REPLACE_REQUESTED REPLACE_REJECTED', ['The venue has refused the change']],
+  ['REPLACE_REJECTED REPLACE_REQUESTED CANCEL_REJECTED CANCELLED', []],
+])('after %s, the top of the page says %j', (types, expected) => {
+  const events = types
+    .split(' ')
+    .map((type, sequence) => ({ sequence, type, detail: {}, recordedAt: order.acceptedAt }));
+  expect(
+    refusalsOf({ order, events, answer: null, quote: null, duplicates: [] }).map(({ title }) => title),
+  ).toEqual(expected);
 });
 
 describe('before a difference is decided, the console says', () => {

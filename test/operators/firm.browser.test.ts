@@ -47,10 +47,10 @@ testWithBrowser.each(['risks', 'nights'])(
   },
 );
 
-testWithBrowser('the header does not say that trading is active while the probe fails', async () => {
+testWithBrowser('the header shows the lights that the server states, and no others', async () => {
   const { page, open, see } = await desk();
-  const checks = [{ name: 'probe', isGood: false, detail: 'read_only: PostgreSQL refuses writes' }];
-  await page.route('**/overview', (route) => route.fulfill({ json: { tasks: [], checks, minutes: [] } }));
+  const lights = [{ name: 'risk', state: 'warn', text: 'Trading at risk: read only' }];
+  await page.route('**/lights', (route) => route.fulfill({ json: { lights } }));
   await open('/');
   await see('Trading at risk: read only');
   expect(await page.getByText('Trading active').count()).toBe(0);

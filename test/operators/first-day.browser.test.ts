@@ -363,7 +363,9 @@ testWithBrowser('a phone shows the account of an order and all lights', async ()
   const { page, see } = await visit('/orders', { width: 390, height: 844 });
   await see(/^Executions (up|\d)/);
   const lights = await page.locator('.dot').all();
-  expect(lights).toHaveLength(4);
+  // Without a bootstrap, the schedules are missing.
+  await see('System: check schedules');
+  expect(lights).toHaveLength(5);
   for (const part of [...lights, page.getByRole('cell', { name: 'mobile' })])
     expect(await rightEdgeOf(part)).toBeLessThan(390);
   const filters = page.getByRole('search');

@@ -1,5 +1,6 @@
 import { recordPublications } from '../../src/db/orders/order-steps';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
+import { askerText, type Asker } from '../../src/domain/askers';
 import type { OrderStep } from '../../src/domain/order-steps';
 import { silentLogger } from '../../src/platform/logger';
 import { storeReports } from '../../src/venues/kit/journal';
@@ -95,6 +96,37 @@ describe('an operator', () => {
     expect((await post(`${PATH}/acme/none/replace`, body)).json).toMatchObject({ code: 'ORDER_NOT_FOUND' });
   });
 
+  test('reads who has asked for each change and cancel, and why, although all came within a second', async () => {
+    const other = await api.client('other-ops', 'operator');
+    const send = (sender: HttpClient, path: string, body: object) =>
+      sender.call('POST', path, { headers: JSON_TYPE, body: JSON.stringify(body) });
+    const owner = await api.client('askers');
+    await owner.submit(anOrder({ clientOrderId: 'o', type: 'limit', limitPrice: '1.08' }));
+    const path = `${PATH}/askers/o`;
+    const answer = () =>
+      api.pool.query(
+        `update order_replacements set status = 'REJECTED', reason = 'no' where account_id = 'askers' and status = 'PENDING'`,
+      );
+    await send(ops, `${path}/replace`, { replaceId: 'a', quantity: '9', reason: 'first' }).then(answer);
+    await send(other, `${path}/replace`, { replaceId: 'b', quantity: '8', reason: 'second' }).then(answer);
+    await send(owner, '/v1/orders/o/replace', { replaceId: 'c', quantity: '7' }).then(answer);
+    await send(ops, `${path}/cancel`, { reason: 'third' });
+    await api.pool.query(`update orders set cancel_requested_at = null where account_id = 'askers'`);
+    await post('/v1/operator/cancel-all', { accountId: 'askers', reason: 'fourth' });
+    for (const read of [path, `${path}/events`]) {
+      const { events } = (await ops.get(read)).json as { events: { detail: { askedBy: Asker } }[] };
+      expect(events.map(({ detail }) => askerText(detail.askedBy))).toEqual([
+        'by askers',
+        'by ops: first',
+        'by other-ops: second',
+        'by askers',
+        'by ops: third',
+        'by ops (cancel all orders): fourth',
+      ]);
+    }
+    expect((await owner.get('/v1/orders/o/events')).body).not.toContain('askedBy');
+  });
+
   test('sees what was sent to the venue, and what the venue has sent', async () => {
     const key = { accountId: 'acme', clientOrderId: 'at-venue' };
     await client.submit(anOrder({ clientOrderId: key.clientOrderId }));
@@ -131,12 +163,15 @@ describe('an operator', () => {
     for (const each of published) await recordPublications(api.pool, [each]);
     const read = async (): Promise<string[]> => {
       const { steps } = (await ops.get(`${PATH}/acme/slow/steps`)).json as { steps: OrderStep[] };
-      return steps.map(({ name }) => name).filter((name) => name !== 'Accepting the order');
+      return steps
+        .filter(({ isOpen }) => !isOpen)
+        .map(({ name }) => name)
+        .filter((name) => name !== 'Accepting the order');
     };
     expect(await read()).toEqual(['Publishing the order', 'Reading the order', 'Sending the order']);
     await database.pool.query('alter table slow_venue.commands drop column called_at, drop column state');
     expect(await read()).toEqual(['Publishing the order', 'Reading the order']);
-    await database.pool.query('drop table slow_venue.commands');
+    await database.pool.query('drop table slow_venue.commands cascade');
     expect(await read()).toEqual(['Publishing the order']);
     await database.pool.query('drop schema slow_venue cascade');
     expect((await ops.get(`${PATH}/acme/none/steps`)).json).toMatchObject({ code: 'ORDER_NOT_FOUND' });

@@ -1,5 +1,6 @@
 import type { FillBody } from '../../src/contracts/fill-api';
 import { insertQuarantined } from '../../src/db/executions/quarantine';
+import { checkBooking } from '../../src/db/operators/lights';
 import { countOrders } from '../../src/db/orders/orders';
 import { hashExecution } from '../../src/domain/content-hash';
 import { aFee, deliverMovements } from '../money/movements';
@@ -167,6 +168,32 @@ describe('operators', () => {
       order: { attention: null },
       actions: [{ action: 'mark order as seen' }, cancelled, {}],
     });
+  });
+
+  test('see the lights, which name a halt beside a process that is missing', async () => {
+    await api.pool.query(
+      `insert into trading_rules (account_id, state, reason, changed_by) values ('lit', 'HALTED', 'x', 'ann')`,
+    );
+    const { lights } = await get('lights');
+    await api.pool.query(`delete from trading_rules where account_id = 'lit'`);
+    expect(lights).toContainEqual({ name: 'trading', state: 'warn', text: 'lit halted' });
+    expect(lights).toContainEqual({ name: 'system', state: 'warn', text: 'order-api is not connected' });
+  });
+
+  test('see that booking stands still, however few reports wait', async () => {
+    const after = async (seconds: number) => {
+      await api.pool.query('delete from booking_heartbeats');
+      await api.pool.query(`insert into booking_heartbeats values ('main', now() - $1 * interval '1 s')`, [
+        seconds,
+      ]);
+      return checkBooking(api.pool);
+    };
+    expect(await after(84)).toMatchObject({
+      state: 'FAILED',
+      headline: expect.stringMatching(/^Executions 1 min \d+ s behind$/) as string,
+    });
+    expect(await after(0)).toMatchObject({ state: 'ok', headline: 'Executions up to date' });
+    await api.pool.query('delete from booking_heartbeats');
   });
 
   test('see the retries of a client and the duplicates of a venue', async () => {

@@ -101,6 +101,7 @@ const TEXTS = `(async () => {
 async function textsOf(page: Page): Promise<string[]> {
   return (await page.evaluate<string>(TEXTS))
     .replaceAll(/[\d,.]*[1-9][\d,.]*/g, '#')
+    .replaceAll(/# (ms|s|min( # s)?)\b(?! ago)/g, '#')
     .split(/[\n\t]| · | (?=no quote)/)
     .map((text) => text.trim())
     .filter((text) => text !== '');
@@ -201,16 +202,19 @@ testWithBrowser.each([
   expect([...found.values()].flat()).toContain('Loading');
 });
 
-testWithBrowser('without the overview, the cards keep their names and two lights are grey', async () => {
-  const { page, open, see } = await desk();
-  await page.route('**/overview', (route) => route.abort());
-  await open('/');
-  await see('There was no answer in time');
-  for (const name of ['Needs attention', 'The last hour'])
-    await page.getByRole('heading', { name }).waitFor();
-  for (const hasText of ['Venues', 'Executions']) await page.locator('.dot.unknown', { hasText }).waitFor();
-  await page.unrouteAll();
-});
+testWithBrowser(
+  'without the overview and the lights, the cards keep their names and the lights are grey',
+  async () => {
+    const { page, open, see } = await desk();
+    await page.route(/\/(overview|lights)$/, (route) => route.abort());
+    await open('/');
+    await see('There was no answer in time');
+    for (const name of ['Needs attention', 'The last hour'])
+      await page.getByRole('heading', { name }).waitFor();
+    for (const hasText of ['Venues', 'Executions']) await page.locator('.dot.unknown', { hasText }).waitFor();
+    await page.unrouteAll();
+  },
+);
 
 testWithBrowser(
   'a list that is too long is an error, and its beginning is not taken for the whole',
@@ -236,7 +240,7 @@ testWithBrowser.each([
   const { page, open, see } = await desk();
   relays.get(server)!.turn('off');
   // The checks of the overview wait for the server, and Temporal's client tries again.
-  const found = await readPages(/\/(overview|runs)$/);
+  const found = await readPages(/\/(overview|lights|runs)$/);
   expect(untruthsIn(found)).toEqual([]);
   await open('/positions');
   await page.getByRole('cell', { name: SYMBOL, exact: true }).waitFor();

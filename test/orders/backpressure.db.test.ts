@@ -87,6 +87,7 @@ describe('while fills are booked late', () => {
     expect(await checkBackpressure(api.pool, LIMIT)).toEqual({
       state: 'FAILED',
       detail: 'refused: fills are booked late',
+      headline: 'New orders refused',
     });
   });
 

@@ -1,5 +1,6 @@
 import { NOT_SENT_IN_TIME } from '../../src/domain/execution';
 import { longestStep, orderSteps, partiesText, type OrderTimes } from '../../src/domain/order-steps';
+import { orderTime, totalText } from '../../src/domain/order-time';
 import { at, LEGS, timesOf, type Leg } from './order-times';
 
 const NO_JOURNAL = { commands: [], reports: [] };
@@ -173,5 +174,43 @@ describe('an order that never reached the venue', () => {
     const times = { receivedAt, events, publications, journal: { commands, reports: [] } };
     expect(longestOf(times)).toBe('adapter: Sending the order');
     expect(longestOf({ ...times, journal: NO_JOURNAL })).toBe('adapter: Delivering the order');
+  });
+});
+
+describe('the time of an order', () => {
+  const all = timesOf();
+  const sent = { ...all, events: all.events.slice(0, 1), journal: { ...all.journal, reports: [] } };
+
+  test.each([
+    ['Answering the order', sent, 59_960],
+    ['Booking the acknowledgement', { ...sent, journal: all.journal }, 59_950],
+    ['Booking the fill', resting(), 59_930],
+    ['Working the order', { ...resting(), journal: NO_JOURNAL }, 59_940],
+  ])('has "%s" as its longest step while that has not ended', (name, times, durationMs) => {
+    const { steps, total } = orderTime(times, 'NEW', at(60_000));
+    expect(steps.at(-1)).toMatchObject({ name, durationMs, isOpen: true, isLongest: true });
+    expect([steps.filter(({ isOpen, isLongest }) => isOpen ?? isLongest).length, total]).toEqual([
+      1,
+      undefined,
+    ]);
+  });
+
+  test('does not wait for a report that was quarantined', () => {
+    const events = [...resting().events, event('QUARANTINED', 80, { type: 'FILL', executionId: 'E' })];
+    expect(orderTime({ ...all, events }, 'NEW', at(60_000)).steps.at(-1)?.name).toBe('Working the order');
+  });
+
+  test('ends with its total, also if the fill was booked together with the acknowledgement', () => {
+    const events = all.events.map((each, index) => (index === 0 ? each : { ...each, recordedAt: at(5_100) }));
+    const { steps, total } = orderTime({ ...all, events }, 'FILLED', at(60_000));
+    expect([steps.at(-1)?.name, totalText(total!)]).toEqual([
+      'Booking the acknowledgement',
+      'filled after 5.1 s',
+    ]);
+  });
+
+  test('states neither a wait nor a total beyond the events that were read', () => {
+    expect(orderTime(all, 'FILLED', undefined).total).toBeUndefined();
+    expect(orderTime(all, 'PARTIALLY_FILLED', undefined).steps.at(-1)?.name).toBe('Booking the fill');
   });
 });

@@ -10,13 +10,23 @@ test('the check of the system finds a closed symbol on any page of the gate, unl
   const config = { QUOTE_GATE_URL: `http://127.0.0.1:${server.port}` };
   try {
     const check = (...markets: Market[]) => checkQuotes(config, () => Promise.resolve(markets));
-    expect(await check()).toEqual({ state: 'ok', detail: 'open for 500 symbols' });
+    expect(await check()).toEqual({
+      state: 'ok',
+      detail: 'open for 500 symbols',
+      headline: 'Quotes 500 of 500',
+    });
+    const unquoted = await check({ symbol: 'NEW', isOpen: true }, { symbol: 'LATER', isOpen: false });
+    expect(unquoted).toMatchObject({ state: 'pending', headline: 'Quotes 500 of 501' });
     quotes.quotes.set('S1300', aClosedVerdict('S1300', 'NO_QUOTE', 'no quote'));
-    const failure = { state: 'FAILED', detail: 'closed for S1300 (no quote)' };
+    const failure = { state: 'FAILED', detail: 'closed for S1300 (no quote)', headline: 'Quotes 499 of 500' };
     expect(await check()).toEqual(failure);
     expect(await check({ symbol: 'S1300', isOpen: true })).toEqual(failure);
     const resting = { symbol: 'S1300', isOpen: false };
-    expect(await check(resting)).toEqual({ state: 'ok', detail: 'open for 499 symbols' });
+    expect(await check(resting)).toEqual({
+      state: 'ok',
+      detail: 'open for 499 symbols',
+      headline: 'Quotes 499 of 499',
+    });
   } finally {
     await server.close();
   }

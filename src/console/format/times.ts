@@ -13,13 +13,6 @@ export function durationText(milliseconds: number): string {
   return `${Math.floor(seconds / size)} ${unit}`;
 }
 
-/** The duration of a step: `9 ms`, `1.2 s`, `4 min`. */
-export function stepText(milliseconds: number): string {
-  const ms = Math.max(0, Math.round(milliseconds));
-  if (ms < SECOND_MS) return `${ms} ms`;
-  return ms < 60 * SECOND_MS ? `${(ms / SECOND_MS).toFixed(1)} s` : durationText(ms);
-}
-
 /** A time in UTC: only the clock if it is of today, otherwise with its date. */
 export function clockText(at: string, nowMs: number): string {
   const clock = at.slice(11, 19);

@@ -44,7 +44,7 @@ export function Frame({
         </button>
         <b>Tekil</b>
         <Contained name="The state of trading">
-          <Lights />
+          <Lights isSilent={isSilent} />
         </Contained>
         <Contained name="The search">
           <Search />

@@ -1,3 +1,4 @@
+import { askerText, type Asker } from '../../domain/askers';
 import { isLateCancel } from '../../domain/execution';
 import {
   amountText,
@@ -24,7 +25,7 @@ export interface Step {
   readonly strong?: string;
   readonly title: string;
   readonly detail?: string;
-  /** The venue's id and time of an execution. */
+  /** The venue's id and time of an execution, or who asked for a refused change. */
   readonly origin?: string;
   /** The execution that it is about. */
   readonly executionId?: string;
@@ -32,12 +33,8 @@ export interface Step {
 
 export interface Story extends Pick<Life, 'order' | 'answer' | 'quote' | 'events' | 'duplicates'> {
   readonly instrument?: Instrument | undefined;
-  /** What operators have done about the order. */
-  readonly actions: readonly Schemas['LogEntry'][];
-  /** The name of whoever has done something. */
-  readonly nameOf: (by: string) => string;
-  /** What the venue was told, if that is known. */
-  readonly commands?: Schemas['VenueMessages']['commands'] | undefined;
+  /** What adapters have stored, if that is known. */
+  readonly messages?: Omit<Schemas['VenueMessages'], 'reports'> | undefined;
 }
 
 /** The life of an order: everything that has happened to it, and what arrived again and changed nothing. */
@@ -74,23 +71,18 @@ function timeAtVenue(event: OrderEvent | undefined): number {
   return Date.parse(textAt(event?.detail, 'executedAt'));
 }
 
-function requestStep({ order, answer, duplicates, actions, nameOf }: Story): readonly Step[] {
-  if (order.closeOut === true) {
-    const title = 'Placed by Tekil to close out the account';
-    const detail = actions.find(({ action }) => action === 'close out')?.reason ?? '';
-    return [{ key: 'request', at: order.acceptedAt, kind: 'warn', title, detail }];
-  }
-  const closed = actions.find(({ action }) => action === 'close position');
-  if (closed !== undefined) {
-    const title = `Sent by ${nameOf(closed.by)} to close the position of ${order.accountId}`;
-    return [{ key: 'request', at: closed.at, kind: 'step', title, detail: closed.reason }];
+function requestStep({ order, answer, duplicates, events }: Story): readonly Step[] {
+  const { name, action, reason: why } = askerOf(events[0]) ?? {};
+  const audited = { key: 'request', at: answer?.receivedAt ?? order.acceptedAt, detail: why ?? '' };
+  if (order.closeOut === true)
+    return [
+      { ...audited, at: order.acceptedAt, kind: 'warn', title: 'Placed by Tekil to close out the account' },
+    ];
+  if (action !== undefined) {
+    const purpose = action === 'close position' ? 'to close the position of' : 'for';
+    return [{ ...audited, kind: 'step', title: `Sent by ${name ?? ''} ${purpose} ${order.accountId}` }];
   }
   if (answer?.receivedAt == null) return [];
-  const sent = actions.find(({ action }) => action === 'send order');
-  if (sent !== undefined) {
-    const title = `Sent by ${nameOf(sent.by)} for ${order.accountId}`;
-    return [{ key: 'request', at: answer.receivedAt, kind: 'step', title, detail: sent.reason }];
-  }
   const retries = sumOf(duplicates.filter(({ type }) => type === 'RETRY'));
   const detail =
     retries === 0
@@ -108,8 +100,8 @@ function requestStep({ order, answer, duplicates, actions, nameOf }: Story): rea
 }
 
 /** The order on its way to the venue, at the time when Tekil gave it to Kafka. Other commands have events of their own. */
-function sentSteps({ commands = [] }: Story): readonly Step[] {
-  return commands
+function sentSteps({ messages }: Story): readonly Step[] {
+  return (messages?.commands ?? [])
     .filter(({ content }) => content['command'] === 'NEW_ORDER')
     .map(({ sentAt, content }) => ({
       key: `sent ${textAt(content, 'attempt')}`,
@@ -121,9 +113,9 @@ function sentSteps({ commands = [] }: Story): readonly Step[] {
 }
 
 /** One step for everything that the same sender has repeated, in whatever minute it did. */
-function repeatSteps({ duplicates }: Story): readonly Step[] {
+function repeatSteps({ duplicates, messages }: Story): readonly Step[] {
   const repeats = new Map<string, Life['duplicates']>();
-  for (const copy of duplicates) {
+  for (const copy of [...duplicates, ...(messages?.duplicates ?? [])]) {
     const key = [copy.source, copy.type, copy.executionId].join(' ');
     if (copy.type !== 'RETRY') repeats.set(key, [...(repeats.get(key) ?? []), copy]);
   }
@@ -195,13 +187,15 @@ function withCaller(text: string, { detail }: OrderEvent): string {
 
 const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>> = {
   ACCEPTED: (event, { order, quote, instrument }) => {
-    const price = textAt(quote ?? {}, order.side === 'buy' ? 'ask' : 'bid');
+    const side = order.side === 'buy' ? 'ask' : 'bid';
+    const price = textAt(quote ?? {}, side);
     const age = textAt(quote ?? {}, 'sourceAgeMs');
-    const detail = withCaller(age === '' ? '' : `quote ${age} ms old, within all limits`, event);
-    return {
-      title: price === '' ? 'Accepted' : `Accepted at ${roundedPrice(price, instrument)}`,
-      ...(detail === '' ? {} : { detail }),
-    };
+    const market = price === '' ? '' : `the market's ${side} was ${roundedPrice(price, instrument)}`;
+    const detail = withCaller(
+      age === '' ? market : `${market}; quote ${age} ms old, within all limits`,
+      event,
+    );
+    return { title: 'Accepted', ...(detail === '' ? {} : { detail }) };
   },
   REFUSED: (event) => ({
     kind: 'warn',
@@ -231,9 +225,9 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
     title: `The venue has corrected the fill ${textAt(detail, 'refExecutionId')}: ${quantityText(textAt(detail, 'quantity'))} at ${priceText(textAt(detail, 'price'), story.instrument)}`,
     ...positionAfter(detail, story),
   }),
-  CANCEL_REQUESTED: (event, story) =>
+  CANCEL_REQUESTED: (event) =>
     textAt(event.detail, 'repeats') === ''
-      ? { title: 'Cancel sent to the venue', ...whoAsked('cancel', event, story) }
+      ? { title: 'Cancel sent to the venue', ...whoAsked(event) }
       : { title: 'Cancel sent again' },
   CANCEL_REJECTED: (event) =>
     isLateCancel({ type: 'CANCEL_REJECTED', reason: textAt(event.detail, 'reason') })
@@ -241,8 +235,8 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
       : withReason('The venue has refused the cancel', event, 'warn'),
   CANCEL_UNANSWERED: () => ({ kind: 'warn', title: 'The venue has not answered the cancel' }),
   CANCEL_UNSENT: () => ({ kind: 'warn', title: 'The cancel could not be sent in time' }),
-  CANCELLED: (event, { events, order }) =>
-    events.some((each) => each.sequence < event.sequence && isExpiry(each, order))
+  CANCELLED: (event, { events }) =>
+    events.some((each) => each.sequence < event.sequence && askerOf(each)?.role === 'expiry')
       ? { title: 'Cancelled at its expiry' }
       : withReason('Cancelled', event),
   EXPIRED: (event) => withReason('Expired', event),
@@ -254,12 +248,13 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
   }),
   REPLACE_REQUESTED: (event, story) => ({
     title: `Change sent: ${termsText(event.detail, story.instrument)}`,
-    ...whoAsked('replace', event, story),
+    ...whoAsked(event),
   }),
-  REPLACE_REFUSED: ({ detail }) => ({
+  REPLACE_REFUSED: (event) => ({
     kind: 'warn',
     title: 'The change was refused',
-    detail: inWords(textAt(detail, 'reason')),
+    detail: inWords(textAt(event.detail, 'reason')),
+    ...(askerOf(event) && { origin: `asked ${whoAsked(event).detail ?? ''}` }),
   }),
   REPLACE_REJECTED: (event) => withReason('The venue has refused the change', event, 'warn'),
   REPLACE_UNANSWERED: () => ({ kind: 'warn', title: 'The venue has not answered the change' }),
@@ -335,32 +330,24 @@ function termsText(detail: OrderEvent['detail'], instrument?: Instrument): strin
   ].join(' ');
 }
 
-/** True for the cancel that Tekil sends when a good-till-date order has expired. The venue can't tell it from a client's. */
-function isExpiry({ type, detail, recordedAt }: OrderEvent, { expireAt = '' }: Life['order']): boolean {
-  const isOwn = type === 'CANCEL_REQUESTED' && textAt(detail, 'keyId') + textAt(detail, 'repeats') === '';
-  return isOwn && Date.parse(recordedAt) >= Date.parse(expireAt);
+function askerOf(event: OrderEvent | undefined): Asker | undefined {
+  return event?.detail['askedBy'] as Asker | undefined;
 }
 
-/** Operators give a reason, which the log records a moment after the request. */
-const LOGGED_WITHIN_MS = 30_000;
+function whoAsked(event: OrderEvent): Pick<Step, 'detail'> {
+  const asker = askerOf(event);
+  return asker === undefined ? {} : { detail: askerText(asker) };
+}
 
-function whoAsked(
-  what: 'cancel' | 'replace',
-  event: OrderEvent,
-  { order, actions, nameOf }: Story,
-): Pick<Step, 'detail'> {
-  const { recordedAt, detail } = event;
-  if (isExpiry(event, order)) return { detail: 'by Tekil, because the order has expired' };
-  const action = actions.find(({ at, action: name }) => {
-    const delayMs = Date.parse(at) - Date.parse(recordedAt);
-    return name.startsWith(what) && Math.abs(delayMs) < LOGGED_WITHIN_MS;
-  });
-  if (action !== undefined) return { detail: `${nameOf(action.by)}: ${action.reason}` };
-  if ('workflowId' in detail) return { detail: `asked by the workflow ${textAt(detail, 'workflowId')}` };
-  // Somebody may have cancelled all orders, which has no reason of its own here.
-  const keyId = textAt(detail, 'keyId');
-  // Only the staff's keys have names. Any other key can only act in its own account.
-  const name = nameOf(`api-key:${keyId}`).replace(/^api-key:[\da-f]{16}$/, order.accountId);
-  if (keyId !== '') return { detail: `asked by ${name.replace('api-key:', '')}` };
-  return order.groupId === undefined ? {} : { detail: 'by its group' };
+const REQUESTS = {
+  cancel: /^CANCEL(_REQUESTED|_REJECTED|LED)$/,
+  change: /^REPLACE(D|_REQUESTED|_REFUSED|_REJECTED|_UNSENT)$/,
+};
+
+/** The order's latest cancel and its latest change, each if it has failed. */
+export function refusalsOf(story: Story): readonly Step[] {
+  return Object.values(REQUESTS)
+    .flatMap((types) => story.events.findLast(({ type }) => types.test(type)) ?? [])
+    .map((event) => eventStep(event, story))
+    .filter(({ kind }) => kind === 'warn');
 }

@@ -1,5 +1,6 @@
 import { useState, type ReactElement } from 'react';
 import type { Step } from '../orders/life';
+import { Clock } from '../frame/parts';
 import { dayOf } from '../format/times';
 
 /** The beginning and the end of a long life, until somebody wants to see all of it. */
@@ -33,6 +34,18 @@ export function LifeList({ steps }: { readonly steps: readonly Step[] }): ReactE
       {steps.slice(SHOWN_FIRST + hidden).map((step, index) => item(step, SHOWN_FIRST + hidden + index))}
     </ol>
   );
+}
+
+/** A change or a cancel that has failed, above everything else: whoever asked for it believes that the order is different. */
+export function Refusals({ steps }: { readonly steps: readonly Step[] }): ReactElement[] {
+  return steps.map(({ key, at, title, detail }) => (
+    <p key={key} role="status" className="banner">
+      <span>
+        <strong>{title}</strong> at <Clock at={at} />
+        {detail === undefined ? '' : `: ${detail}`}
+      </span>
+    </p>
+  ));
 }
 
 function StepItem({

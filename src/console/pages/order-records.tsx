@@ -79,7 +79,7 @@ function FillRecords({ fills }: { readonly fills: readonly Schemas['AccountFill'
   );
 }
 
-function Messages({ commands, reports }: Schemas['VenueMessages']): ReactElement {
+function Messages({ commands, sent = [], reports, duplicates = [] }: Schemas['VenueMessages']): ReactElement {
   return (
     <>
       <h3>Sent to the venue</h3>
@@ -92,6 +92,12 @@ function Messages({ commands, reports }: Schemas['VenueMessages']): ReactElement
           <Facts of={content} />
         </details>
       ))}
+      {sent.map(({ sentAt, raw }) => (
+        <div key={`${sentAt} ${raw}`}>
+          <Clock at={sentAt} />
+          <pre>{raw}</pre>
+        </div>
+      ))}
       <h3>Messages of the venue</h3>
       {reports.length === 0 ? <p>None was stored.</p> : null}
       {reports.map(({ receivedAt, raw, fault }, index) => (
@@ -100,6 +106,9 @@ function Messages({ commands, reports }: Schemas['VenueMessages']): ReactElement
           <Clock at={receivedAt} /> {fault === null ? '' : <span className="late">quarantined: {fault}</span>}
           <pre>{raw}</pre>
         </div>
+      ))}
+      {duplicates.map((duplicate) => (
+        <p key={JSON.stringify(duplicate)}>The adapter got it again: {textOf(duplicate)}</p>
       ))}
     </>
   );

@@ -1,10 +1,11 @@
 import type { ReactElement } from 'react';
+import { lengthText } from '../../domain/length-text';
 import type { OrderKey } from '../../domain/order';
-import { longestStep, partiesText } from '../../domain/order-steps';
+import { partiesText } from '../../domain/order-steps';
+import { totalText } from '../../domain/order-time';
 import { api, useLive } from '../api/api';
 import { Card, Data } from '../frame/parts';
 import type { Schemas } from '../api/schemas';
-import { stepText } from '../format/times';
 import { capitalised } from '../format/words';
 
 type Step = Schemas['OrderStep'];
@@ -17,9 +18,10 @@ export function OrderSteps({ order }: { readonly order: OrderKey }): ReactElemen
   return (
     <Card title="Where the time went">
       <Data of={answer}>
-        {({ steps, traceId }) => (
+        {({ steps, total, traceId }) => (
           <>
             <StepChart steps={steps} />
+            <Conclusion steps={steps} total={total} />
             <p className="quiet">
               Trace id <code>{traceId}</code>
             </p>
@@ -27,6 +29,24 @@ export function OrderSteps({ order }: { readonly order: OrderKey }): ReactElemen
         )}
       </Data>
     </Card>
+  );
+}
+
+function Conclusion({
+  steps,
+  total,
+}: {
+  readonly steps: readonly Step[];
+  readonly total: Schemas['OrderStepList']['total'];
+}): ReactElement {
+  const longest = steps.find(({ isLongest }) => isLongest === true);
+  return (
+    <p>
+      {total === undefined ? null : <strong>{capitalised(totalText(total))}. </strong>}
+      {longest === undefined
+        ? null
+        : `Longest step: ${longest.name} (${partiesText(longest.parties)}), ${lengthText(longest.durationMs)}${longest.isOpen === true ? ' so far' : ''}.`}
+    </p>
   );
 }
 
@@ -40,18 +60,17 @@ function StepChart({ steps }: { readonly steps: readonly Step[] }): ReactElement
     const key = [step.name, ...step.parties].join();
     rows.set(key, [...(rows.get(key) ?? []), step]);
   }
-  const longest = longestStep([...rows].map(([key, same]) => ({ key, durationMs: sumOf(same) })));
   return (
     <>
       <ol className="steps" aria-label="Steps">
         {[...rows].map(([key, same]) => (
-          <StepRow key={key} steps={same} isLongest={key === longest?.key} {...axis} />
+          <StepRow key={key} steps={same} {...axis} />
         ))}
       </ol>
       <div className="steps-axis quiet" aria-hidden="true">
         <span>
           <span>0</span>
-          <span>{stepText(axis.lengthMs)}</span>
+          <span>{lengthText(axis.lengthMs)}</span>
         </span>
       </div>
       {steps.some(({ parties }) => parties.length > 1) ? (
@@ -66,13 +85,13 @@ function StepChart({ steps }: { readonly steps: readonly Step[] }): ReactElement
 interface RowProps {
   /** With the same name and parties. */
   readonly steps: readonly Step[];
-  readonly isLongest: boolean;
   readonly startMs: number;
   readonly lengthMs: number;
 }
 
-function StepRow({ steps, isLongest, startMs, lengthMs }: RowProps): ReactElement {
+function StepRow({ steps, startMs, lengthMs }: RowProps): ReactElement {
   const [{ name, parties } = { name: '', parties: [] }] = steps;
+  const isLongest = steps.some((step) => step.isLongest === true);
   const share = (ms: number): string => `${(100 * ms) / lengthMs}%`;
   return (
     <li className={isLongest ? 'longest' : undefined}>
@@ -80,18 +99,19 @@ function StepRow({ steps, isLongest, startMs, lengthMs }: RowProps): ReactElemen
       <span className="name">
         {name}
         {steps.length > 1 ? <span className="quiet"> × {steps.length}</span> : null}
+        {steps.at(-1)?.isOpen === true ? <span className="quiet">, not ended</span> : null}
         {isLongest ? <span className="unseen"> (longest)</span> : null}
       </span>
       <span className={`bars by-${parties.length > 1 ? 'several' : parties.join()}`} aria-hidden="true">
         {steps.map(({ startedAt, durationMs }) => (
           <span
             key={startedAt}
-            title={`${stepText(durationMs)} from ${startedAt} (UTC)`}
+            title={`${lengthText(durationMs)} from ${startedAt} (UTC)`}
             style={{ left: share(Date.parse(startedAt) - startMs), width: share(durationMs) }}
           />
         ))}
       </span>
-      <span className="length">{stepText(sumOf(steps))}</span>
+      <span className="length">{lengthText(sumOf(steps))}</span>
     </li>
   );
 }

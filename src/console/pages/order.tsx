@@ -6,13 +6,13 @@ import { isCancellable } from '../../domain/old-reports';
 import { Action } from '../actions/action';
 import { groupPath, useFilter } from '../frame/address';
 import { api, ApiError, dataOf, useLive, useRead, useMayMoveMoney } from '../api/api';
-import { useInstruments, useKnownQuotes, usePeople } from '../api/books';
+import { useInstruments, useKnownQuotes } from '../api/books';
 import { useNow } from '../api/clock';
 import { OrderStatus } from '../tables/columns';
 import { percentOf, quantityText, roundedPrice, type Instrument } from '../format/figures';
 import { ROLE_NAMES } from '../orders/groups';
 import { Known, useAwaited } from '../frame/known';
-import { stepsOf } from '../orders/life';
+import { refusalsOf, stepsOf } from '../orders/life';
 import { marketText } from '../quotes/market';
 import { Badge, Card, Data, Title, FundsHint } from '../frame/parts';
 import type { Schemas } from '../api/schemas';
@@ -32,7 +32,7 @@ import {
 import { CloseOut } from './close-out';
 import { FillTable, useFills } from './fills';
 import { OrderDetails } from './order-details';
-import { LifeList } from './order-life';
+import { LifeList, Refusals } from './order-life';
 import { OrderPrices } from './order-prices';
 import { OrderRecords } from './order-records';
 import { OrderSteps } from './order-steps';
@@ -100,7 +100,7 @@ function OrderView({ life }: { readonly life: Life }): ReactElement {
   const isRaw = as === 'records';
   const events = useAllEvents(life);
   const instrument = useInstruments()(life.order.symbol);
-  const nameOf = usePeople();
+  const story = { ...life, events, instrument, messages: messages.data };
   const toggle = (
     <button
       type="button"
@@ -115,6 +115,7 @@ function OrderView({ life }: { readonly life: Life }): ReactElement {
   return (
     <>
       <Summary life={life} instrument={instrument} />
+      <Refusals steps={refusalsOf(story)} />
       {life.order.closeOut === true ? (
         <div>
           <Known>
@@ -133,9 +134,7 @@ function OrderView({ life }: { readonly life: Life }): ReactElement {
           {isRaw ? (
             <OrderRecords life={{ ...life, events }} runs={runs} messages={messages} fills={fills} />
           ) : (
-            <LifeList
-              steps={stepsOf({ ...life, events, instrument, nameOf, commands: messages.data?.commands })}
-            />
+            <LifeList steps={stepsOf(story)} />
           )}
         </Card>
       </div>

@@ -88,5 +88,5 @@ export async function checkVenues(queryable: Queryable): Promise<CheckResult> {
   const count = await countUnacknowledged(queryable);
   const detail =
     count === 0 ? 'no order is without an answer' : `${count} ${nounFor(count, 'order')} without an answer`;
-  return okIf(count === 0, detail);
+  return okIf(count === 0, detail, `Venues: ${count === 0 ? 'no answer overdue' : detail}`);
 }

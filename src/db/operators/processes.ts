@@ -3,7 +3,7 @@ import { allRows, type Queryable } from '../pool';
 
 /** Without one of them, orders or fills stop. Each asks the database every few seconds, so a silent one hangs. */
 const PROCESSES = ['order-api', 'order-worker', 'fill-bridge'];
-const MAX_SILENCE_SECONDS = 30;
+const MAX_SILENCE_SECONDS = 15;
 
 /** Checks which processes are connected to the database, and when they last asked it something. */
 export async function checkProcesses(queryable: Queryable): Promise<CheckResult> {
@@ -20,5 +20,5 @@ export async function checkProcesses(queryable: Queryable): Promise<CheckResult>
     if (connections === 0) return [`${name} is not connected`];
     return silence !== null && silence > MAX_SILENCE_SECONDS ? [`${name} is silent for ${silence} s`] : [];
   });
-  return okIf(faults.length === 0, faults.join(', ') || `${PROCESSES.join(', ')} work`);
+  return okIf(faults.length === 0, faults.join(', ') || `${PROCESSES.join(', ')} work`, faults[0]);
 }

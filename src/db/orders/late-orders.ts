@@ -62,16 +62,17 @@ export async function findLateOrders(queryable: Queryable, maxOrders: number): P
   return { maxOrders, atVenues, ofAccounts: new Map(row.ofAccounts) };
 }
 
-/** Checks if new orders are refused because reports are booked late. The console's header shows the text before the colon. */
+/** Checks if new orders are refused because reports are booked late. */
 export async function checkBackpressure(queryable: Queryable, maxOrders: number): Promise<CheckResult> {
   const late = await findLateOrders(queryable, maxOrders);
   const { refusesAll, accountIds } = judgeBackpressure(late);
-  if (refusesAll) return okIf(false, 'refused: fills are booked late');
+  if (refusesAll) return okIf(false, 'refused: fills are booked late', 'New orders refused');
   if (accountIds.length === 0) {
     const state = late.atVenues === undefined ? 'in time' : `late, so at most ${maxOrders} may wait`;
     return okIf(true, `accepted: fills are booked ${state}`);
   }
   const more = accountIds.length > NAMED_ACCOUNTS ? ' and more' : '';
   const named = accountIds.toSorted().slice(0, NAMED_ACCOUNTS).join(', ');
-  return okIf(false, `refused for ${named}${more}: fills are booked late`);
+  const refused = `refused for ${named}${more}`;
+  return okIf(false, `${refused}: fills are booked late`, `New orders ${refused}`);
 }

@@ -70,9 +70,10 @@ export async function storeOperatorsCancel(
 ): Promise<MassCancel> {
   const row = await firstRow<MassCancel>(queryable, {
     text: `
-      insert into mass_cancels (scope, sent_by, sweep_at)
+      insert into mass_cancels (scope, sent_by, sweep_at, requested_at)
       select case when (s ->> 'acceptedBefore')::timestamptz <= clock_timestamp() then s else s || ${UP_TO_NOW} end,
-             $2::jsonb, ${TAKE_OVER_AT}
+             -- The time of the transaction links the request to its audit entry.
+             $2::jsonb, ${TAKE_OVER_AT}, now()
       from (select $1::jsonb) given (s)
       on conflict (scope) where cancel_id is null and ended_at is null
       do update set repeat_at = excluded.repeat_at

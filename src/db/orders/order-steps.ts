@@ -1,11 +1,7 @@
 import type { OrderKey } from '../../domain/order';
-import {
-  orderSteps,
-  type JournalTimes,
-  type OrderStep,
-  type PublishedCommand,
-} from '../../domain/order-steps';
-import { allRows, rfc3339, type Queryable } from '../pool';
+import type { JournalTimes, PublishedCommand } from '../../domain/order-steps';
+import { orderTime, type OrderTime } from '../../domain/order-time';
+import { allRows, firstRow, rfc3339, type Queryable } from '../pool';
 import { findOrderOrigin, listOrderEvents, type OrderRow } from './orders';
 
 const MAX_EVENTS = 500;
@@ -38,17 +34,16 @@ function listPublications(queryable: Queryable, orderId: string): Promise<Publis
   });
 }
 
-/** Lists the steps of an order, up to its 500th event. */
-export async function listOrderSteps(
+/** Reads the steps of an order, up to its 500th event. */
+export async function readOrderTime(
   queryable: Queryable,
-  order: Pick<OrderRow, 'id' | 'accountId' | 'clientOrderId'>,
+  order: Pick<OrderRow, 'id' | 'accountId' | 'clientOrderId' | 'status'>,
   journal: JournalTimes,
-): Promise<OrderStep[]> {
+): Promise<OrderTime> {
   const origin = await findOrderOrigin(queryable, order);
-  return orderSteps({
-    receivedAt: origin?.answer?.receivedAt ?? null,
-    events: await listOrderEvents(queryable, order, { afterSequence: 0, limit: MAX_EVENTS }),
-    publications: await listPublications(queryable, order.id),
-    journal,
-  });
+  const clock = await firstRow<{ now: string }>(queryable, { text: `select ${rfc3339('now()')} as "now"` });
+  const events = await listOrderEvents(queryable, order, { afterSequence: 0, limit: MAX_EVENTS });
+  const publications = await listPublications(queryable, order.id);
+  const times = { receivedAt: origin?.answer?.receivedAt ?? null, events, publications, journal };
+  return orderTime(times, order.status, events.length < MAX_EVENTS ? clock?.now : undefined);
 }

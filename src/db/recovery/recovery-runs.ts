@@ -77,10 +77,15 @@ export async function findRecovery(queryable: Queryable): Promise<RecoveryBody> 
 export async function checkRecovery(queryable: Queryable): Promise<CheckResult> {
   const { isNeeded, isRunning, latest } = await findRecovery(queryable);
   const left = latest === null || latest.isSeen ? 0 : latest.left.length;
-  if (isRunning) return { state: 'FAILED', detail: 'running: no new order is accepted until it is done' };
-  if (isNeeded) return { state: 'FAILED', detail: 'needed: no new order is accepted until it is done' };
+  const failed = (stage: string, effect: string): CheckResult => ({
+    state: 'FAILED',
+    detail: `${stage}: ${effect}`,
+    headline: `Recovery ${stage}`,
+  });
+  if (isRunning || isNeeded)
+    return failed(isRunning ? 'running' : 'needed', 'no new order is accepted until it is done');
   if (left === 0) return { state: 'ok', detail: 'not needed' };
-  return { state: 'FAILED', detail: `unfinished: it has left ${left} ${nounFor(left, 'task')} for a person` };
+  return failed('unfinished', `it has left ${left} ${nounFor(left, 'task')} for a person`);
 }
 
 /** A recovery stops trading until it ends, so one that can't end must not begin. @throws {Error} */

@@ -10,7 +10,7 @@ export interface VenueFacts {
   readonly hasChecksOff: boolean;
   /** True if VENUE_HEALTH_URLS names it. */
   readonly hasHealthUrl: boolean;
-  /** True if an adapter stores its readiness in a journal, as fix-adapter does. */
+  /** True if an adapter stores the state of its line in a journal, as fix-adapter does. */
   readonly isReported: boolean;
 }
 
@@ -68,12 +68,15 @@ export function judgeVenue(venue: VenueFacts): Finding[] {
   ];
 }
 
+/** Lists the instruments that trade at this time, and that the gate doesn't know. */
+export function unquotedMarkets(markets: readonly Market[], symbols: QuoteFacts['symbols']): string[] {
+  const known = new Set(symbols.map(({ symbol }) => symbol));
+  return markets.filter(({ symbol, isOpen }) => isOpen && !known.has(symbol)).map(({ symbol }) => symbol);
+}
+
 /** A gate without any symbol fails its own check. */
 export function judgeQuotes(markets: readonly Market[], { feeds, symbols }: QuoteFacts): Finding[] {
-  const known = new Set(symbols.map(({ symbol }) => symbol));
-  const lacking = markets
-    .filter(({ symbol, isOpen }) => isOpen && !known.has(symbol))
-    .map(({ symbol }) => symbol);
+  const lacking = unquotedMarkets(markets, symbols);
   return [
     ...unsafeIf(
       feeds.some(({ feed }) => feed === SIMULATED_FEED),

@@ -5,13 +5,18 @@ import {
   overviewBody,
   sourceListBody,
 } from '../../contracts/operator-views';
+import { lightListBody } from '../../contracts/system-state';
 import { listActions } from '../../db/audit-log';
 import { listMarginWarnings } from '../../db/margin/accounts';
+import { readTradingStates } from '../../db/operators/lights';
 import { checkVenues, listTasks, readLastHour } from '../../db/operators/overview';
 import { checkProcesses } from '../../db/operators/processes';
 import { checkRecovery } from '../../db/recovery/recovery-runs';
 import { listSources } from '../../db/positions/fill-list';
 import { listInstrumentsWithTerms } from '../../db/trading/instruments';
+import { lightsOf } from '../../domain/lights';
+import type { NamedResult } from '../../platform/check-result';
+import type { OperatorDeps } from '../dependencies';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
 
@@ -21,28 +26,31 @@ export const OPERATOR_VIEW_OPERATIONS = {
     permission: 'observe',
     summary: 'What needs attention, the state of the system, and the last hour',
     answer: { schema: overviewBody },
-    async handle({ pool, checkSystem }) {
-      const [tasks, lastHour, recovery, venues, processes, checks, margin] = await Promise.all([
+    async handle(deps) {
+      const { pool } = deps;
+      const [tasks, lastHour, results, margin] = await Promise.all([
         listTasks(pool),
         readLastHour(pool),
-        checkRecovery(pool),
-        checkVenues(pool),
-        checkProcesses(pool),
-        checkSystem(),
+        runChecks(deps),
         listMarginWarnings(pool),
       ]);
-      const results = [
-        { name: 'recovery', ...recovery },
-        ...checks,
-        { name: 'venues', ...venues },
-        { name: 'processes', ...processes },
-      ];
       return {
         tasks,
         checks: results.map(({ name, state, detail }) => ({ name, isGood: state === 'ok', detail })),
         ...lastHour,
         ...(margin === undefined ? {} : { margin }),
       };
+    },
+  }),
+  listLights: operation({
+    route: 'GET /v1/operator/lights',
+    permission: 'observe',
+    summary: "The lights of the console's header, as `tekil status` prints them",
+    answer: { schema: lightListBody },
+    async handle(deps) {
+      const checks = await runChecks(deps);
+      // Only now, so that a halt during the checks is shown.
+      return { lights: lightsOf(checks, await readTradingStates(deps.pool)) };
     },
   }),
   listSources: operation({
@@ -79,3 +87,18 @@ export const OPERATOR_VIEW_OPERATIONS = {
     },
   }),
 };
+
+async function runChecks({ pool, checkSystem }: OperatorDeps): Promise<NamedResult[]> {
+  const [recovery, checks, venues, processes] = await Promise.all([
+    checkRecovery(pool),
+    checkSystem(),
+    checkVenues(pool),
+    checkProcesses(pool),
+  ]);
+  return [
+    { name: 'recovery', ...recovery },
+    ...checks,
+    { name: 'venues', ...venues },
+    { name: 'processes', ...processes },
+  ];
+}

@@ -19,6 +19,7 @@ import { orderStepListBody } from '../../contracts/order-steps';
 import { listActions, subjectOfOrder } from '../../db/audit-log';
 import { listCloseActions } from '../../db/closes/close-actions';
 import { listSetAside } from '../../db/executions/set-aside-events';
+import { listTimeline } from '../../db/operators/timeline';
 import { findOrderCheck } from '../../db/order-checks/views';
 import { markOrderSeen } from '../../db/orders/attention';
 import { listDuplicates } from '../../db/orders/duplicates';
@@ -29,14 +30,8 @@ import {
   replaceOrderAsOperator,
   sendOrderAsOperator,
 } from '../../db/orders/order-actions';
-import {
-  countOrders,
-  findOrderOrigin,
-  listOrderEvents,
-  listOrders,
-  type OrderFilter,
-} from '../../db/orders/orders';
-import { listOrderSteps } from '../../db/orders/order-steps';
+import { countOrders, findOrderOrigin, listOrders, type OrderFilter } from '../../db/orders/orders';
+import { readOrderTime } from '../../db/orders/order-steps';
 import { withOrderFees } from '../../db/positions/fill-list';
 import { isUnresolved, REASONS, sentenceOf } from '../../domain/attention';
 import { isCancellable } from '../../domain/old-reports';
@@ -112,7 +107,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
       const { accountId, clientOrderId } = order;
       const [origin, events, duplicates, setAside, ownActions, closeActions] = await Promise.all([
         findOrderOrigin(pool, order),
-        listOrderEvents(pool, order, { afterSequence: 0, limit: SHOWN_EVENTS }),
+        listTimeline(pool, order, { afterSequence: 0, limit: SHOWN_EVENTS }),
         listDuplicates(pool, order, SHOWN_DUPLICATES),
         listSetAside(pool, { accountId, clientOrderId, decided: true, limit: SHOWN_SET_ASIDE }),
         listActions(pool, SHOWN_ACTIONS, { subject: subjectOfOrder(order) }),
@@ -146,7 +141,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
     errors: ['ORDER_NOT_FOUND'],
     async handle(deps, { params, query: { after, limit } }) {
       const order = await requireOrder(deps, params);
-      return { events: await listOrderEvents(deps.pool, order, { afterSequence: after, limit }) };
+      return { events: await listTimeline(deps.pool, order, { afterSequence: after, limit }) };
     },
   }),
   listOrderSteps: operation({
@@ -162,7 +157,7 @@ export const OPERATOR_ORDER_OPERATIONS = {
         deps.logger.warn({ err: error }, 'the steps of an order lack the times of its adapter');
         return { commands: [], reports: [] };
       });
-      return { steps: await listOrderSteps(deps.pool, order, journal), traceId: deps.traceIdOf(order) };
+      return { ...(await readOrderTime(deps.pool, order, journal)), traceId: deps.traceIdOf(order) };
     },
   }),
   listOrderRuns: operation({

@@ -69,7 +69,11 @@ export async function checkProbe(pool: Pool): Promise<CheckResult> {
   const findings = findingsOf(watches.get(options.connectionString)?.latest() ?? (await probeOnce(options)));
   if (findings.length === 0)
     return { state: 'ok', detail: 'a new connection commits; no blocking session, no wrong clock' };
-  return { state: 'FAILED', detail: findings.map(({ cause, detail }) => `${cause}: ${detail}`).join('; ') };
+  return {
+    state: 'FAILED',
+    detail: findings.map(({ cause, detail }) => `${cause}: ${detail}`).join('; '),
+    headline: `Trading at risk: ${findings.map(({ cause }) => cause.replaceAll('_', ' ')).join(', ')}`,
+  };
 }
 
 /**

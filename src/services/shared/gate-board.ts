@@ -1,7 +1,7 @@
 import type { Config } from '../../config/config';
 import { gateBoard, type GateBoard } from '../../contracts/quote-gate';
 import { nounFor } from '../../domain/noun-for';
-import type { Market } from '../../domain/safety/market';
+import { unquotedMarkets, type Market } from '../../domain/safety/market';
 import { okIf, type CheckResult } from '../../platform/check-result';
 import { failureText } from '../../platform/failure-text';
 
@@ -34,8 +34,8 @@ export async function readAllQuotes(config: GateConfig): Promise<Omit<GateBoard,
 }
 
 /**
- * Good if the gate has symbols, and is open for all of them. A market that is closed needs no quotes.
- * @param listMarkets is only called if quotes are missing
+ * Good if the gate has symbols, and is open for all of them. A market that is closed needs no quotes. It is pending while the feed lacks
+ * an instrument, because the others can trade.
  */
 export async function checkQuotes(
   config: GateConfig,
@@ -46,17 +46,24 @@ export async function checkQuotes(
   });
   const unusable = symbols.filter(({ verdict }) => verdict === 'closed');
   const open = symbols.length - unusable.length;
-  const markets = open > 0 && unusable.length === 0 ? [] : await listMarkets();
+  const markets = await listMarkets();
   const resting = new Set(markets.filter(({ isOpen }) => !isOpen).map(({ symbol }) => symbol));
   if (open === 0 && markets.length > 0 && resting.size === markets.length)
-    return okIf(true, 'all markets are closed');
-  if (symbols.length === 0) return okIf(false, 'no quote has arrived; check the feed of quote-health');
+    return okIf(true, 'all markets are closed', 'Markets closed');
+  if (symbols.length === 0)
+    return okIf(false, 'no quote has arrived; check the feed of quote-health', 'No quotes');
   const closed = unusable.filter(({ symbol }) => !resting.has(symbol));
-  if (closed.length === 0)
-    return okIf(true, `open for ${next === null ? '' : 'the first '}${open} ${nounFor(open, 'symbol')}`);
+  const { length: lacking } = next === null ? unquotedMarkets(markets, symbols) : [];
+  const first = next === null ? '' : 'the first ';
+  const headline = `Quotes ${open} of ${first}${open + closed.length + lacking}`;
+  if (closed.length === 0) {
+    const detail = `open for ${first}${open} ${nounFor(open, 'symbol')}`;
+    if (lacking === 0) return okIf(true, detail, headline);
+    return { state: 'pending', detail: `${detail}; the feed lacks ${lacking} more`, headline };
+  }
   const named = closed.slice(0, BOARD_SYMBOLS).map(({ symbol, reason }) => `${symbol} (${reason ?? ''})`);
   const more = closed.length > named.length ? ` and ${closed.length - named.length} more` : '';
-  return { state: 'FAILED', detail: `closed for ${named.join(', ')}${more}` };
+  return okIf(false, `closed for ${named.join(', ')}${more}`, headline);
 }
 
 async function readBoard(

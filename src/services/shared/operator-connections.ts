@@ -7,6 +7,7 @@ import { groupWorkflowId } from '../../domain/order-groups/group';
 import type { OperatorDeps, OrderDeps } from '../../http/dependencies';
 import { CloseQueue } from '../../http/positions/close-queue';
 import { readPayload } from '../../kafka/parse-execution';
+import type { NamedResult } from '../../platform/check-result';
 import type { Lifecycle } from '../../platform/lifecycle';
 import type { Logger } from '../../platform/logger';
 import { rootIdsOf } from '../../platform/trace-ids';
@@ -18,7 +19,7 @@ import { readFixSessions } from './fix-sessions';
 import { readQuotes } from './gate-board';
 import { connectExecutionDelivery, orderWorkflowSettings } from './order-workflows';
 import { openPool, poolOf } from './process-resources';
-import { checkSystem } from './system-checks';
+import { checkAdapters, checkSystem, runCheck } from './system-checks';
 import { temporalCheck } from './temporal-client';
 
 const MAX_CLOSE_WAIT_MS = 4_000;
@@ -35,6 +36,12 @@ export function connectOperatorParts(
 ): Connected {
   const journals = openJournals(lifecycle, config, pool, logger);
   const queue = orderWorkflowSettings(config);
+  const check = async (): Promise<NamedResult[]> => {
+    const adapters = runCheck('adapter', checkAdapters(config, pool, journals));
+    return [...(await checkSystem(config, { temporal, pool, logger })), ...(await adapters)];
+  };
+  // Each open console asks for the overview and the lights at the same time.
+  let checking: Promise<NamedResult[]> | undefined;
   return {
     executions: connectExecutionDelivery(config, temporal, pool),
     readPayload,
@@ -59,7 +66,7 @@ export function connectOperatorParts(
     readJournalTimes: (key) => readJournalTimes(journals, key),
     traceIdOf: (key) => rootIdsOf(config.TEMPORAL_NAMESPACE, orderWorkflowId(key)).traceId,
     findRuns: (key) => findOrderRuns(temporal, queue.rpcTimeoutMs, key),
-    checkSystem: () => checkSystem(config, { temporal, pool, logger }),
+    checkSystem: () => (checking ??= check().finally(() => (checking = undefined))),
     readFixSessions: () => readFixSessions(config.FIX_ADAPTER_URLS),
     readQuotes: (filter) => readQuotes(config, filter),
   };

@@ -10,9 +10,9 @@ import type { Finding } from '../../domain/safety/finding';
 import { judgeQuotes, judgeVenue } from '../../domain/safety/market';
 import { judgeTerms } from '../../domain/safety/terms';
 import { venueTopics } from '../../kafka/topics';
-import type { CheckResult, NamedResult } from '../../platform/check-result';
-import { failureText } from '../../platform/failure-text';
-import { checkReadiness } from '../../venues/kit/readiness';
+import type { NamedResult } from '../../platform/check-result';
+import { isLineReported } from '../../venues/kit/readiness';
+import { checkAdapter } from './adapter-checks';
 import { readAllQuotes } from './gate-board';
 
 export type StatusLine = NamedResult | Finding;
@@ -46,27 +46,20 @@ async function judgeVenues(config: Config, pool: Pool, journals: Pool): Promise<
   const lines: StatusLine[] = [];
   for (const each of await listVenues(pool)) {
     const { venueCommands } = venueTopics(config.KAFKA_TOPIC_PREFIX, each.name);
-    const readiness =
-      each.health === 'unknown' ? await checkReadiness(journals, venueCommands).catch(unreadable) : undefined;
-    if (readiness !== undefined)
-      lines.push({ state: readiness.state, name: 'adapter', detail: readiness.detail });
+    const readiness = await checkAdapter(config, journals, each);
+    if (readiness !== undefined) lines.push({ name: 'adapter', ...readiness });
+    // If the journals can't be read, that line has failed already.
+    const isReported = await isLineReported(journals, venueCommands).catch(() => true);
     lines.push(
       ...judgeVenue({
         ...each,
         hasChecksOff: rates.some(({ venue, perMinute }) => venue === each.name && perMinute === 0),
         hasHealthUrl: addresses.some(({ venue }) => venue === each.name),
-        isReported: readiness !== undefined,
+        isReported,
       }),
     );
   }
   return lines;
-}
-
-function unreadable(error: unknown): CheckResult {
-  return {
-    state: 'FAILED',
-    detail: `the journals could not be read: ${failureText(error)}; check VENUE_DATABASE_URL`,
-  };
 }
 
 function linksOf(config: Config, given: typeof givenText): Link[] {

@@ -2,6 +2,7 @@ import { Client, Connection } from '@temporalio/client';
 import type { Config } from '../../config/config';
 import { noteOfMassCancel } from '../../contracts/mass-cancels';
 import { checkMigrations, findPendingMigrations } from '../../db/migrations';
+import { readTradingStates } from '../../db/operators/lights';
 import { checkVenues } from '../../db/operators/overview';
 import { checkProcesses } from '../../db/operators/processes';
 import { listMassCancels } from '../../db/orders/mass-cancels';
@@ -10,6 +11,7 @@ import { requireWritable, type Pool } from '../../db/pool';
 import { findRoleFaults, GRANT_REMEDY } from '../../db/roles/faults';
 import { requireAllVenues } from '../../db/venues/register-venues';
 import { durationText } from '../../domain/dedup-window';
+import { lightsOf, type Light } from '../../domain/lights';
 import { nounFor } from '../../domain/noun-for';
 import { judgeTemporalVersion } from '../../domain/safety/deployment';
 import { noteIf, unsafeIf } from '../../domain/safety/finding';
@@ -72,8 +74,19 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<S
   ]);
   const isReadable = postgres.some(({ state }) => state === 'ok');
   const safeguards = isReadable ? await checkSafeguards(config, pool, journals) : [];
+  const states = await answerInTime(readTradingStates(pool)).catch(() => undefined);
   await lifecycle.stop();
-  return [...postgres, ...others.flat(), ...safeguards];
+  const lines = [...postgres, ...others.flat(), ...safeguards];
+  return [
+    ...lines.map(({ state, name, detail }) => ({ state, name, detail })),
+    lineOf(lightsOf(lines, states)),
+  ];
+}
+
+/** The header of the console. A fault has its own line, and a halt is none, so this one fails nothing. */
+function lineOf(lights: readonly Light[]): StatusLine {
+  const state = lights.every((light) => light.state === 'good') ? 'ok' : 'note';
+  return { state, name: 'lights', detail: lights.map(({ text }) => text).join(' | ') };
 }
 
 /** A safeguard that can't be read may be missing, so that fails. */

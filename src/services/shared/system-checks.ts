@@ -1,6 +1,7 @@
 import type { Client } from '@temporalio/client';
 import type { positionsVerifyWorkflow } from '../../../workflows';
 import type { Config } from '../../config/config';
+import { checkBooking } from '../../db/operators/lights';
 import { listMarkets } from '../../db/operators/safety-facts';
 import { listHeldRuns } from '../../db/orders/failing-runs';
 import { checkBackpressure } from '../../db/orders/late-orders';
@@ -22,6 +23,7 @@ import { checkProbe } from '../../platform/probe/watch';
 import { listAllPollers } from '../../temporal/pollers';
 import { readSchedules } from '../../temporal/schedules';
 import type { Pool } from '../../db/pool';
+import { checkAdapter } from './adapter-checks';
 import { checkQuotes } from './gate-board';
 import { readFixSessions } from './fix-sessions';
 import { createKafkaClient, executionFeeds } from './kafka-settings';
@@ -29,8 +31,6 @@ import { lossChecks } from '../../recovery/loss-sampling';
 import { storesOf } from './stores';
 
 const CHECK_TIMEOUT_MS = 3_000;
-/** Messages that fill-bridge may have left to read. */
-const MAX_LAG = 1_000;
 const NAMED_WORKFLOWS = 3;
 
 interface SystemParts {
@@ -46,7 +46,7 @@ export async function checkSystem(
 ): Promise<NamedResult[]> {
   const checks: Readonly<Record<string, () => Promise<CheckResult>>> = {
     'quote gate': () => checkQuotes(config, () => listMarkets(pool).catch(() => [])),
-    'fill-bridge': () => checkLag(config, logger),
+    'fill-bridge': () => checkExecutions(config, pool, logger),
     'new orders': () => checkBackpressure(pool, config.API_MAX_ORDERS_WHILE_BEHIND),
     ...(config.FIX_ADAPTER_URLS.length === 0 ? {} : { 'FIX sessions': () => checkFixSessions(config) }),
     routing: () => checkRouting(config, pool),
@@ -59,8 +59,8 @@ export async function checkSystem(
   };
   const others = Promise.all(Object.entries(checks).map(([name, check]) => runCheck(name, check())));
   // The probe has its own time limits, after which it names the cause.
-  const { state, detail } = await checkProbe(pool);
-  return [{ state, name: 'probe', detail }, ...(await others).flat()];
+  const { state, ...words } = await checkProbe(pool);
+  return [{ state, name: 'probe', ...words }, ...(await others).flat()];
 }
 
 /** Names the results of a check. If it rejects or takes too long, it has failed, and the reason follows `prefix`. */
@@ -70,7 +70,7 @@ export async function runCheck(
   prefix = '',
 ): Promise<NamedResult[]> {
   try {
-    return [await answerInTime(check)].flat().map(({ state, detail }) => ({ state, name, detail }));
+    return [await answerInTime(check)].flat().map(({ state, ...words }) => ({ state, name, ...words }));
   } catch (error) {
     return [{ state: 'FAILED', name, detail: `${prefix}${failureText(error)}` }];
   }
@@ -82,7 +82,13 @@ export function answerInTime<T>(check: Promise<T>): Promise<T> {
   });
 }
 
-async function checkLag(config: Config, logger: Logger): Promise<CheckResult> {
+/** The delay decides. The messages that wait only show how much is left to do. */
+async function checkExecutions(config: Config, pool: Pool, logger: Logger): Promise<CheckResult> {
+  const [booking, lag] = await Promise.all([checkBooking(pool), readLag(config, logger)]);
+  return { ...booking, detail: `${lag} ${nounFor(Number(lag), 'message')} behind; ${booking.detail}` };
+}
+
+async function readLag(config: Config, logger: Logger): Promise<bigint> {
   const partitions = await withAdmin(
     createKafkaClient(config, logger, 'tekil-checks'),
     async (admin) => {
@@ -94,14 +100,13 @@ async function checkLag(config: Config, logger: Logger): Promise<CheckResult> {
     },
     { retry: { retries: 0 } },
   );
-  const lag = partitions.flat().reduce((sum, partition) => sum + partition.lag, 0n);
-  return okIf(lag <= MAX_LAG, `${lag} ${nounFor(Number(lag), 'message')} behind`);
+  return partitions.flat().reduce((sum, partition) => sum + partition.lag, 0n);
 }
 
 async function checkFixSessions({ FIX_ADAPTER_URLS: adapters }: Config): Promise<CheckResult> {
   const faulty = (await readFixSessions(adapters)).filter(({ state }) => state !== 'up');
   const names = faulty.map(({ source, adapter }) => source ?? adapter).join(', ');
-  return okIf(faulty.length === 0, names === '' ? 'all lines are up' : `not up: ${names}`);
+  return names === '' ? okIf(true, 'all lines are up') : okIf(false, `not up: ${names}`, 'FIX session down');
 }
 
 /** A halt is no fault: an operator has decided it. */
@@ -118,7 +123,18 @@ async function checkRouting(
     return isUnchecked ? [`no order-worker has checked ${name} within the last minute`] : [];
   });
   const states = venues.map(({ name, state }) => `${name} is ${state}`);
-  return okIf(faults.length === 0, (faults.length === 0 ? states : faults).join(', '));
+  if (faults.length === 0) return okIf(true, states.join(', '));
+  const down = venues.filter(({ health }) => health === 'down').map(({ name }) => name);
+  return okIf(false, faults.join(', '), down.length === 0 ? undefined : `Venue ${down.join(', ')} down`);
+}
+
+/** Joins the results of all adapters. It has none if no adapter reports. */
+export async function checkAdapters(config: Config, pool: Pool, journals: Pool): Promise<CheckResult[]> {
+  const results: CheckResult[] = [];
+  for (const venue of await listVenues(pool))
+    results.push(...[(await checkAdapter(config, journals, venue)) ?? []].flat());
+  const worst = results.find(({ state }) => state !== 'ok') ?? results[0];
+  return worst === undefined ? [] : [{ ...worst, detail: results.map(({ detail }) => detail).join('; ') }];
 }
 
 async function checkStores(config: Config, parts: SystemParts): Promise<CheckResult> {
