@@ -2,7 +2,8 @@ import { judgeLevels } from '../../src/db/margin/levels';
 import { setSchedule } from '../../src/db/money/commission-schedules';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { anInstrument, FundedAccount, openMarket, PROFIT } from '../money/funded-account';
-import { openConsole, type OpenConsole } from '../operators/open-console';
+import { openConsole, WIDE, type OpenConsole } from '../operators/open-console';
+import { testAddresses, testFrame } from '../operators/page-cases';
 import { TESTER } from '../support/author';
 import { testWithBrowser } from '../support/browser';
 import { freeTestPort } from '../support/ports';
@@ -174,3 +175,59 @@ testWithBrowser(
     }
   },
 );
+
+describe('pages', () => {
+  const setup = async () => {
+    opened ??= await openConsole(system);
+    await opened.page.setViewportSize(WIDE);
+    return { ...opened, pool: system.database.pool };
+  };
+
+  testWithBrowser("a client's balance and unrealised P&L add up to its equity", async () => {
+    const { page, open } = await setup();
+    await sample('1.1');
+    const { id } = await aTrader('8010', '100000');
+    await sample('1.12');
+    await open(`/accounts/${id}`);
+    await page.getByRole('row', { name: /1\.120* \+2,000\.00 USD/ }).waitFor();
+    const [equity, balance = 0, profit] = (
+      await page.locator('.sums :is(.figure, .sum)').allInnerTexts()
+    ).map((text) => Number(text.replaceAll(',', '')));
+    expect([equity, profit]).toEqual([balance + 2_000, 2_000]);
+  });
+
+  testWithBrowser('the dialogs say that a stop would go, and that a close cannot reverse', async () => {
+    const { open, see, begin } = await setup();
+    await sample('1.1');
+    const { account, id } = await aTrader('8010', '2');
+    const { request } = await account.accepted({ symbol: SYMBOL, side: 'sell', quantity: '2' });
+    await system.database.pool.query(
+      'update orders set stop_price = 1 where account_id = $1 and client_order_id = $2',
+      [id, request.clientOrderId],
+    );
+    for (const [path, name] of [
+      [`/orders?accountId=${id}`, 'Cancel open orders'],
+      [`/accounts/${id}`, 'Cancel all orders'],
+    ] as const) {
+      await open(path);
+      await begin(name);
+      await see('This removes 1 stop that protects a position.');
+    }
+    await open(`/positions/${id}/${SYMBOL}`);
+    await begin('Reduce', { Quantity: '5' });
+    await see('Type at most 2: a close never reverses the position.');
+  });
+
+  testWithBrowser('a closed account has one badge', async () => {
+    const { page, open, pool } = await setup();
+    const account = await FundedAccount.open(system.database.pool);
+    await account.setRule({ margin: 'USD', closeOut: false });
+    await pool.query('update trading_rules set closed_at = now() where account_id = $1', [account.accountId]);
+    await open(`/accounts/${account.accountId}`);
+    await page.getByRole('button', { name: 'Reopen account' }).waitFor();
+    expect(await page.locator('.client h2 .badge').allInnerTexts()).toEqual(['Closed']);
+  });
+
+  testAddresses(setup);
+  testFrame(setup);
+});
