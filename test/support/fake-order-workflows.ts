@@ -1,4 +1,4 @@
-import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
+import type { AcceptOrderCommand, Sender } from '../../src/contracts/order-messages';
 import { storeOrder, type Refusal } from '../../src/db/orders/accept-order';
 import { storeReplacement } from '../../src/db/orders/replacements';
 import type { Pool } from '../../src/db/pool';
@@ -78,8 +78,13 @@ export class FakeOrderWorkflows implements OrderWorkflows {
   async requestReplacement(
     { accountId, clientOrderId }: OrderKey,
     request: ReplaceRequest,
+    sentBy?: Sender,
   ): Promise<'requested' | 'closed'> {
-    await storeReplacement(this.#pool, { accountId, clientOrderId, ...request }, this.gate);
+    await storeReplacement(
+      this.#pool,
+      { accountId, clientOrderId, ...request, ...(sentBy && { sentBy }) },
+      this.gate,
+    );
     return 'requested';
   }
 }
