@@ -56,3 +56,19 @@ export function positionPath(position: IdsOf<typeof ID_PAGES.position>): string 
 export function accountPath(account: IdsOf<typeof ID_PAGES.account>): string {
   return pagePath(ID_PAGES.account, account);
 }
+
+export function statementPath(account: IdsOf<typeof ID_PAGES.statement>): string {
+  return pagePath(ID_PAGES.statement, account);
+}
+
+export function dayPath(day: IdsOf<typeof ID_PAGES.day>): string {
+  return pagePath(ID_PAGES.day, day);
+}
+
+export function entriesPath(balance: IdsOf<typeof ID_PAGES.entries>): string {
+  return pagePath(ID_PAGES.entries, balance);
+}
+
+export function decisionPath(executionRef: string): string {
+  return pagePath(ID_PAGES.decision, { executionRef });
+}

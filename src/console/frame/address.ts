@@ -19,4 +19,13 @@ export function useFilter(): readonly [filter: Filter, change: (changes: Filter)
   return [filter, change];
 }
 
-export { accountPath, groupPath, orderPath, positionPath } from '../../domain/console-paths';
+export {
+  accountPath,
+  dayPath,
+  decisionPath,
+  entriesPath,
+  groupPath,
+  orderPath,
+  positionPath,
+  statementPath,
+} from '../../domain/console-paths';

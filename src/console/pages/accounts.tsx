@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { useFilter } from '../frame/address';
+import { accountPath, useFilter } from '../frame/address';
 import { api, dataOf, usePages, VALUED_PAGE_SIZE } from '../api/api';
 import { amountText, isNegative } from '../format/figures';
 import { TextFilter } from '../tables/filters';
@@ -75,7 +75,7 @@ function Clients(): ReactElement {
         {
           name: 'Account',
           text: ({ accountId }) => accountId,
-          cell: ({ accountId }) => <Link href={`/accounts/${accountId}`}>{accountId}</Link>,
+          cell: ({ accountId }) => <Link href={accountPath({ accountId })}>{accountId}</Link>,
         },
         { name: 'Name', under: 'Account', isLastInFiles: true, text: (row) => row.displayName ?? '' },
         { name: 'Plan', isMinor: true, isLastInFiles: true, text: ({ rule }) => rule?.plan ?? '' },

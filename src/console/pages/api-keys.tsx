@@ -1,6 +1,7 @@
 import { Dialog } from '@base-ui/react/dialog';
 import { useState, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
+import { accountPath } from '../frame/address';
 import { Action, amountIn, textIn } from '../actions/action';
 import { api, dataOf, useLive, useMayMoveMoney, useSession, type Answer } from '../api/api';
 import { Amount, closeOutConsent, Options } from '../actions/fields';
@@ -152,7 +153,7 @@ export function Secret({ created: { accountId, key } }: { readonly created: Crea
   const [isOpen, setIsOpen] = useState(true);
   const onClose = (): void => {
     setIsOpen(false);
-    navigate(`/accounts/${accountId}`);
+    navigate(accountPath({ accountId }));
   };
   const [copied, setCopied] = useState('');
   const copy = async (): Promise<void> => {

@@ -3,7 +3,7 @@ import { Link } from 'wouter';
 import { firmEntryName } from '../../domain/money';
 import { netMoney, roundedMoney } from '../../domain/money-text';
 import { accountColumn } from '../tables/account-column';
-import { useFilter } from '../frame/address';
+import { accountPath, entriesPath, useFilter } from '../frame/address';
 import { api, usePages } from '../api/api';
 import { exactMoney, isNegative } from '../format/figures';
 import { AccountChoice } from '../tables/filters';
@@ -117,7 +117,7 @@ export function Balances({ accountId }: { readonly accountId: string | undefined
             {...paging}
             columns={[
               {
-                ...accountColumn((row) => `/accounts/${row.accountId}`),
+                ...accountColumn((row) => accountPath(row)),
                 isOnlyInFiles: accountId !== undefined,
               },
               { ...CURRENCY, cell: (row) => <Link href={entriesPath(row)}>{row.currency}</Link> },
@@ -132,10 +132,6 @@ export function Balances({ accountId }: { readonly accountId: string | undefined
       </Data>
     </Card>
   );
-}
-
-function entriesPath({ accountId, currency }: BalanceKey): string {
-  return `/balances/${accountId}/${currency}`;
 }
 
 export function EntriesPage({ accountId, currency }: BalanceKey): ReactElement {

@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { orderPath, positionPath } from '../frame/address';
+import { orderPath, positionPath, statementPath } from '../frame/address';
 import { api, readAll, useRead } from '../api/api';
 import { useInstruments, useKnownQuotes, usePositions, useStates, type Position } from '../api/books';
 import { useAccount, useCloseOutPrice, useMargin, type Client } from '../api/client';
@@ -68,7 +68,7 @@ function Heading({ accountId }: Client): ReactElement {
         </h2>
         <div className="byline">
           <span className="quiet">{accountId}</span>
-          <Link href={`/accounts/${accountId}/statement`}>Statements</Link>
+          <Link href={statementPath({ accountId })}>Statements</Link>
           <Rename accountId={accountId} displayName={name} />
           <CloseOrReopen accountId={accountId} />
         </div>

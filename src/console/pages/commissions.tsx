@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { accountColumn } from '../tables/account-column';
-import { useFilter } from '../frame/address';
+import { dayPath, useFilter } from '../frame/address';
 import { api, usePages } from '../api/api';
 import { usePeople, useSchedules } from '../api/books';
 import { usePlans } from '../api/client';
@@ -145,7 +145,7 @@ function Report(): ReactElement {
                 {
                   name: 'Day',
                   text: ({ day }) => day,
-                  cell: (row) => <Link href={`/days/${row.accountId}/${row.day}`}>{row.day}</Link>,
+                  cell: (row) => <Link href={dayPath(row)}>{row.day}</Link>,
                 },
                 { name: 'Currency', text: ({ currency }) => currency },
                 {

@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
+import { statementPath } from '../frame/address';
 import { Action } from '../actions/action';
 import { api, useLive } from '../api/api';
 import { useInstruments, usePeople } from '../api/books';
@@ -85,7 +86,7 @@ function Summary({
         )}
       </div>
       <div className="actions">
-        <Link href={`/accounts/${accountId}/statement?day=${day}`} className="button">
+        <Link href={`${statementPath({ accountId })}?day=${day}`} className="button">
           Statement to print
         </Link>
         <Known isQuiet>

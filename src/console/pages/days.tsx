@@ -2,6 +2,7 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { nextDay } from '../../domain/trading-day';
 import { accountColumn } from '../tables/account-column';
+import { dayPath } from '../frame/address';
 import { Action } from '../actions/action';
 import { api, readAll, useLive, usePages } from '../api/api';
 import { usePeople } from '../api/books';
@@ -95,7 +96,7 @@ function Reports(): ReactElement {
             keyOf={({ accountId }) => accountId}
             empty="No account has traded yet."
             columns={[
-              accountColumn(({ accountId }) => `/days/${accountId}/${day}`),
+              accountColumn(({ accountId }) => dayPath({ accountId, day })),
               { name: 'State', text: stateOf },
             ]}
           />

@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { orderPath, useFilter } from '../frame/address';
+import { decisionPath, orderPath, useFilter } from '../frame/address';
 import { api, useLive, usePages } from '../api/api';
 import { usePeople, useSources } from '../api/books';
 import { AccountChoice, Check, Choice } from '../tables/filters';
@@ -49,7 +49,7 @@ export function DecisionsPage(): ReactElement {
                 {
                   name: 'Id',
                   text: ({ id }) => id,
-                  cell: ({ id }) => <Link href={`/decisions/${id}`}>{id}</Link>,
+                  cell: ({ id }) => <Link href={decisionPath(id)}>{id}</Link>,
                 },
                 {
                   name: 'Age',
@@ -100,7 +100,7 @@ function DecidedLately(): ReactElement {
               {
                 name: 'Id',
                 text: ({ id }) => id,
-                cell: ({ id }) => <Link href={`/decisions/${id}`}>{id}</Link>,
+                cell: ({ id }) => <Link href={decisionPath(id)}>{id}</Link>,
               },
               { name: 'Report', text: reportText },
               { name: 'Account', text: ({ accountId }) => accountId ?? '' },

@@ -1,6 +1,7 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { findUncorrectable } from '../../domain/trade-differences';
+import { decisionPath } from '../frame/address';
 import { Action, textIn } from '../actions/action';
 import { api, useLive, useMayMoveMoney } from '../api/api';
 import { usePeople } from '../api/books';
@@ -196,8 +197,6 @@ function Outcome({ difference }: { readonly difference: Difference }): ReactElem
   );
   if (found === undefined) return null;
   return (
-    <Link href={`/decisions/${found.id}`}>
-      It was quarantined: {setAsideText(found.reason).toLowerCase()}
-    </Link>
+    <Link href={decisionPath(found.id)}>It was quarantined: {setAsideText(found.reason).toLowerCase()}</Link>
   );
 }

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { isoPlacesOf } from '../../domain/money-text';
 import { nextDay } from '../../domain/trading-day';
-import { useFilter } from '../frame/address';
+import { accountPath, useFilter } from '../frame/address';
 import { api, useLive } from '../api/api';
 import { useInstruments, useKnownQuotes } from '../api/books';
 import { Chart } from '../quotes/chart';
@@ -34,7 +34,7 @@ const DEBTORS: readonly Column<Schemas['Exposure']['debtors'][number]>[] = [
   {
     name: 'Largest debts',
     text: ({ accountId }) => accountId,
-    cell: ({ accountId }) => <Link href={`/accounts/${accountId}`}>{accountId}</Link>,
+    cell: ({ accountId }) => <Link href={accountPath({ accountId })}>{accountId}</Link>,
   },
   {
     name: 'Equity',

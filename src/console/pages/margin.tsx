@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { boundedMoney, roundedMoney } from '../../domain/money-text';
 import { accountColumn } from '../tables/account-column';
-import { orderPath, useFilter } from '../frame/address';
+import { accountPath, orderPath, useFilter } from '../frame/address';
 import { api, useLive, usePages, VALUED_PAGE_SIZE } from '../api/api';
 import { useOwnRules } from '../api/books';
 import { useMargin, type Client } from '../api/client';
@@ -83,7 +83,7 @@ function figureColumn(name: Figure, layout: Partial<Column<Account>> = {}): Colu
 }
 
 const COLUMNS: readonly Column<Account>[] = [
-  accountColumn(({ accountId }) => `/accounts/${accountId}`),
+  accountColumn<Account>(accountPath),
   {
     name: 'Level',
     under: 'Account',

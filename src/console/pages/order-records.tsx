@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
+import { decisionPath } from '../frame/address';
 import { useSession, type Reading } from '../api/api';
 import { Age, Clock, Data, Facts, textOf } from '../frame/parts';
 import type { Schemas } from '../api/schemas';
@@ -137,7 +138,7 @@ function SetAside({ executions }: { readonly executions: Life['setAside'] }): Re
       keyOf={({ id }) => id}
       empty="There are none."
       columns={[
-        { name: 'Id', text: ({ id }) => id, cell: ({ id }) => <Link href={`/decisions/${id}`}>{id}</Link> },
+        { name: 'Id', text: ({ id }) => id, cell: ({ id }) => <Link href={decisionPath(id)}>{id}</Link> },
         { name: 'Execution', text: ({ type, executionId }) => `${type ?? ''} ${executionId ?? ''}` },
         { name: 'Why', text: ({ reason }) => setAsideText(reason) },
         { name: 'Decision', text: ({ decision }) => decision?.decision ?? 'open' },

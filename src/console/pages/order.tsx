@@ -4,7 +4,7 @@ import { Link } from 'wouter';
 import { REASONS } from '../../domain/attention';
 import { isCancellable } from '../../domain/old-reports';
 import { Action } from '../actions/action';
-import { groupPath, useFilter } from '../frame/address';
+import { accountPath, groupPath, useFilter } from '../frame/address';
 import { api, ApiError, dataOf, useLive, useRead, useMayMoveMoney } from '../api/api';
 import { useInstruments, useKnownQuotes } from '../api/books';
 import { useNow } from '../api/clock';
@@ -17,6 +17,7 @@ import { marketText } from '../quotes/market';
 import { Badge, Card, Data, Title, FundsHint } from '../frame/parts';
 import type { Schemas } from '../api/schemas';
 import { durationText } from '../format/times';
+import { ListedStopsWarning } from '../trading/cancel-all';
 import { ChangeOrder } from '../orders/trade';
 import {
   attentionText,
@@ -198,7 +199,7 @@ function Summary({
           <OrderStatus order={order} />
         </h2>
         <p className="quiet">
-          <Link href={`/accounts/${accountId}`}>{accountId}</Link> · {clientOrderId} ·{' '}
+          <Link href={accountPath({ accountId })}>{accountId}</Link> · {clientOrderId} ·{' '}
           {timeInForceText(order)}
           {order.routedBy === undefined ? null : ` · venue ${order.venue}, ${ROUTING_TEXTS[order.routedBy]}`}
           <GroupLink order={order} />
@@ -297,7 +298,9 @@ function OrderActions({ order, unresolved }: Pick<Life, 'order' | 'unresolved'>)
         run={(reason) =>
           api.POST('/v1/operator/orders/{accountId}/{clientOrderId}/cancel', { ...path, body: { reason } })
         }
-      />
+      >
+        {order.stopPrice === undefined ? null : <ListedStopsWarning filter={{ accountId, clientOrderId }} />}
+      </Action>
       <Action
         name="End without the venue"
         isDangerous

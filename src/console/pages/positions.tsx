@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { Link, Redirect } from 'wouter';
-import { positionPath, useFilter } from '../frame/address';
+import { dayPath, positionPath, useFilter } from '../frame/address';
 import { api, PAGE_SIZE, usePages } from '../api/api';
 import { useInstruments, useKnownQuotes, usePositions, useProfits, type Position } from '../api/books';
 import { useToday } from '../api/clock';
@@ -105,7 +105,7 @@ function Filters(): ReactElement {
       <AccountChoice />
       <DayFilter label="Trading day" name="day" initial={today} last={today} />
       <Link
-        href={accountId === undefined ? `/days?day=${day}` : `/days/${accountId}/${day}`}
+        href={accountId === undefined ? `/days?day=${day}` : dayPath({ accountId, day })}
         className="button"
       >
         End of this day

@@ -1,4 +1,4 @@
-import { orderPath, positionPath } from '../frame/address';
+import { accountPath, decisionPath, orderPath, positionPath } from '../frame/address';
 import { api, dataOf } from '../api/api';
 import type { Task } from './faults';
 import { amountText, quantityText } from '../format/figures';
@@ -70,7 +70,7 @@ export const CALLS: readonly Risk['kind'][] = ['MARGIN_CALL', 'CLOSING', 'UNCOVE
 export function riskTasks({ kind, count, first }: Risk): readonly Task[] {
   const tasks = first.map(({ accountId, clientOrderId, since, ...facts }) => ({
     ...RISKS[kind],
-    path: clientOrderId === null ? `/accounts/${accountId}` : orderPath({ accountId, clientOrderId }),
+    path: clientOrderId === null ? accountPath({ accountId }) : orderPath({ accountId, clientOrderId }),
     about: [
       facts.displayName,
       accountId,
@@ -97,7 +97,7 @@ export function closedAccountTasks(holders: Schemas['ClosedHolders'] | undefined
   const title = 'A closed account holds something';
   const tasks = holders.first.map(({ accountId, holds }) => ({
     title,
-    path: `/accounts/${accountId}`,
+    path: accountPath({ accountId }),
     about: [accountId, ...holds].join(' · '),
   }));
   const others = holders.count - tasks.length;
@@ -171,7 +171,7 @@ async function orderTasks(): Promise<readonly Task[]> {
 async function executionTasks(): Promise<readonly Task[]> {
   const { executions } = await dataOf(api.GET('/v1/operator/executions', { params: { query: PAGE } }));
   return executions.map(({ id, reason, type, accountId, source, executionId, setAsideAt }) => ({
-    path: `/decisions/${id}`,
+    path: decisionPath(id),
     title:
       type === 'SET_ASIDE'
         ? 'Report quarantined by the venue adapter'
