@@ -50,6 +50,7 @@ interface Options extends BadDayOptions, NetworkOptions, ProcessOptions {
   readonly streams: number;
   readonly accounts: number;
   readonly triggers: readonly string[];
+  readonly triggerSeconds?: number;
 }
 
 interface Bench extends Options {

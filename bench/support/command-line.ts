@@ -1,6 +1,6 @@
 import { Argument, Command, InvalidArgumentError, Option } from 'commander';
 import { againstOption } from './builds';
-import { TRIGGERS } from './recovery-triggers';
+import { TRIGGER_SETS, TRIGGERS } from './recovery-triggers';
 
 /** Parts with a file of their own in bench/. Each runs alone, and only `floods` and `quotes` take an option, `--against`. */
 export const PROGRAMS = [
@@ -29,7 +29,11 @@ These parts run alone, and take none of these options, except that "floods" and 
 "checks" fills orders beside resting ones, with and without checks. Its defaults are --orders 2000 --rounds 4 --warm-up 300.
 "prices" measures the sampler before and after an hour with an open snapshot. It needs 2 GB each of disk and memory.
 "processes" measures an idle second with one and with many of each program. Its defaults are --rounds 2 --seconds 15 --warm-up 100.
-"recovery" runs a steady load through a cancel-all, a standstill of each server, and a burst. "overload" has only the burst.
+"recovery" probes stops and cancels during its --triggers. "overload" has only the lasting burst. These names stand for several:
+${Object.entries(TRIGGER_SETS)
+  .map(([name, triggers]) => `  ${name.padEnd(12)} ${triggers.join(', ')}`)
+  .join('\n')}
+
 "busy" measures cancels, replacements and fills of many orders. "bursts" runs these parts:
   plain-speed  filled orders and cancel-all, only with --against
   gap          resting orders fill in one batch, then the entries of brackets, then their take profits
@@ -80,7 +84,7 @@ export function parseCommandLine(parts: readonly string[]): Command {
     .option('--minutes <number>', 'length of the part "memory"', positiveNumber, 30)
     .option(
       '--orders <number>',
-      'open orders in the parts of "busy" and in "plain-speed" and "recovery"; orders of 50 fills in "relay"; orders for each rate in "network", there 200',
+      'open orders in the parts of "busy" and in "plain-speed"; orders or clients in "recovery"; orders of 50 fills in "relay"; orders for each rate in "network", there 200',
       positiveNumber,
       1_000,
     )
@@ -94,7 +98,14 @@ export function parseCommandLine(parts: readonly string[]): Command {
     .option('--fills <number>', 'resting orders in "busy-position"', positiveNumber, 400)
     .option('--streams <number>', 'readers in the part "price-streams", up to 1000', positiveNumber, 1_000)
     .addOption(
-      new Option('--triggers <names...>', 'those of the part "recovery"').choices(TRIGGERS).default(TRIGGERS),
+      new Option('--triggers <names...>', 'those of the part "recovery"')
+        .choices([...Object.keys(TRIGGERS), ...Object.keys(TRIGGER_SETS)])
+        .default(Object.keys(TRIGGERS), 'all'),
+    )
+    .option(
+      '--trigger-seconds <number>',
+      'length of each lasting trigger, instead of 15 to 30',
+      positiveNumber,
     )
     .option('--no-idle-minute', 'after a gap, do not wait for a minute to see the machine idle')
     .addHelpText('after', HELP)

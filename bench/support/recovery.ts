@@ -1,133 +1,100 @@
-import { Client, Connection } from '@temporalio/client';
-import { isOpen } from '../../src/db/order-status';
 import { pollUntil } from '../../src/platform/repeat';
-import { printRounds, type Round } from './cases';
-import { load, table } from './measurements';
+import type { Round } from './cases';
+import { load } from './measurements';
 import { withCleanup, type Defer, type Env } from './processes';
-import { FIGURES, figuresOf, fillRate, timelineOf } from './recovery-figures';
-import { awaitEnds, openTraffic, type Timed } from './recovery-traffic';
-import { runTrigger, STANDSTILLS, type Scene } from './recovery-triggers';
+import { aimTable, figureTable, floodTable, type Aim, type Build } from './recovery-aims';
+import { FIGURES, fillRate, timelineOf } from './recovery-figures';
+import { FLOODS } from './recovery-floods';
+import { openProbes } from './recovery-probes';
+import { runTrigger, type Scene, type Trigger } from './recovery-run';
+import { awaitEnds, openTraffic, type Timed, type Trade } from './recovery-traffic';
+import { selectTriggers } from './recovery-triggers';
 import { WARM_UP_CLIENTS } from './retail-clients';
 import { startRig, startServers, type Rig } from './rig';
+import { busyCores } from './settling';
 
 /** Measures how Tekil recovers from a trigger, and what goes first meanwhile. All settings are the defaults. */
 
 export interface RecoveryOptions {
   readonly triggers: readonly string[];
+  readonly triggerSeconds?: number;
   readonly warmUp: number;
   readonly seconds: number;
   readonly orders: number;
-  readonly rate?: number;
+  readonly rate?: number | undefined;
   readonly env: Env;
 }
 
-/** The load, as a share of the highest rate. */
-const LOAD = { usual: 0.7, withoutTrigger: 0.9 };
 const CALLERS = 24;
 const HIGHEST = 'the highest rate';
-const LEFT_OPEN = 'workflows of ended orders that stay open';
-const CLOSING = { timeoutMs: 120_000, intervalMs: 2_000 };
-
-/** The most that each figure may be. Fills have a lower limit instead. */
-const AIMS: readonly (readonly [trigger: string, figure: string, limit: number])[] = [
-  ['none', FIGURES.overloaded, 0],
-  ['cancel-all', FIGURES.stop, 5],
-  ['cancel-all', FIGURES.cancels, 10],
-  ['cancel-all', LEFT_OPEN, 0],
-  ...Object.keys(STANDSTILLS).map((name) => [name, FIGURES.back, 30] as const),
-  ['burst', FIGURES.back, 45],
-  ['burst', FIGURES.stop, 5],
-  ['burst', FIGURES.unknown, 1],
-  ['burst', FIGURES.fills, 0.8],
-];
+const RATE = 'retail orders a second';
+const GAIN: Aim = ['divided by that of the last build', 'at least', 1.1];
+/** The next trigger begins when no order is on its way, and the rig needs at most these cores. */
+const CALM = { cores: 0.7, windowMs: 1_000, timeoutMs: 45_000, intervalMs: 0 };
+const METRICS_TIMEOUT_MS = 30_000;
 
 type Results = Map<string, Round>;
+type Named = readonly [name: string, Trigger];
 
 /** Each build gets servers of its own, and the load of the first. An idle build beside it would take a tenth of the machine. */
 export async function measureRecovery(
   roots: Readonly<Record<string, string>>,
   options: RecoveryOptions,
 ): Promise<void> {
-  const builds: { name: string; results: Results }[] = [];
-  let { rate } = options;
+  const triggers = selectTriggers(options.triggers);
+  const builds: (Build & { results: Results })[] = [];
   for (const [name, root] of Object.entries(roots)) {
-    const given = { ...options, ...(rate !== undefined && { rate }) };
-    const results = await withCleanup((defer) => measureBuild(defer, name, root, given));
-    rate ??= results.get(HIGHEST)?.['per second'];
-    builds.push({ name, results });
+    const build = { name, results: new Map<string, Round>() };
+    builds.push(build);
+    const waiting = [...triggers];
+    while (waiting.length > 0) {
+      const rate = options.rate ?? builds[0]?.results.get(HIGHEST)?.[RATE];
+      await withCleanup(async (defer) => {
+        const env = Object.assign({}, ...triggers.map(([, trigger]) => trigger.env), options.env) as Env;
+        const rig = await startRig(defer, await startServers(defer), {
+          id: name,
+          root,
+          env,
+          hasDefaults: true,
+        });
+        const scene = await openScene(
+          defer,
+          rig,
+          build.results,
+          { ...options, rate },
+          options.rate === undefined,
+        );
+        await runWhileFit(scene, build, waiting, options);
+      });
+    }
   }
-  for (const title of [HIGHEST, ...options.triggers])
-    printRounds(
-      title,
-      builds.map(({ name, results }) => ({ name, measured: [results.get(title) ?? {}] })),
-      true,
-    );
-  const rows = AIMS.filter(([trigger]) => options.triggers.includes(trigger)).map(
-    ([trigger, figure, limit]) => {
-      const values = builds.map(({ results }) => results.get(trigger)?.[figure] ?? NaN);
-      const [own = NaN] = values;
-      const [aim, isMet] = figure === FIGURES.fills ? ['at least', own >= limit] : ['at most', own <= limit];
-      return [
-        `${trigger}: ${figure}`,
-        ...values.map((value) => value.toFixed(2)),
-        `${aim} ${limit}`,
-        isMet ? 'yes' : '**no**',
-      ];
-    },
-  );
-  console.log(table(['recovery', ...builds.map(({ name }) => name), 'aim', 'met'], rows));
+  printResults(builds, triggers);
 }
 
-async function measureBuild(
+async function openScene(
   defer: Defer,
-  id: string,
-  root: string,
-  options: RecoveryOptions,
-): Promise<Results> {
-  const rig = await startRig(defer, await startServers(defer), {
-    id,
-    root,
-    env: options.env,
-    hasDefaults: true,
-  });
-  const scene = { defer, rig, traffic: await openTraffic(rig), stopIds: [], resting: options.orders };
-  const measured = await measureHighestRate(scene, options);
-  const highest = options.rate ?? measured;
-  console.error(`${id}: the highest rate is ${measured.toFixed(1)}`);
-  const results: Results = new Map([[HIGHEST, { 'per second': measured }]]);
-  for (const name of options.triggers) {
-    const overloadedBefore = await countOverloaded(rig);
-    const observed = await runTrigger(
-      scene,
-      name,
-      highest * (name === 'none' ? LOAD.withoutTrigger : LOAD.usual),
-    );
-    const { orders, trigger } = observed;
-    const round = {
-      ...figuresOf(observed, name in STANDSTILLS),
-      ...(name === 'burst' && {
-        [FIGURES.fills]: fillRate(orders, trigger.fromMs, trigger.untilMs) / highest,
-      }),
-      [FIGURES.overloaded]: (await countOverloaded(rig)) - overloadedBefore,
-      [LEFT_OPEN]: await countLeftOpen(rig),
-    };
-    console.error(`${id}, ${name}:\n${timelineOf(observed)}\n${JSON.stringify(round)}`);
-    results.set(name, round);
+  rig: Rig,
+  results: Results,
+  { warmUp, seconds, rate, orders }: RecoveryOptions,
+  measuresRate: boolean,
+): Promise<Scene> {
+  const trade = await openTraffic(rig);
+  await load(WARM_UP_CLIENTS, warmUp / 2, () => trade([], Date.now()));
+  await load(CALLERS, warmUp / 2, () => trade([], Date.now()));
+  if (measuresRate && !results.has(HIGHEST)) {
+    const measured = await measureHighestRate(rig, trade, seconds);
+    console.log(`${rig.id}: the highest rate is ${measured.toFixed(1)}\n`);
+    results.set(HIGHEST, { [RATE]: measured });
   }
-  return results;
+  const highest = rate ?? results.get(HIGHEST)?.[RATE] ?? NaN;
+  return { defer, rig, trade, probes: await openProbes(rig), highest, size: orders, results };
 }
 
 /** Each caller waits for its fill before it sends the next order. */
-async function measureHighestRate(
-  { rig, traffic }: Scene,
-  { warmUp, seconds }: RecoveryOptions,
-): Promise<number> {
+async function measureHighestRate(rig: Rig, trade: Trade, seconds: number): Promise<number> {
   const orders: Timed[] = [];
-  const trade = (): Promise<void> => traffic.trade(orders, Date.now());
-  await load(WARM_UP_CLIENTS, warmUp / 2, trade);
-  await load(CALLERS, warmUp / 2, trade);
   const fromMs = Date.now();
-  await load(CALLERS, Infinity, trade, seconds * 1_000);
+  await load(CALLERS, Infinity, () => trade(orders, Date.now()), seconds * 1_000);
   const untilMs = Date.now();
   await awaitEnds(rig, orders);
   const rate = fillRate(orders, fromMs, untilMs);
@@ -135,30 +102,69 @@ async function measureHighestRate(
   return rate;
 }
 
+/** Takes triggers from `waiting` and runs them, until one fails or doesn't calm down. The others then need new servers. */
+async function runWhileFit(
+  scene: Scene,
+  build: Build & { results: Results },
+  waiting: Named[],
+  { triggerSeconds }: RecoveryOptions,
+): Promise<void> {
+  const { rig } = scene;
+  for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+    const [name, trigger] = next;
+    const isShortened = trigger.lastsMs !== undefined && triggerSeconds !== undefined;
+    try {
+      const [beganMs, overloadedBefore] = [Date.now(), await countOverloaded(rig)];
+      const { observed, figures } = await runTrigger(scene, {
+        ...trigger,
+        ...(isShortened && { lastsMs: triggerSeconds * 1_000 }),
+      });
+      build.results.set(name, {
+        ...figures,
+        [FIGURES.overloaded]: (await countOverloaded(rig)) - overloadedBefore,
+        'the case took, s': Math.round((Date.now() - beganMs) / 1_000),
+      });
+      console.log(`## ${rig.id}, ${name}\n\n${timelineOf(observed)}\n\n${figureTable([build], name)}\n`);
+      if (trigger.spoilsServers === true || waiting.length === 0) return;
+      await awaitCalm(rig);
+    } catch (error) {
+      console.log(`## ${rig.id}, ${name}: ${String(error)}. Any further triggers get new servers.\n`);
+      process.exitCode = 1;
+      return;
+    }
+  }
+}
+
+async function awaitCalm(rig: Rig): Promise<void> {
+  const text = `select from orders where status in ('PENDING_NEW', 'UNACKNOWLEDGED') or (status = 'NEW' and order_type = 'market')`;
+  const isCalm = async (): Promise<true | undefined> =>
+    ((await busyCores(rig, CALM.windowMs)) <= CALM.cores && (await rig.pool.query(text)).rowCount === 0) ||
+    undefined;
+  if ((await pollUntil(isCalm, CALM)) === undefined)
+    throw new Error(`the system is not calm ${CALM.timeoutMs} ms after the load`);
+}
+
 async function countOverloaded({ services }: Rig): Promise<number> {
-  const metrics = await (await fetch(`${services.get('order-api')?.adminUrl}/metrics`)).text();
+  const signal = AbortSignal.timeout(METRICS_TIMEOUT_MS);
+  const metrics = await (await fetch(`${services.get('order-api')?.adminUrl}/metrics`, { signal })).text();
   return Number(
     /^tekil_order_answer_seconds_count\{.*outcome="overloaded".*\} (\d+)$/m.exec(metrics)?.[1] ?? 0,
   );
 }
 
-/** Waits until Temporal has no more running orders than PostgreSQL has open ones. Returns how many more there are in the end. */
-async function countLeftOpen({ id, temporalAddress, pool }: Rig): Promise<number> {
-  const connection = await Connection.connect({ address: temporalAddress });
-  const { workflow } = new Client({ connection, namespace: id });
-  let left = NaN;
-  const haveEnded = async (): Promise<true | undefined> => {
-    const { count } = await workflow.count(`WorkflowType = 'orderWorkflow' and ExecutionStatus = 'Running'`);
-    left = Math.max(
-      0,
-      count - ((await pool.query(`select from orders where ${isOpen('orders')}`)).rowCount ?? 0),
-    );
-    return left === 0 || undefined;
-  };
-  try {
-    await pollUntil(haveEnded, CLOSING);
-  } finally {
-    await connection.close();
+function printResults(builds: readonly (Build & { results: Results })[], triggers: readonly Named[]): void {
+  const floods = triggers.flatMap(([name]) => (name in FLOODS ? [name] : []));
+  const others = triggers.filter(([name]) => !floods.includes(name));
+  const aims = others.flatMap(([name, trigger]) => trigger.aims.map((aim) => [name, aim] as const));
+  const rates = builds.map(({ results }) => results.get(HIGHEST)?.[RATE] ?? NaN);
+  if (builds.length > 1 && !rates.includes(NaN)) {
+    for (const [index, { results }] of builds.entries()) {
+      const rate = rates[index] ?? NaN;
+      results.set(HIGHEST, { [RATE]: rate, [GAIN[0]]: rate / (rates.at(-1) ?? NaN) });
+    }
+    aims.push([HIGHEST, GAIN]);
   }
-  return left;
+  if (builds.length > 1) for (const [name] of others) console.log(`${figureTable(builds, name)}\n`);
+  if (floods.length > 0) console.log(`${floodTable(builds, floods)}\n`);
+  if (aims.length > 0) console.log(aimTable(builds, aims));
 }

@@ -12,6 +12,7 @@ import { provideAll } from '../../src/dev/programs/program';
 import { packageRoot } from '../../src/platform/package-root';
 import {
   ensureNamespace,
+  limitNamespaces,
   prepareTemporalOnPostgres,
   temporalServerPrograms,
 } from '../../test/temporal/temporal-on-postgres';
@@ -40,6 +41,8 @@ export interface Servers {
   readonly kafkaBrokers: string;
   readonly pool: Pool;
   readonly processes: Processes;
+  /** Restarts Temporal with a limit of requests a second. `processes` keeps its former id. */
+  readonly limitTemporal: (perSecond: number) => Promise<void>;
 }
 
 /** @param countsStatements loads pg_stat_statements, which takes some processor time */
@@ -62,8 +65,9 @@ export async function startServers(
     settings: [...settings, ...postgresSettings],
   });
   defer(postgres.stop);
-  const temporal = await (await prepareTemporalOnPostgres(postgres.url, dataDir))();
-  defer(temporal.stop);
+  const startTemporal = await prepareTemporalOnPostgres(postgres.url, dataDir);
+  let temporal = await startTemporal();
+  defer(() => temporal.stop());
   const kafka = await startKafka({ dataDir });
   defer(kafka.stop);
   const pool = benchPool(postgres.url, 1);
@@ -75,6 +79,11 @@ export async function startServers(
     kafkaBrokers: kafka.brokers,
     pool,
     processes: { PostgreSQL: pidOf('postgres'), Temporal: pidOf('temporal-server'), Kafka: pidOf('kafka') },
+    limitTemporal: async (perSecond) => {
+      await temporal.stop();
+      limitNamespaces(dataDir, perSecond);
+      temporal = await startTemporal();
+    },
   };
 }
 

@@ -110,6 +110,13 @@ export async function prepareTemporalOnPostgres(
   return (host) => startServer(join(folder, 'server'), files, new URL(postgresUrl), { host, ports });
 }
 
+/** Limits the requests of each namespace, from the server's next start on. A running server would take up to a minute to notice. */
+export function limitNamespaces(dataDir: string, perSecond: number): void {
+  const file = join(filesOf(dataDir, 'temporal-server').folder, 'dynamic.yaml');
+  const setting = /(?<=^frontend\.namespaceRPS:\n {2}- value: )\d+/m;
+  writeFileSync(file, readFileSync(file, 'utf8').replace(setting, String(perSecond)));
+}
+
 async function removeIndexes(postgresUrl: string): Promise<void> {
   const url = new URL(postgresUrl);
   url.pathname = `/${DATABASES.visibility.name}`;
