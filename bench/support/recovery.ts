@@ -1,3 +1,4 @@
+import { isAcknowledged, isImmediateOrder, isOpen } from '../../src/db/order-status';
 import { pollUntil } from '../../src/platform/repeat';
 import type { Round } from './cases';
 import { load } from './measurements';
@@ -136,12 +137,17 @@ async function runWhileFit(
 }
 
 async function awaitCalm(rig: Rig): Promise<void> {
-  const text = `select from orders where status in ('PENDING_NEW', 'UNACKNOWLEDGED') or (status = 'NEW' and order_type = 'market')`;
-  const isCalm = async (): Promise<true | undefined> =>
-    ((await busyCores(rig, CALM.windowMs)) <= CALM.cores && (await rig.pool.query(text)).rowCount === 0) ||
-    undefined;
+  const text = `select from orders where ${isOpen('orders')} and (not ${isAcknowledged('orders')} or ${isImmediateOrder('orders')})`;
+  let [cores, onTheirWay] = [NaN, NaN];
+  const isCalm = async (): Promise<true | undefined> => {
+    cores = await busyCores(rig, CALM.windowMs);
+    onTheirWay = (await rig.pool.query(text)).rows.length;
+    return (cores <= CALM.cores && onTheirWay === 0) || undefined;
+  };
   if ((await pollUntil(isCalm, CALM)) === undefined)
-    throw new Error(`the system is not calm ${CALM.timeoutMs} ms after the load`);
+    throw new Error(
+      `${CALM.timeoutMs} ms later, ${cores.toFixed(1)} cores are busy and ${onTheirWay} orders on their way`,
+    );
 }
 
 async function countOverloaded({ services }: Rig): Promise<number> {
