@@ -173,7 +173,7 @@ export const MAX_WAITING_STARTS = 200;
 const WAITS_FOR_START = `c.lane = 'plans' and c.hand_over_at <= now() and c.command = 'NEW_ORDER'`;
 
 /** Returns true if a new group of the account would have to wait for the work of earlier ones. */
-export async function areGroupsBehind(queryable: Queryable, accountId = ''): Promise<boolean> {
+export async function areGroupsBehind(queryable: Queryable, accountId: string): Promise<boolean> {
   const row = await firstRow(queryable, {
     name: 'are-groups-behind',
     text: `

@@ -54,7 +54,7 @@ export function connectOperatorParts(
     areGroupsBehind: async (key) => {
       // Without Temporal, the fills of a group wouldn't be booked.
       await isInQueue(temporal, queue.rpcTimeoutMs, groupWorkflowId(key));
-      return areGroupsBehind(pool);
+      return areGroupsBehind(pool, key.accountId);
     },
     closeQueue: new CloseQueue({
       pool,
