@@ -122,7 +122,7 @@ const SWEPT: Readonly<Record<string, RegExp>> = {
   'read-protected-positions': / on (open_brackets|position_adjustments_splits|adjustments)$/,
   'record-heartbeat': / on waiting_executions$/,
   'take-due-close-outs': / on (margin_levels_\w+|close_out_claims(_pkey)?)$/,
-  'wake-by-funds': / on (order_groups_live|group_wakes)$/,
+  'wake-by-funds': / on (order_groups_live|group_wakes(_plans)?)$/,
   'wake-by-positions':
     /^Index Only Scan on orders$| on (order_groups_live|position_closes_unsettled|position_adjustments_splits|adjustments|instrument_terms)$/,
 };

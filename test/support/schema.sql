@@ -439,6 +439,7 @@ create table group_wakes (
 );
 CREATE INDEX group_wakes_due ON public.group_wakes USING btree (due_at);
 CREATE INDEX group_wakes_group ON public.group_wakes USING btree (account_id, group_id);
+CREATE INDEX group_wakes_plans ON public.group_wakes USING btree (due_at) WHERE (cause <> ALL (ARRAY['workflow'::text, 'slice'::text]));
 CREATE INDEX group_wakes_slices ON public.group_wakes USING btree (due_at) WHERE (cause = 'slice'::text);
 comment on table group_wakes is 'Reasons to plan a group again. The plan deletes them, so a lost signal or workflow loses nothing';
 comment on column group_wakes.cause is 'A row with "workflow" needs no plan: the workflow of the group has to show a change. "market" and a taken "slice" are turns from the budget';

@@ -45,10 +45,10 @@ const isFirstDue = (among: string): string =>
 const wakesWith = (cause: string, hasWork = isFirstDue('true')): Queue =>
   defineQueue({ ...WAKES, where: (row) => `${row}.cause ${cause}`, duringRecovery: 'waits', hasWork });
 
-/** The plans that need no turn from the budget, or have got one. */
+/** The plans that need no turn from the budget, or have got one. The index `group_wakes_plans` has this condition. */
 const IS_PLAN = `not in ('workflow', 'slice')`;
 
-export const GROUP_PLANS = wakesWith(IS_PLAN);
+export const GROUP_PLANS = wakesWith(IS_PLAN, isFirstDue(`cause ${IS_PLAN}`));
 export const GROUP_SLICES = wakesWith(`= 'slice'`, isFirstDue(`cause = 'slice'`));
 export const GROUP_PAGES = wakesWith(`= 'workflow'`);
 
