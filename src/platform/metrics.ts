@@ -13,6 +13,7 @@ import { TRACE_METRICS } from './trace-metrics';
 const METRICS = {
   // Orders
   ordersAnswered: counter('tekil_orders_answered_total', 'First answers to new orders', 'outcome', 'code'),
+  skippedMoves: counter('tekil_skipped_moves_total', 'Trailing stops that could move and got no turn'),
   groupsAnswered: counter(
     'tekil_groups_answered_total',
     'First answers to new order groups',

@@ -74,10 +74,18 @@ async function findUnrest(): Promise<string[]> {
     union all
     select group_id || ' has not ended' from order_groups where request ? 'twap' and status = 'OPEN'
     union all
-    select distinct group_id || ' has to plan' from group_wakes where due_at < now()
+    select distinct group_id || ' has to plan' from group_wakes where due_at < now() and cause <> 'workflow'
     union all
     select order_id || ' has no workflow' from venue_commands where lane = 'plans'`);
   return [...rows.map(({ what }) => what), ...(await compareWithLedger())];
+}
+
+/** The workflows of groups give way to all other work, so only a standstill fails. */
+async function awaitGroupWorkflows(): Promise<void> {
+  const count = async (): Promise<number> =>
+    (await system.database.pool.query(`select from group_wakes where cause = 'workflow'`)).rows.length;
+  for (let left = await count(); left > 0; left = await count())
+    await waitFor(`one of ${left} changes to be shown`, async () => (await count()) < left);
 }
 
 async function compareWithLedger(): Promise<string[]> {
@@ -153,4 +161,5 @@ test('a minute after the machine was starved, Tekil is at rest and agrees with t
   );
   expect(traded).toEqual(expect.arrayContaining([{ role: null }, { role: 'entry' }, { role: 'slice' }]));
   await waitFor('a new order to be accepted', async () => (await clients[0]!.submit(aBody())).status === 201);
+  await awaitGroupWorkflows();
 });

@@ -54,7 +54,7 @@ async function aTrailingStop(stopLoss: object = TRAILING) {
 function watch(bid: number, turns: number): Promise<boolean> {
   setGate(quoteAt(bid));
   return marketWatcher(
-    api.deps.pool,
+    api.deps,
     () => Promise.resolve(new Map([['ACME', quoteAt(bid)]])),
     budgetWith(turns),
   )();

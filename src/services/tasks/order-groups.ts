@@ -14,7 +14,6 @@ import {
 } from '../../db/order-groups/wakes';
 import { takeDueSlices } from '../../db/order-groups/slice-turns';
 import type { AskGate } from '../../db/order-groups/with-quotes';
-import type { Pool } from '../../db/pool';
 import { findSteadyQuotes } from '../../db/valuation/steady-quotes';
 import { chooseMoves, type Waits } from '../../domain/order-groups/move-turns';
 import { perLifecycle } from '../../platform/lifecycle';
@@ -110,7 +109,7 @@ export const groupMarkets = defineTask({
   pauseMs: 1_000,
   isShared: true,
   awaits: [WORK.liveGroups],
-  create: (parts) => marketWatcher(parts.pool, createQuoteReader(gateOf(parts)), budgetOf(parts)),
+  create: (parts) => marketWatcher(parts, createQuoteReader(gateOf(parts)), budgetOf(parts)),
 });
 
 function planDueGroups(parts: GroupParts, afterBatch: () => void): Promise<unknown> {
@@ -206,7 +205,11 @@ export function sharedByBatch(askGate: AskGate): AskGate {
 }
 
 /** Returns one turn. It resolves with true if stops trail and this process has no quote for them. Another one may ask a gate that has. */
-export function marketWatcher(pool: Pool, quotesOf: QuoteReader, budget: Budget): () => Promise<boolean> {
+export function marketWatcher(
+  { pool, metrics }: Pick<SendingParts & OwnParts, 'pool' | 'metrics'>,
+  quotesOf: QuoteReader,
+  budget: Budget,
+): () => Promise<boolean> {
   let waits: Waits = new Map();
   return async () => {
     await wakeByPositions(pool);
@@ -217,6 +220,7 @@ export function marketWatcher(pool: Pool, quotesOf: QuoteReader, budget: Budget)
       const round = chooseMoves(stops, await budget.left('moves'), waits);
       budget.spend('moves', round.chosen.length);
       ({ waits } = round);
+      metrics.skippedMoves.inc(waits.size);
       return round.chosen;
     });
     return quotes.size === 0;
