@@ -15,6 +15,7 @@ import { Menu, Tabs } from './menu';
 import { dismissNote, useNotes, type Halt } from '../api/notes';
 import { Search } from './search';
 import { SignOnLink } from './sign-on';
+import { SignOut } from './sign-out';
 import { durationText } from '../format/times';
 import { capitalised } from '../format/words';
 
@@ -82,13 +83,6 @@ function UtcClock(): ReactElement {
 
 function Navigation({ session }: { readonly session: Session }): ReactElement {
   const [here] = useLocation();
-  const signOut = (): void => {
-    // Loading the page again forgets everything that it has read.
-    const reload = (): void => {
-      window.location.assign('/');
-    };
-    callSession('DELETE').then(reload, reload);
-  };
   return (
     <nav aria-label="Pages">
       <Contained name="The menu">
@@ -98,14 +92,7 @@ function Navigation({ session }: { readonly session: Session }): ReactElement {
       <a href={helpFor(here)} target="_blank">
         Help
       </a>
-      <button
-        type="button"
-        className="link"
-        title={session.person?.name ?? `signed in with the key ${session.keyId}`}
-        onClick={signOut}
-      >
-        Sign out
-      </button>
+      <SignOut session={session} />
       <small>
         All times are in UTC. Charts by <a href="https://www.tradingview.com/">TradingView</a>
       </small>

@@ -1,0 +1,134 @@
+import { storeOperatorsCancel } from '../../../src/db/orders/mass-cancels';
+import { anOpenOrder, aPosition, type Cases, type Scene } from './scene';
+
+const anOrderWith = (reasons: string) => async (scene: Scene) => {
+  const stage = await anOpenOrder(scene);
+  await scene.pool.query('update orders set reasons = $2 where account_id = $1', [scene.accountId, reasons]);
+  return stage;
+};
+
+export const TRADING_CASES: Cases = {
+  'orders/ticket.tsx': [
+    {
+      name: 'New order',
+      given: () => ({ fields: { Symbol: 'EURUSD', Side: 'buy', Quantity: '10', Limit: '1.3' } }),
+      asks: true,
+      meanwhile: 'both',
+    },
+  ],
+  'orders/trade.tsx': [
+    {
+      name: 'Change',
+      of: 'an order',
+      given: async (scene) => ({ ...(await anOpenOrder(scene)), fields: { Limit: '1.06' } }),
+      wrong: [{ Limit: '1.0600001' }, /multiple|tick/],
+      meanwhile: 'refused',
+    },
+  ],
+  'pages/order.tsx': [
+    { name: 'Seen', given: anOrderWith('{text:odd}'), meanwhile: 'both' },
+    { name: 'Request status', given: anOpenOrder, countsAgain: true, meanwhile: 'both' },
+    { name: 'Cancel the order', given: anOpenOrder, meanwhile: 'nothing' },
+    { name: 'End without the venue', given: anOrderWith('{fills_missing}'), meanwhile: 'refused' },
+  ],
+  'pages/cancel-listed.tsx': [
+    {
+      name: 'Cancel open orders',
+      async given(scene) {
+        await anOpenOrder(scene);
+        await anOpenOrder(scene);
+        return { path: `/orders?accountId=${scene.accountId}`, entries: 2 };
+      },
+      hasSteps: true,
+      meanwhile: 'nothing',
+    },
+  ],
+  'pages/group.tsx': [
+    {
+      name: 'Cancel the group',
+      async given({ accountId, colleague }) {
+        const terms = { accountId, groupId: 't', symbol: 'EURUSD', side: 'buy', quantity: '10' };
+        await colleague('POST order-groups', { ...terms, twap: { slices: 2, intervalSeconds: 600 } });
+        return { path: `/groups/${accountId}/t` };
+      },
+      meanwhile: 'nothing',
+    },
+  ],
+  'positions/close-position.tsx': [
+    { name: 'Close position', given: (scene) => aPosition(scene), meanwhile: 'refused' },
+    {
+      name: 'Reduce',
+      isVariant: true,
+      given: async (scene) => ({ ...(await aPosition(scene)), fields: { Quantity: '2' } }),
+      meanwhile: 'refused',
+    },
+  ],
+  'positions/protect-position.tsx': [
+    {
+      name: 'Protect',
+      given: async (scene) => ({ ...(await aPosition(scene)), fields: { 'Stop loss': '1.02' } }),
+      meanwhile: 'refused',
+    },
+  ],
+  'trading/cancel-progress.tsx': [
+    {
+      name: 'Withdraw cancel-all',
+      async given(scene) {
+        const { pool, accountId } = scene;
+        await anOpenOrder(scene);
+        await storeOperatorsCancel(pool, { accountId }, { keyId: 'cli', requestId: accountId });
+        return { within: `orders of ${accountId}` };
+      },
+      meanwhile: 'nothing',
+    },
+  ],
+  'trading/cancel-all.tsx': [
+    {
+      name: 'Cancel all orders',
+      given: (scene) => anOpenOrder(scene).then(() => ({})),
+      asks: true,
+      countsAgain: true,
+      meanwhile: 'both',
+    },
+  ],
+  'pages/change-rule.tsx': [
+    {
+      name: 'Change trading state or limits',
+      async given({ accountId, colleague }) {
+        await colleague('PATCH trading-rules', { accountId, maxPosition: '100' });
+        return { fields: { 'Max position': '200' } };
+      },
+      // Once the colleague has set it, the same limit loosens nothing.
+      meanwhile: 'both',
+    },
+  ],
+  'pages/venues.tsx': [
+    {
+      name: 'Set state of main',
+      async given({ colleague }) {
+        await colleague('PATCH venues/main', { state: 'HALTED' });
+        return { path: '/controls' };
+      },
+      asks: true,
+      meanwhile: 'both',
+    },
+  ],
+  'trading/halt.tsx': [
+    {
+      name: 'Halt trading',
+      given: ({ accountId }) => ({ fields: { Whose: accountId, 'Also cancel': 'on' }, entries: 2 }),
+      asks: true,
+      hasSteps: true,
+      countsAgain: true,
+      meanwhile: 'both',
+    },
+    {
+      name: 'Resume trading',
+      async given({ colleague }) {
+        await colleague('PATCH trading-rules', { state: 'HALTED' });
+        return {};
+      },
+      meanwhile: 'both',
+    },
+  ],
+};
