@@ -58,7 +58,7 @@ testWithBrowser('an operator applies and dismisses lost actions in the console',
   expect(await dialog.getByText('may be done all the same').textContent()).toContain(
     'Stopped with 0 of 2 done, 1 without an answer',
   );
-  await dialog.getByRole('button', { name: 'Apply all again' }).click();
+  await dialog.getByRole('button', { name: 'Send it again' }).click();
   await dialog.waitFor({ state: 'detached' });
   expect((await listLostActions(pool)).map(({ state }) => state)).toEqual([
     'dismissed',

@@ -51,12 +51,9 @@ testWithBrowser(
     await refuseProgress(page);
     await confirm('Close at b', `Sell 40 ${SYMBOL}`);
     await page.getByText('The close is accepted, but its outcome is unknown').waitFor();
-    // The closing order adds this box, so the retry differs from the first request.
+    // The closing order adds this box, which must not change the retry.
     await page.getByLabel('First cancel').waitFor();
-    await page
-      .getByRole('dialog')
-      .getByRole('button', { name: `Sell 40 ${SYMBOL}` })
-      .click();
+    await page.getByRole('button', { name: 'Send it again' }).click();
     await page.getByText('venue b, as requested').waitFor();
     await page.getByRole('heading', { name: `Sell 40 ${SYMBOL}` }).waitFor();
     await system.database.pool.query(`
