@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { Agent } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { OrderKey } from '../../src/domain/order';
+import { pollUntil } from '../../src/platform/repeat';
 import { NEIGHBOUR_AIMS } from './recovery-aims';
 import { sendOnce, type Call } from './recovery-probes';
 import { USUAL_LOAD, type Action, type Scene, type Trigger } from './recovery-run';
@@ -21,6 +22,7 @@ import {
 
 /** Just below API_KEY_REQUESTS_PER_SECOND and API_ACCOUNT_CONCURRENT_REQUESTS. */
 const LIMITS = { perSecond: 90, atOnce: 60 };
+const LAST_ANSWER = { timeoutMs: 30_000, intervalMs: 100 };
 const BATCH_ORDERS = 30;
 const ENDED_ORDERS = 20;
 const HELD = '100000';
@@ -158,7 +160,12 @@ function flood(
       };
       return {
         act: ({ repeat }) => repeat(perSecond, takeTurn),
-        end: () => account.tekil.cancelAll(),
+        end: async () => {
+          // A group that is accepted after `cancel-all` would go on.
+          await pollUntil(() => running === 0 || undefined, LAST_ANSWER);
+          const { refusal } = await account.tekil.cancelAll();
+          if (refusal !== undefined) throw new Error(refusal.detail);
+        },
         figures: () => {
           agent.destroy();
           return answers;

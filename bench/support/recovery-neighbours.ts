@@ -5,6 +5,9 @@ import { freePort } from '../../src/dev/ports';
 import { SECOND_VENUE, secondVenueEnvironment } from '../../src/dev/second-venue';
 import { MAIN_VENUE } from '../../src/domain/venue';
 import { pollUntil } from '../../src/platform/repeat';
+import { anInstrument } from '../../test/money/funded-account';
+import { TESTER } from '../../test/support/author';
+import { functionsOf } from './own-functions';
 import { startService, type Env } from './processes';
 import { NEIGHBOUR_AIMS, PROBE_AIMS } from './recovery-aims';
 import { FIGURES } from './recovery-figures';
@@ -197,6 +200,7 @@ async function prepareSilentVenue({ rig, defer, highest }: Scene): Promise<Actio
   defer(venue.stop);
   const thaw = (): boolean => process.kill(venue.pid, 'SIGCONT');
   defer(thaw);
+  await functionsOf(rig).importSamples(rig.pool, [anInstrument(SILENT.terms.symbol)], TESTER);
   const venues = `${MAIN_VENUE},${SECOND_VENUE}`;
   await rig.tekil(
     'trading',
