@@ -1,4 +1,5 @@
 import { nounFor } from '../../domain/noun-for';
+import { namesOf } from '../../domain/names-of';
 import { databaseFault } from '../errors';
 import { addedBy } from '../money/firm-movements';
 import type { Night } from '../../domain/nights/closing-prices';
@@ -6,7 +7,7 @@ import { firstRow, type PoolClient } from '../pool';
 import { atomically } from '../transaction';
 import { listTouched, valuing } from '../valuation/change-checks';
 import type { DueAmount } from '../valuation/dangers';
-import { judge, namesOf, type Consent } from '../valuation/guard';
+import { judge, type Consent } from '../valuation/guard';
 import { readLastKnown } from '../valuation/price-views';
 import { calculate } from './book-accounts';
 import { listEnds, readNights, setClosingPrices } from './nights';

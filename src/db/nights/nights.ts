@@ -8,6 +8,7 @@ import { REVISED_NIGHTS } from '../../domain/nights/night';
 import { isCurrencyPair } from '../../domain/nights/swap-units';
 import { unixMsOf } from '../../domain/time-zone';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
+import { namesOf } from '../../domain/names-of';
 import { recordAction, type Action } from '../audit-log';
 import { findBooksState, requireCheckedBooks } from '../books';
 import { requireExpected } from '../expected-values';
@@ -16,11 +17,12 @@ import { findDecimals } from '../trading/plan-decimals';
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { noteReplacedChanges } from '../replaced-changes';
 import { atomically, type Database } from '../transaction';
-import { namesOf } from '../valuation/guard';
 import { SYMBOLS_IN_USE } from '../valuation/prices';
 import { checkSampledPrices, NIGHT_AUTHOR, NIGHT_PRICES, SAMPLED_PRICES } from '../valuation/closing-doubts';
 import { refuseRows, refuseUnknownSymbols } from './refusals';
 import { lockNights, reviseNightsFrom } from './revisions';
+
+const MAX_NAMED_SYMBOLS = 100;
 
 /** The nights and their closing prices. */
 
@@ -236,7 +238,7 @@ async function checkPrices(
     refuseRows('allowFar', 'is needed if these prices are right', changes, ({ known, price }) =>
       known !== null && isFarPrice(price, known) ? `${price} is far from ${known}` : undefined,
     );
-  const note = `the closing price of ${namesOf(kept)} stays, because it was taken after the day in the file. To replace it, remove that day`;
+  const note = `the closing price of ${namesOf(kept, MAX_NAMED_SYMBOLS)} stays, because it was taken after the day in the file. To replace it, remove that day`;
   return { changes, notes: kept.length === 0 ? [] : [note] };
 }
 

@@ -1,8 +1,8 @@
 import type { SwapChange } from '../../contracts/nights';
 import { rateFinder, swapOf, type SwapRate, type SwapTerms } from '../../domain/nights/swap';
 import { nextDay } from '../../domain/trading-day';
+import { namesOf } from '../../domain/names-of';
 import { allRows, type Queryable } from '../pool';
-import { namesOf } from '../valuation/guard';
 import { isHeld } from '../valuation/prices';
 import { planAt } from './day-ends';
 

@@ -1,6 +1,7 @@
 import type { ClosedHolders } from '../../contracts/risks';
 import { ACCOUNT_ID } from '../../domain/order';
 import { smallestUnits } from '../../domain/payments';
+import { namesOf } from '../../domain/names-of';
 import { lockSubject, type Author } from '../audit-log';
 import { requireCheckedBooks } from '../books';
 import { requireAccount, UnknownNameError } from '../known-names';
@@ -11,7 +12,6 @@ import { runNight } from '../nights/run-night';
 import type { Once } from '../once';
 import { allRows, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
-import { namesOf } from '../valuation/guard';
 import { changeAccountState, findAccountState, findLastChange, type AccountDecision } from './account-state';
 
 /** Only an empty account can be closed. Whatever arrives for it later is still booked, and shown to operators. */

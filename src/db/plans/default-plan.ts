@@ -1,12 +1,13 @@
 import type { DefaultPlanRequest } from '../../contracts/plans';
 import { followsPlan, joinPlan, membershipOf, termsIn, UNCHECKED } from '../../domain/plans';
+import { namesOf } from '../../domain/names-of';
 import { recordAction, subjectOfScope, type Author } from '../audit-log';
 import { requireCheckedBooks } from '../books';
 import { requireExpected } from '../expected-values';
 import { FieldRefusedError, type Noted } from '../known-names';
 import { exclusive, LOCKS } from '../locks';
 import { Once } from '../once';
-import { namesOf, type Consent } from '../valuation/guard';
+import { type Consent } from '../valuation/guard';
 import { firstRow, type Pool, type PoolClient, type Queryable } from '../pool';
 import { judgeJoining } from '../trading/joining';
 import { ruleOf, type RuleRow } from '../trading/rule-members';

@@ -7,6 +7,7 @@ import {
   type AccountTerms,
   type Membership,
 } from '../../domain/plans';
+import { namesOf } from '../../domain/names-of';
 import { lockSubject, type Author } from '../audit-log';
 import { isolateBatch, isolateInTurn } from '../isolation';
 import { exclusive, LOCKS, shared } from '../locks';
@@ -14,7 +15,6 @@ import { allRows, firstRow, type Pool, type PoolClient, type Queryable } from '.
 import { accountsToRetry, failedAccounts } from '../task-failures';
 import { columnOf, RULE_COLUMNS, storedValue, upsertRules } from '../trading/rule-members';
 import { atomically, inTransaction } from '../transaction';
-import { namesOf } from '../valuation/guard';
 
 /** Changes the rules of many accounts. Orders don't wait for a batch, and a halt waits for at most one. */
 

@@ -1,8 +1,8 @@
 import type { StatementBody } from '../../contracts/statements';
 import { nounFor } from '../../domain/noun-for';
+import { namesOf } from '../../domain/names-of';
 import type { Author } from '../audit-log';
 import { allRows, rfc3339, type PoolClient, type Queryable } from '../pool';
-import { namesOf } from '../valuation/guard';
 import { compareOpenDifferences } from './compare-statements';
 
 /**

@@ -1,10 +1,10 @@
 import type { TradingRule, TradingRuleChange } from '../../contracts/trading';
 import { FOLLOWED_TERMS, termsIn } from '../../domain/plans';
+import { namesOf } from '../../domain/names-of';
 import { isOpen } from '../order-status';
 import { allRows, type Queryable } from '../pool';
 import type { Database } from '../transaction';
 import { draftOf, judgeAccounts } from '../valuation/change-checks';
-import { namesOf } from '../valuation/guard';
 import { noteRule } from '../valuation/change-notes';
 import { noteTerms } from './rule-checks';
 

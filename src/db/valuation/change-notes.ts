@@ -1,11 +1,11 @@
 import type { MarginRates } from '../../contracts/instruments';
 import type { TradingRuleChange } from '../../contracts/trading';
 import { decimal } from '../../domain/decimal';
+import { namesOf } from '../../domain/names-of';
 import { SAMPLES_AUTHOR } from '../audit-log';
 import type { Names } from '../known-names';
 import { allRows, firstRow, type Queryable } from '../pool';
 import { hasMarginAccounts } from './change-checks';
-import { namesOf } from './guard';
 
 /** What a change does to margins that its operator may not expect. */
 

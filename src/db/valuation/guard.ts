@@ -1,4 +1,5 @@
 import type { PriceSnapshot } from '../../domain/margin/valuation';
+import { namesOf } from '../../domain/names-of';
 import { isInDryRun } from '../dry-run';
 import { isDataException } from '../errors';
 import { FieldRefusedError } from '../known-names';
@@ -109,7 +110,9 @@ export async function judge(
 function refuse(dangers: readonly Danger[], victimsOf: (danger: Danger) => readonly Troubled[]): void {
   const effects = dangers.flatMap((danger) => {
     const victims = victimsOf(danger);
-    return victims[0] === undefined ? [] : danger.effect(namesOf(idsOf(victims)), victims[0]);
+    return victims[0] === undefined
+      ? []
+      : danger.effect(namesOf(idsOf(victims), MAX_NAMED_ACCOUNTS), victims[0]);
   });
   if (effects.length > 0)
     throw new FieldRefusedError('allowCloseOut', `is needed, because this would ${effects.join(', and ')}`);
@@ -199,8 +202,4 @@ function idsOf(accounts: readonly Troubled[]): string[] {
 
 function noteOf(accounts: readonly Troubled[], say: (names: string) => string): string[] {
   return accounts.length === 0 ? [] : [say(namesOf(idsOf(accounts), MAX_NOTED_ACCOUNTS))];
-}
-
-export function namesOf(names: readonly string[], most = MAX_NAMED_ACCOUNTS, total = names.length): string {
-  return names.slice(0, most).join(', ') + (total > most ? ` and ${total - most} more` : '');
 }

@@ -2,12 +2,13 @@ import type { TradingRule, TradingRuleChange } from '../../contracts/trading';
 import { decimalText } from '../../domain/decimal';
 import { midOf } from '../../domain/margin/certainty';
 import type { PriceSnapshot } from '../../domain/margin/valuation';
+import { namesOf } from '../../domain/names-of';
 import { allRows, type Pool, type PoolClient, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { draftOf, listTouched, valuing } from './change-checks';
 import { isOpen } from '../order-status';
 import { PLAN_FOR_PAGES } from './dangers';
-import { judge, namesOf, type Consent } from './guard';
+import { judge, type Consent } from './guard';
 import { certain, readLastKnown, withoutSuspects, withPrices, type PriceViews } from './price-views';
 import { beginSample } from './prices';
 

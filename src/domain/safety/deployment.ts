@@ -1,4 +1,5 @@
-import { listOf, noteIf, unsafeIf, type Finding } from './finding';
+import { namesOf } from '../names-of';
+import { noteIf, unsafeIf, type Finding } from './finding';
 
 /** A connection that Tekil opens or accepts. */
 export interface Link {
@@ -45,7 +46,7 @@ export function judgeSessions(sessions: readonly Session[]): Finding[] {
     ...unsafeIf(
       owners.size > 0,
       'processes',
-      `these connect as the database's owner, and so can delete the books: ${listOf([...owners].toSorted())}; put the owner into DATABASE_OWNER_URL and other users into DATABASE_URL and VENUE_DATABASE_URL, run "tekil bootstrap", and restart them`,
+      `these connect as the database's owner, and so can delete the books: ${namesOf([...owners].toSorted())}; put the owner into DATABASE_OWNER_URL and other users into DATABASE_URL and VENUE_DATABASE_URL, run "tekil bootstrap", and restart them`,
     ),
     ...unsafeIf(
       sessions.some(({ program }) => program.includes('simulated_venue')),

@@ -1,4 +1,5 @@
-import { listOf, noteIf, unsafeIf, type Finding } from './finding';
+import { namesOf } from '../names-of';
+import { noteIf, unsafeIf, type Finding } from './finding';
 
 export interface VenueFacts {
   readonly name: string;
@@ -86,7 +87,7 @@ export function judgeQuotes(markets: readonly Market[], { feeds, symbols }: Quot
     ...unsafeIf(
       symbols.length > 0 && lacking.length > 0,
       'quotes',
-      `the feed has none for ${listOf(lacking)}; add each to the feed, or run "tekil instruments remove SYMBOL"`,
+      `the feed has none for ${namesOf(lacking)}; add each to the feed, or run "tekil instruments remove SYMBOL"`,
     ),
   ];
 }

@@ -1,5 +1,6 @@
+import { namesOf } from '../names-of';
 import { UNCHECKED } from '../plans';
-import { listOf, noteIf, unsafeIf, type Finding } from './finding';
+import { noteIf, unsafeIf, type Finding } from './finding';
 
 /** A plan or an account that has margin without a close-out. */
 export interface WithoutCloseOut {
@@ -65,7 +66,7 @@ function judgeAccounts({ defaultPlan, withoutTerms, unchecked }: TermFacts): Fin
     ...unsafeIf(
       withoutTerms.length > 0,
       name,
-      `without terms, these can only reduce their positions: ${listOf(withoutTerms)}; run "tekil plan default ${defaultPlan ?? 'PLAN'} --existing PLAN --reason TEXT"`,
+      `without terms, these can only reduce their positions: ${namesOf(withoutTerms)}; run "tekil plan default ${defaultPlan ?? 'PLAN'} --existing PLAN --reason TEXT"`,
     ),
     ...noteIf(
       onUnchecked.length > 0,
@@ -79,18 +80,18 @@ const CLOSE_OUT_COMMANDS = { plan: 'plan set PLAN', account: 'trading set --acco
 
 function judgeCloseOuts({ withoutCloseOut }: TermFacts): Finding[] {
   return (['plan', 'account'] as const).flatMap((kind) => {
-    const namesOf = (isChosen: boolean): string[] =>
+    const select = (isChosen: boolean): string[] =>
       withoutCloseOut
         .filter((each) => each.kind === kind && each.isChosen === isChosen)
         .map(({ name }) => name);
-    const [chosen, undecided] = [namesOf(true), namesOf(false)];
+    const [chosen, undecided] = [select(true), select(false)];
     return [
       ...unsafeIf(
         undecided.length > 0,
         'close-out',
-        `it is off for these ${kind}s, and nobody has chosen that: ${listOf(undecided)}; run "tekil ${CLOSE_OUT_COMMANDS[kind]} --close-out on --reason TEXT", or the same with "off"`,
+        `it is off for these ${kind}s, and nobody has chosen that: ${namesOf(undecided)}; run "tekil ${CLOSE_OUT_COMMANDS[kind]} --close-out on --reason TEXT", or the same with "off"`,
       ),
-      ...noteIf(chosen.length > 0, 'close-out', `it is turned off for these ${kind}s: ${listOf(chosen)}`),
+      ...noteIf(chosen.length > 0, 'close-out', `it is turned off for these ${kind}s: ${namesOf(chosen)}`),
     ];
   });
 }
@@ -116,17 +117,17 @@ function judgeInstruments({ instruments, usesMargin, usesCash, heldWithoutRate }
     ...unsafeIf(
       heldWithoutRate.length > 0,
       name,
-      `margin accounts that hold ${listOf(heldWithoutRate)} get no margin call; give each a marginRate, and run ${IMPORT}`,
+      `margin accounts that hold ${namesOf(heldWithoutRate)} get no margin call; give each a marginRate, and run ${IMPORT}`,
     ),
     ...unsafeIf(
       usesMargin && withoutHours.length > 0,
       name,
-      `the price of ${listOf(withoutHours)} lapses whenever its market closes; add tradingHours ("${ALWAYS_OPEN}" if it never does), and run ${IMPORT}`,
+      `the price of ${namesOf(withoutHours)} lapses whenever its market closes; add tradingHours ("${ALWAYS_OPEN}" if it never does), and run ${IMPORT}`,
     ),
     ...noteIf(
       withoutStops.length > 0,
       name,
-      `stop orders and stop losses are refused for ${listOf(withoutStops)}; the column stopOrders allows them`,
+      `stop orders and stop losses are refused for ${namesOf(withoutStops)}; the column stopOrders allows them`,
     ),
   ];
 }
