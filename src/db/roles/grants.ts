@@ -1,8 +1,9 @@
 /** The rights of an installation's roles. `tekil bootstrap` grants exactly these, and `tekil status` compares with them. */
 import { escapeIdentifier } from 'pg';
 import { ROLE_NAME, type RoleKind } from '../../domain/database-roles';
+import { JOURNALS } from '../../platform/journal-schemas';
 import { allRows, type Queryable } from '../pool';
-import { JOURNALS, OWNER } from './server';
+import { OWNER } from './server';
 
 /** The processes may read, insert and update in every table, and also delete in these. */
 const DELETABLE: readonly string[] = [

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { ROLE_KINDS, ROLE_NAME, type RoleKind, type Server, type User } from '../../domain/database-roles';
+import { JOURNALS } from '../../platform/journal-schemas';
 import { allRows, type Queryable } from '../pool';
 
 /** What remains of PostgreSQL's 63 bytes after `tekil_service_of_`. */
@@ -9,11 +10,6 @@ const MAX_SUFFIX_BYTES = 46;
 export const OWNER = `coalesce(
   (select relowner from pg_class where relname = 'pgmigrations' and relnamespace = 'public'::regnamespace),
   (select oid from pg_roles where rolname = current_user))`;
-
-/** SQL for the rows of `pg_namespace` that have the journal of a venue adapter. */
-export const JOURNALS = `
-  select n.* from pg_namespace n join pg_class c on c.relnamespace = n.oid join pg_attribute a on a.attrelid = c.oid
-  where c.relname = 'reports' and a.attname = 'digest'`;
 
 /** SQL for the databases in which a role has a right or owns something. Every user may read that about all databases. */
 const USES = `

@@ -1,6 +1,7 @@
 import { escapeIdentifier, type Pool } from 'pg';
 import type { OrderKey } from '../../domain/order';
 import type { JournalTimes } from '../../domain/order-steps';
+import { JOURNALS } from '../../platform/journal-schemas';
 
 /** A message of a venue, as it came. */
 export interface StoredMessage {
@@ -131,11 +132,8 @@ export async function readVenueMessages(
 /** Lists the journals of all adapters in a database. */
 export async function listJournals(pool: Pool): Promise<{ schema: string; isReadable: boolean }[]> {
   const { rows } = await pool.query<{ schema: string; isReadable: boolean }>(`
-    select n.nspname as schema, has_schema_privilege(n.oid, 'usage') and has_table_privilege(c.oid, 'select') as "isReadable"
-    from pg_class c join pg_namespace n on n.oid = c.relnamespace
-    where c.relname = 'reports'
-      and exists (select from pg_attribute a where a.attrelid = c.oid and a.attname = 'digest')
-    order by 1`);
+    select nspname as schema, has_schema_privilege(oid, 'usage') and has_table_privilege(reports, 'select') as "isReadable"
+    from (${JOURNALS}) journals order by 1`);
   return rows;
 }
 
