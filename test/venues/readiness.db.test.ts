@@ -72,7 +72,7 @@ describe('the readiness of an adapter', () => {
     expect(await isLineReported(database.pool, 'commands')).toBe(true);
   });
 
-  test('is unknown in the journal of an earlier kit', async () => {
+  test('is unknown in a journal that its adapter has not migrated', async () => {
     await database.pool.query('drop table one.readiness, two.readiness');
     expect(await checkReadiness(database.pool, 'commands')).toBeUndefined();
   });

@@ -107,7 +107,7 @@ async function findLatestReport(journals: Pool, commandTopic: string): Promise<R
   return reports.toSorted((a, b) => a.ageSeconds - b.ageSeconds)[0];
 }
 
-/** The journal of an adapter with an earlier kit lacks the table. */
+/** Only its adapter migrates a journal. So one that a retired adapter has left behind may lack the table for good. */
 async function mayRead(journals: Pool, table: string): Promise<boolean> {
   const { rowCount } = await journals.query(
     `select where has_table_privilege(to_regclass($1::text), 'select')`,
