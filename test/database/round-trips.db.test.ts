@@ -64,3 +64,14 @@ test('a closing order and a batch of events need no further round trip', async (
   };
   expect(await roundTripsOf(publish)).toBe(6);
 });
+
+test('a batch of events needs no statement to be planned again', async () => {
+  await market.accountA();
+  await numberEvents(market.pool);
+  const query = jest.spyOn(Client.prototype, 'query');
+  const published = await publishNextEvents(market.pool, 500, (events) => Promise.resolve(events.length));
+  const statements = query.mock.calls.map(([each]) => each as string | { name?: string });
+  query.mockRestore();
+  expect(published).toBeGreaterThan(0);
+  expect(statements.filter((each) => typeof each !== 'string' && each.name === undefined)).toEqual([]);
+});

@@ -49,7 +49,7 @@ import {
 import { recordCancels, repeatEarlyCancels } from '../../src/db/orders/cancels';
 import { listExpiredOrders } from '../../src/db/orders/expired-orders';
 import { DuplicateLog } from '../../src/db/orders/duplicates';
-import { listAccountsWithNews, numberEvents } from '../../src/db/orders/event-stream';
+import { listAccountsWithNews, numberEvents, publishNextEvents } from '../../src/db/orders/event-stream';
 import { countUnfinished } from '../../src/db/orders/failing-runs';
 import { takeMassCancels } from '../../src/db/orders/mass-cancels';
 import { findOrder } from '../../src/db/orders/orders';
@@ -118,6 +118,8 @@ const SWEPT: Readonly<Record<string, RegExp>> = {
   'list-trailing-symbols': / on order_groups_live$/,
   'list-valued-symbols':
     / on (instrument\w+|commission_schedules|plan_commissions)$|^Index.* on (balances|trading_rules)$/,
+  'lock-event-publication': / on event_publication$/,
+  'record-published-events': / on event_publication$/,
   'number-money-entries': /^Index Only Scan on money_entries$| on money_entries_unnumbered$/,
   'read-protected-positions': / on (open_brackets|position_adjustments_splits|adjustments)$/,
   'record-heartbeat': / on waiting_executions$/,
@@ -237,6 +239,7 @@ describe('no statement of a hot path scans a table:', () => {
     await duplicates.close();
     await findDueWork(pool, awaitedWork('order-worker'));
     await numberEvents(pool);
+    await publishNextEvents(pool, 1, () => Promise.resolve(1));
     await listExpiredOrders(pool);
     await takeMassCancels(pool);
     await recordCancels(pool, ['0']);

@@ -2,7 +2,7 @@ import type { StreamedEvent } from '../../contracts/event-stream';
 import { assert } from '../../domain/assert';
 import { booksState } from '../books';
 import type { EventFeed, EventPage } from '../event-feed';
-import { allRows, firstRow, rfc3339, type Pool, type Queryable } from '../pool';
+import { allRows, firstRow, rfc3339, type Pool, type Queryable, type Statement } from '../pool';
 import { inTransaction } from '../transaction';
 
 /** Maximum number of events that one statement numbers. */
@@ -30,22 +30,32 @@ export async function lastEventNumber(queryable: Queryable): Promise<number> {
   return Number(row?.number ?? 0);
 }
 
+/** SQL for up to `$2` events after the number `$1`. */
+const eventsAfter = (condition: string): string => `
+  select e.number::text as "number", e.account_id as "accountId", e.client_order_id as "clientOrderId",
+         o.symbol as "symbol", o.side as "side", e.sequence as "sequence", e.type as "type", e.detail as "detail",
+         ${rfc3339('e.recorded_at')} as "recordedAt"
+  from (select * from order_events where number > $1::bigint and ${condition} order by number limit $2::integer) e,
+  lateral (select symbol, side from orders where (account_id, client_order_id) = (e.account_id, e.client_order_id) offset 0) o
+  order by e.number`;
+
+async function readEvents(queryable: Queryable, statement: Statement): Promise<StreamedEvent[]> {
+  const rows = await allRows<Omit<StreamedEvent, 'number'> & { readonly number: string }>(
+    queryable,
+    statement,
+  );
+  return rows.map(({ number, ...event }) => ({ number: Number(number), ...event }));
+}
+
 /** Lists events by number. */
-export async function listEvents(
+export function listEvents(
   queryable: Queryable,
   { accountId, afterNumber, limit }: EventPage,
 ): Promise<StreamedEvent[]> {
-  const rows = await allRows<Omit<StreamedEvent, 'number'> & { readonly number: string }>(queryable, {
-    text: `
-      select e.number::text as "number", e.account_id as "accountId", e.client_order_id as "clientOrderId",
-             o.symbol as "symbol", o.side as "side", e.sequence as "sequence", e.type as "type", e.detail as "detail",
-             ${rfc3339('e.recorded_at')} as "recordedAt"
-      from order_events e join orders o using (account_id, client_order_id)
-      where e.number > $1::bigint and ($2::text is null or e.account_id = $2::text)
-      order by e.number limit $3::integer`,
-    values: [afterNumber, accountId ?? null, limit],
+  return readEvents(queryable, {
+    text: eventsAfter('($3::text is null or account_id = $3::text)'),
+    values: [afterNumber, limit, accountId ?? null],
   });
-  return rows.map(({ number, ...event }) => ({ number: Number(number), ...event }));
 }
 
 /** Lists the accounts that have events after a number, with the number of the latest one. */
@@ -83,26 +93,36 @@ export async function publishNextEvents(
   limit: number,
   publish: (events: readonly StreamedEvent[]) => Promise<number>,
 ): Promise<number> {
-  return inTransaction(pool, async (connection) => {
-    const last = await firstRow<{ number: string }>(connection, {
-      text: `
+  return inTransaction(
+    pool,
+    async (connection) => {
+      const last = await firstRow<{ number: string }>(connection, {
+        name: 'lock-event-publication',
+        text: `
         select last_number::text as "number" from event_publication
         where ${booksState('event_publication')} = 'complete' for update skip locked`,
-    });
-    if (last === undefined) return 0;
-    const events = await listEvents(connection, { afterNumber: Number(last.number), limit });
-    const newest = events.at(-1);
-    if (newest === undefined) return 0;
-    const topicEnd = await publish(events);
-    const { rowCount } = await connection.query({
-      // If Kafka has lost messages, the topic stays behind this number.
-      text: `
+      });
+      if (last === undefined) return 0;
+      const events = await readEvents(connection, {
+        name: 'list-unpublished-events',
+        text: eventsAfter('true'),
+        values: [last.number, limit],
+      });
+      const newest = events.at(-1);
+      if (newest === undefined) return 0;
+      const topicEnd = await publish(events);
+      // If Kafka has lost messages, the topic stays behind `topic_end`.
+      const { rowCount } = await connection.query({
+        name: 'record-published-events',
+        text: `
         update event_publication
         set last_number = $1::bigint, topic_end = greatest($2::bigint, topic_end + $3::bigint),
             doubted_number = case when $2::bigint < topic_end + $3::bigint then coalesce(doubted_number, last_number) end`,
-      values: [newest.number, topicEnd, events.length],
-    });
-    assert(rowCount === 1, 'event_publication has one row');
-    return events.length;
-  });
+        values: [newest.number, topicEnd, events.length],
+      });
+      assert(rowCount === 1, 'event_publication has one row');
+      return events.length;
+    },
+    { readsByKey: true },
+  );
 }
