@@ -39,7 +39,7 @@ export const transferRequestBody = z
     allowCloseOut: allowCloseOutField,
     refuseDuplicate: z.boolean({ error: 'must be true or false' }).exactOptional().meta({
       description:
-        'True: refuses it if another account has a booked transfer with the same `transferId`, `kind`, `currency` and `amount`. That does not use up the id.',
+        'True: refuses it if another account has a booked transfer with the same `transferId`, `kind`, `currency` and `amount`. An ending such as `~2` does not count. That refusal does not use up the id.',
     }),
     reason: reasonField,
   })

@@ -43,3 +43,8 @@ export function roundPayable(
 
 /** Begins the refusal of a payment that another account has. The console then offers to book it all the same. */
 export const BOOKED_ELSEWHERE = 'is already booked on the account';
+
+/** The reference of a payment without the number of its try: a refused `wire-7` is entered again as `wire-7~2`. */
+export function referenceOf(transferId: string): string {
+  return transferId.replace(/~\d+$/, '');
+}

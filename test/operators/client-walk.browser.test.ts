@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Route } from 'playwright-core';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import { createApiKey, listApiKeys } from '../../src/db/operators/api-keys';
+import { listPlans, setPlan } from '../../src/db/plans/plans';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { INSTRUMENTS } from '../margin/market';
 import { TESTER } from '../support/author';
@@ -276,6 +277,34 @@ testWithBrowser("the lists have its name, and the commissions its plan's schedul
   await page.getByRole('row', { name: 'plan retail, all symbols 0.0001 a unit, in USD' }).waitFor();
 });
 
+/** Waits until the open dialog has read its values. */
+const started = () => opened!.dialog.locator('[name=start][aria-busy=false]').waitFor({ state: 'attached' });
+
+testWithBrowser("saving one fee keeps a colleague's change of the plan", async () => {
+  const { dialog, begin, submit, finish } = opened!;
+  const { pool } = system.database;
+  await follow('Plans');
+  await begin('Change terms', { Conversion: '0.6' });
+  await started();
+  await setPlan(pool, { plan: 'retail', closeOut: false, reason: 'a wrong feed' }, 'bob');
+  await submit();
+  await dialog.getByRole('status').getByText('Close-out: on → off').waitFor();
+  expect(await dialog.getByLabel(/^Close-out/).inputValue()).toBe('off');
+  await examine('changed meanwhile');
+  await finish();
+  const [plan] = await listPlans(pool, 'retail');
+  expect([plan?.convert, plan?.closeOut]).toEqual(['0.6', undefined]);
+});
+
+testWithBrowser('its own minimum commission keeps the rate of its plan', async () => {
+  const { open, begin, finish, see } = opened!;
+  await open('/accounts/birch');
+  await begin('Set commission', { Minimum: '2' });
+  await started();
+  await finish();
+  await see('0.0001 a unit, at least 2, in USD');
+});
+
 testWithBrowser("its name, its plan's terms and its plan are changed", async () => {
   const { page, open, begin, finish, see } = opened!;
   await follow('Plans');
@@ -350,3 +379,43 @@ testWithBrowser(
     expect(await page.getByText('stopped with').count()).toBe(0);
   },
 );
+
+testWithBrowser('a new price keeps the quantity that the client has cut meanwhile', async () => {
+  const { page, dialog, open, begin, submit, finish } = opened!;
+  const { pool } = system.database;
+  const order = { accountId: 'birch', clientOrderId: 'cut', symbol: SYMBOL, side: 'buy', type: 'limit' };
+  quote(1.1);
+  await waitFor('the order', async () => {
+    const data = { ...order, quantity: '10000', limitPrice: '1.08', reason: 'by phone' };
+    return (
+      await page.request.post('/v1/operator/orders', { headers: { 'x-tekil-console': '1' }, data })
+    ).ok();
+  });
+  await report('cut', 'NEW');
+  await open('/orders/birch/cut');
+  await begin('Change', { Limit: '1.09' });
+  await pool.query(`update orders set quantity = 1000 where client_order_id = 'cut'`);
+  await submit();
+  await dialog.getByRole('status').getByText('Quantity: 10,000 → 1,000').waitFor();
+  await finish();
+  const { rows } = await pool.query(`
+    select quantity, sent_quantity::integer, sent_limit_price::float from order_replacements
+    where client_order_id = 'cut' and attempt is not null`);
+  expect(rows).toEqual([{ quantity: null, sent_quantity: 1000, sent_limit_price: 1.09 }]);
+});
+
+testWithBrowser('the same payment on a second account needs a consent', async () => {
+  const { dialog, open, begin, submit, finish, see } = opened!;
+  await createApiKey(system.database.pool, 'cedar');
+  const payment = { Amount: '250', Currency: 'USD', Reference: 'wire-9' };
+  await open('/accounts/birch');
+  await begin('Deposit', payment);
+  await finish();
+  await open('/accounts/cedar');
+  await begin('Deposit', payment);
+  await submit();
+  await see('Reference is already booked on the account birch');
+  await dialog.getByLabel('This is another payment').check();
+  await finish();
+  await see('wire-9 was booked at');
+});

@@ -145,12 +145,14 @@ describe('the console', () => {
     await page.getByRole('button', { name: 'Change trading state or limits' }).click();
     const dialog = page.getByRole('dialog');
     await dialog.getByLabel('Account').fill(client.accountId);
+    await dialog.locator('[name=start][aria-busy=false]').waitFor({ state: 'attached' });
+    await dialog.getByLabel('State').selectOption('REDUCE_ONLY');
     await dialog.getByLabel('Max open orders').fill('1k');
     await dialog.getByLabel('Reason').fill('agreed');
     const rule = { accountId: client.accountId, state: 'HALTED', reason: 'suspected fraud' } as const;
     await changeTradingRule(system.database.pool, rule, 'api-key:another');
     await dialog.getByRole('button', { name: 'Save changes' }).click();
-    await dialog.getByText('somebody has changed this').waitFor();
+    await dialog.getByRole('status').getByText('State: Active → Halted').waitFor();
     await dialog.getByRole('button', { name: 'Cancel' }).click();
     await act('Change trading state or limits', 'cleared', {
       fill: async (shown) => {

@@ -211,12 +211,13 @@ test('a payment that another account has is refused on request, and keeps its id
   const booked = async () =>
     (await api.pool.query<object>('select account_id, amount::integer from transfers order by 1')).rows;
   await api.client('south');
-  await pay({ accountId: 'acme' });
+  await pay({ accountId: 'acme', transferId: 'bank-1~2' });
   await expect(pay({ accountId: 'north' })).rejects.toThrow('is already booked on the account acme');
   expect(await booked()).toHaveLength(1);
   await pay({ accountId: 'north', refuseDuplicate: false });
   await pay({ accountId: 'south', amount: '50' });
-  expect(await pay({ accountId: 'acme' })).toMatchObject({ kind: 'pending' });
+  await expect(pay({ accountId: 'south', transferId: 'bank-1~3' })).rejects.toThrow('is already booked');
+  expect(await pay({ accountId: 'acme', transferId: 'bank-1~2' })).toMatchObject({ kind: 'pending' });
   expect(await booked()).toEqual([
     { account_id: 'acme', amount: 100 },
     { account_id: 'north', amount: 100 },

@@ -78,7 +78,7 @@ function useBasis<T extends object>({ names, subject = '', shown, read }: Stored
  * If the server refuses because they have changed, this shows the difference, and goes on from the new ones.
  */
 export function Stored<T extends object>(props: StoredProps<T>): ReactElement {
-  const { names, texts = (stored) => textsOf(stored, names), children } = props;
+  const { names, texts = (stored: Partial<T>) => textsOf(stored, names), children } = props;
   const { values = {}, isRead, changes, error } = useBasis(props);
   const start: Start = { expected: valuesOf(values, names), texts: texts(values) };
   const startText = JSON.stringify(start);

@@ -1,3 +1,4 @@
+import { referenceOf } from '../../domain/payments';
 import type { Sender } from '../actions/sender';
 import { api, type Answer } from './api';
 import { PATIENT } from './client';
@@ -16,7 +17,7 @@ function idOfTry(reference: string, number: number): string {
 
 /** True if a payment with this reference may have been booked with this id. */
 export function isIdOf(reference: string, transferId: string): boolean {
-  return transferId === reference || transferId.replace(/~\d+$/, '') === reference;
+  return transferId === reference || referenceOf(transferId) === reference;
 }
 
 /**

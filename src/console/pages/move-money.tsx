@@ -7,6 +7,7 @@ import { useCurrencies, usePositions } from '../api/books';
 import { useMargin, type Client } from '../api/client';
 import { useToday } from '../api/clock';
 import { AccountField, Amount, closeOutConsent, Options, Text } from '../actions/fields';
+import { AnotherPayment, duplicateCheckIn } from '../actions/same-payment';
 import {
   add,
   availableText,
@@ -156,7 +157,8 @@ function send(
   reason: string,
   form: FormData,
 ): Promise<Answer<Booking>> {
-  if (kind !== 'CHARGE') return sendTransfer(sender, { ...terms, kind, reason });
+  const check = kind === 'DEPOSIT' || kind === 'WITHDRAWAL' ? duplicateCheckIn(form) : {};
+  if (kind !== 'CHARGE') return sendTransfer(sender, { ...terms, kind, ...check, reason });
   const { transferId, amount, ...balance } = terms;
   const body = {
     ...balance,
@@ -225,27 +227,34 @@ function Move({
       onDone={onDone}
       run={(reason, form, sender) => send(sender, termsIn(form), reason, form)}
     >
-      <div className="filters">
-        <Amount label="Amount" name="amount" initial={amount} required />
-        <Text label="Currency" name="currency" initial={currency} required />
-        {kind === 'CHARGE' ? (
-          <>
-            <Options
-              label="Type"
-              name="kind"
-              none="choose"
-              options={CHARGE_KINDS}
-              initial="FEE"
-              nameOf={plainWords}
-              required
-            />
-            <Options label="Direction" name="direction" none="charge" options={['refund']} />
-          </>
-        ) : null}
-        <Text label="Reference" name="transferId" initial={reference} hint="of the payment" required />
-        {kind === 'TRANSFER' ? <AccountField label="Receiving account" name="toAccountId" required /> : null}
-      </div>
-      <p className="quiet">A reference is booked once, however often it is entered for this account.</p>
+      {(form) => (
+        <>
+          <div className="filters">
+            <Amount label="Amount" name="amount" initial={amount} required />
+            <Text label="Currency" name="currency" initial={currency} required />
+            {kind === 'CHARGE' ? (
+              <>
+                <Options
+                  label="Type"
+                  name="kind"
+                  none="choose"
+                  options={CHARGE_KINDS}
+                  initial="FEE"
+                  nameOf={plainWords}
+                  required
+                />
+                <Options label="Direction" name="direction" none="charge" options={['refund']} />
+              </>
+            ) : null}
+            <Text label="Reference" name="transferId" initial={reference} hint="of the payment" required />
+            {kind === 'TRANSFER' ? (
+              <AccountField label="Receiving account" name="toAccountId" required />
+            ) : null}
+          </div>
+          <p className="quiet">A reference is booked once, however often it is entered for this account.</p>
+          <AnotherPayment form={form} />
+        </>
+      )}
     </Action>
   );
 }

@@ -5,6 +5,7 @@ import { api, ApiError, dataOf, messageOf, useMayMoveMoney, type Answer } from '
 import { useCurrencies } from '../api/books';
 import { PATIENT, usePlans } from '../api/client';
 import { Amount, Text } from '../actions/fields';
+import { AnotherPayment, duplicateCheckIn } from '../actions/same-payment';
 import { Secret, UNSEEN_KEY, type CreatedKey } from './api-keys';
 import { moneyDoubt } from './move-money';
 import { PlanField, planText } from './plans';
@@ -64,7 +65,9 @@ async function takeOnClient(
   const accountId = steps.read().opened ?? (await openAccount(sender, steps, reason, form));
   try {
     if (hasDeposit) {
-      await dataOf(sendTransfer(sender, { ...deposit, kind: 'DEPOSIT', accountId, reason }));
+      await dataOf(
+        sendTransfer(sender, { ...deposit, kind: 'DEPOSIT', accountId, ...duplicateCheckIn(form), reason }),
+      );
       steps.record({ deposited: `${deposit.amount} ${deposit.currency}` });
     }
     const body = { accountId, scope: 'trade', reason } as const;
@@ -150,6 +153,7 @@ function Fields({ opened, deposited, form, currency = '', onLeave }: FieldsProps
       ) : (
         <p className="dot">The deposit of {deposited} is booked.</p>
       )}
+      {deposited === undefined ? <AnotherPayment form={form} /> : null}
     </>
   );
 }

@@ -1,7 +1,7 @@
 import type { TransferRequest } from '../../contracts/transfers';
 import { assert } from '../../domain/assert';
 import type { Decimal } from '../../domain/decimal';
-import { BOOKED_ELSEWHERE, isPayable, smallestUnitOf } from '../../domain/payments';
+import { BOOKED_ELSEWHERE, isPayable, referenceOf, smallestUnitOf } from '../../domain/payments';
 import { payoutStopOf, type PayoutFacts } from '../../domain/payout-stops';
 import { findImpossibleFill } from '../valuation/uncertain-money';
 import { FieldRefusedError } from '../known-names';
@@ -54,9 +54,10 @@ export async function refuseBookedElsewhere(
   const other = await firstRow<{ accountId: string }>(queryable, {
     text: `
       select account_id as "accountId" from transfers
-      where transfer_id collate "C" = $1::text and account_id <> $2::text and refused_available is null
+      where (transfer_id collate "C" = $1::text or transfer_id collate "C" between $1::text || '~0' and $1::text || '~:')
+        and account_id <> $2::text and refused_available is null
         and (kind, currency, amount) = ($3::text, $4::text, $5::numeric) limit 1`,
-    values: [transferId, accountId, kind, currency, amount],
+    values: [referenceOf(transferId), accountId, kind, currency, amount],
   });
   if (other === undefined) return;
   throw new FieldRefusedError(

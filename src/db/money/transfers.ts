@@ -3,7 +3,7 @@ import type { BooksState } from '../../contracts/system-state';
 import type { TransferBody, TransferDecision, TransferRequest } from '../../contracts/transfers';
 import { decimal, decimalText, type Decimal } from '../../domain/decimal';
 import { PAYOUT_KINDS } from '../../domain/money';
-import { roundPayable } from '../../domain/payments';
+import { referenceOf, roundPayable } from '../../domain/payments';
 import { lockSubject, recordAction } from '../audit-log';
 import { requireAccount, UnknownNameError } from '../known-names';
 import { LOCKS, shared } from '../locks';
@@ -59,7 +59,8 @@ export async function transferMoney(
   { onNotes, once = new Once() }: BookingOptions = {},
 ): Promise<TransferOutcome> {
   const { step, notes } = await once.run(pool, async (connection) => {
-    if (refuseDuplicate === true) await lockSubject(connection, `transfer ${request.transferId}`);
+    if (refuseDuplicate === true)
+      await lockSubject(connection, `transfer ${referenceOf(request.transferId)}`);
     const judgeAccount = await watchAccount(
       connection,
       isUncheckedDebit(request) ? request.accountId : undefined,
