@@ -35,6 +35,14 @@ const NEED_A_KEY = [
 
 /** A release empties this list. */
 export const EXCEPTIONS: readonly Exception[] = [
+  ...['api Problem.code', 'workflows submitOrder body.code', 'workflows submitOrderGroup body.code'].map(
+    (place) => ({
+      place,
+      what: 'it may now be `CHANGED_MEANWHILE`',
+      reason:
+        "A change no longer undoes a colleague's. Only a request with the new member `expected` gets this code.",
+    }),
+  ),
   ...NEED_A_KEY.map((route) => ({
     place: `api ${route} Idempotency-Key`,
     what: 'it is now required',
