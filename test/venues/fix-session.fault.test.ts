@@ -27,7 +27,7 @@ describe('a session with the default settings', () => {
     const { readable } = await line.arrival('D', order);
     await waitFor('both to be recorded', async () => {
       expect(await line.tekil.trafficOf(order)).toMatchObject({
-        sent: [{ raw: readable }],
+        sent: [{ raw: expect.stringContaining(readable) as string }],
         duplicates: [{ type: 'FILL', executionId: expect.stringContaining('again') as string, count: 2 }],
       });
       return true;

@@ -11,6 +11,7 @@ export { readStoredMessages, type StoredMessage } from './stored-messages';
 export {
   startVenueAdapter,
   type AdapterKit,
+  type RecordingKit,
   type RunningAdapter,
   type StartedAdapter,
   type VenueAdapter,
