@@ -37,7 +37,11 @@ export async function ensureSearchAttributes(server: TemporalServer): Promise<vo
 /** Changes nothing. @throws {Error} if the server doesn't answer */
 export async function hasNamespace(server: TemporalServer): Promise<boolean> {
   const connection = await connectOnce(server);
-  return isNamespaceKnown(connection, server.namespace).finally(() => connection.close());
+  try {
+    return await isNamespaceKnown(connection, server.namespace);
+  } finally {
+    await connection.close();
+  }
 }
 
 function connectOnce(server: TemporalServer): Promise<Connection> {

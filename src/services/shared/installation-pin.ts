@@ -134,9 +134,7 @@ export async function refuseForeignDatabases(
   { named = [], onUnread = refuseUnread }: ForeignSearch = {},
 ): Promise<void> {
   const main = addressOf(mainUrl);
-  const pinned = [...((await withDatabase(mainUrl, findPin))?.addresses ?? []), ...named];
-  // A copy has the addresses of its original.
-  const own = pinned.includes(main) ? pinned : [main];
+  const own = await findOwnAddresses(mainUrl, named);
   for (const name of ['DATABASE_URL', 'VENUE_DATABASE_URL'] as const) {
     const url = config[name] ?? mainUrl;
     const address = addressOf(url);
@@ -151,6 +149,13 @@ export async function refuseForeignDatabases(
         `${name} leads to ${address}, which belongs to another installation than ${main}. Give each its own three URLs: see docs/staging.md`,
       );
   }
+}
+
+async function findOwnAddresses(mainUrl: string, named: readonly string[]): Promise<string[]> {
+  const main = addressOf(mainUrl);
+  const pinned = [...((await withDatabase(mainUrl, findPin))?.addresses ?? []), ...named];
+  // A copy has the addresses of its original.
+  return pinned.includes(main) ? pinned : [main];
 }
 
 async function listPins(pool: Pool): Promise<Pin[]> {
