@@ -67,7 +67,10 @@ function askerOf(event: RecordedEvent, requests: Requests): Asker | undefined {
   // Tekil repeats a cancel by itself.
   if (!(event.type in REQUESTS) || repeats !== undefined) return undefined;
   if (typeof workflowId === 'string') return { role: 'workflow', name: workflowId };
-  if (typeof keyId !== 'string') return withoutSender(event, requests);
+  return typeof keyId === 'string' ? withKey(event, keyId, requests) : withoutSender(event, requests);
+}
+
+function withKey(event: RecordedEvent, keyId: string, requests: Requests): Asker {
   const entry = entryOf(event, keyId, requests.entries);
   const audited = entry && { action: entry.action, reason: entry.reason };
   if (keyId === CLOSE_OUT) return { role: 'close-out', name: 'Tekil', ...audited };

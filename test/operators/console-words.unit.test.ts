@@ -13,7 +13,7 @@ import {
   roundedPrice,
   sumByCurrency,
 } from '../../src/console/format/figures';
-import { refusalsOf, stepsOf, type Story } from '../../src/console/orders/life';
+import { stepsOf, type Story } from '../../src/console/orders/life';
 import { withAskers } from '../../src/domain/askers';
 import { remarkOf } from '../../src/console/positions/margin';
 import { marketText, withUnquoted } from '../../src/console/quotes/market';
@@ -327,20 +327,6 @@ test('a cancel that Tekil has sent by itself is not put down to the client', () 
     'Cancel sent to the venue|by its group',
     'Cancelled|on request',
   ]);
-});
-
-test.each([
-  ['CANCEL_REQUESTED CANCEL_REJECTED FILL', ['The venue has refused the cancel']],
-  ['REPLACE_REFUSED CANCEL_REQUESTED', ['The change was refused']],
-  ['REPLACE_REQUESTED REPLACE_REJECTED', ['The venue has refused the change']],
-  ['REPLACE_REJECTED REPLACE_REQUESTED CANCEL_REJECTED CANCELLED', []],
-])('after %s, the top of the page says %j', (types, expected) => {
-  const events = types
-    .split(' ')
-    .map((type, sequence) => ({ sequence, type, detail: {}, recordedAt: order.acceptedAt }));
-  expect(
-    refusalsOf({ order, events, answer: null, quote: null, duplicates: [] }).map(({ title }) => title),
-  ).toEqual(expected);
 });
 
 describe('before a difference is decided, the console says', () => {

@@ -1,3 +1,4 @@
+import { refusalsOf, type Story } from '../../src/console/orders/life';
 import { askerText, withAskers, type Asker } from '../../src/domain/askers';
 
 const STAFF = ['ann', 'bob'].map((name) => ({ keyId: name.toUpperCase(), accountId: name }));
@@ -54,4 +55,16 @@ test.each([
   const [event] = withAskers([{ type, detail, recordedAt: '2026-03-14T10:00:01Z' }], requests);
   const { askedBy } = event!.detail as { askedBy?: Asker };
   expect(askedBy && askerText(askedBy)).toBe(expected);
+});
+
+test.each([
+  ['CANCEL_REQUESTED CANCEL_REJECTED FILL', ['The venue has refused the cancel']],
+  ['REPLACE_REFUSED CANCEL_REQUESTED', ['The change was refused']],
+  ['REPLACE_REQUESTED REPLACE_REJECTED', ['The venue has refused the change']],
+  ['REPLACE_REJECTED REPLACE_REQUESTED CANCEL_REJECTED CANCELLED', []],
+])('after %s, the top of the order’s page says %j', (types, expected) => {
+  const events = types
+    .split(' ')
+    .map((type, sequence) => ({ sequence, type, detail: {}, recordedAt: '2026-03-14T10:00:01Z' }));
+  expect(refusalsOf({ events } as Story).map(({ title }) => title)).toEqual(expected);
 });

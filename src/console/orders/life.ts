@@ -71,17 +71,20 @@ function timeAtVenue(event: OrderEvent | undefined): number {
   return Date.parse(textAt(event?.detail, 'executedAt'));
 }
 
-function requestStep({ order, answer, duplicates, events }: Story): readonly Step[] {
-  const { name, action, reason: why } = askerOf(events[0]) ?? {};
-  const audited = { key: 'request', at: answer?.receivedAt ?? order.acceptedAt, detail: why ?? '' };
-  if (order.closeOut === true)
-    return [
-      { ...audited, at: order.acceptedAt, kind: 'warn', title: 'Placed by Tekil to close out the account' },
-    ];
-  if (action !== undefined) {
-    const purpose = action === 'close position' ? 'to close the position of' : 'for';
-    return [{ ...audited, kind: 'step', title: `Sent by ${name ?? ''} ${purpose} ${order.accountId}` }];
+function requestStep(story: Story): readonly Step[] {
+  const { order, answer, events } = story;
+  const { name = '', action, reason: detail = '' } = askerOf(events[0]) ?? {};
+  if (order.closeOut === true) {
+    const title = 'Placed by Tekil to close out the account';
+    return [{ key: 'request', at: order.acceptedAt, kind: 'warn', title, detail }];
   }
+  if (action === undefined) return submissionStep(story);
+  const purpose = action === 'close position' ? 'to close the position of' : 'for';
+  const title = `Sent by ${name} ${purpose} ${order.accountId}`;
+  return [{ key: 'request', at: answer?.receivedAt ?? order.acceptedAt, kind: 'step', title, detail }];
+}
+
+function submissionStep({ order, answer, duplicates }: Story): readonly Step[] {
   if (answer?.receivedAt == null) return [];
   const retries = sumOf(duplicates.filter(({ type }) => type === 'RETRY'));
   const detail =

@@ -142,12 +142,15 @@ export class ReportBatch {
     const [first] = stored;
     if (first === undefined || (first.notice ?? first.statement?.held) !== undefined) return;
     const isNew = order.executions.length > known;
-    const { event, digest } = first;
-    if (!isNew && channel === 'stream' && event !== undefined && digest !== undefined)
-      this.repeated.push({ event, digest });
+    if (!isNew) this.#noteRepeated(first, channel);
     for (const copy of new Set([...(isNew ? heldReportsOf(first.digest, order) : []), report]))
       this.reports.push(...applyFees(copy, first.event, order, origin));
     this.#noteDoubts(report, effectOf(stored, isStatus || isNew), order);
+  }
+
+  #noteRepeated({ event, digest }: StoredReport, channel: Channel): void {
+    if (channel === 'stream' && event !== undefined && digest !== undefined)
+      this.repeated.push({ event, digest });
   }
 
   #noteDoubts(report: VenueReport, effect: Effect, order: OrderRecord): void {
