@@ -38,8 +38,8 @@ const SILENT = { share: 1 / 3, accounts: 50, terms: { symbol: 'USDJPY', venue: S
 const TRAIL = { firstPrice: 1.1, distance: 0.5, step: 0.002 };
 /** A stop stays until the market is a whole step ahead, and the bid is a little below the price. */
 const FOLLOWING_STEPS = 2;
-/** A fall by this many steps is no jump, and the feed doesn't drift back as far. */
-const FALL_STEPS = 8;
+/** A fall by this many steps a second is no jump. */
+const FALL_STEPS = 4;
 
 const LEFT_OPEN = 'workflows of ended orders that stay open';
 const CAUGHT_UP = 'until all stops have caught up, s';
@@ -173,7 +173,7 @@ async function prepareTrailing({ rig, size }: Scene, name: string, accountCount:
       if (caughtUpMs === Infinity && (await noteLag()) <= FOLLOWING_STEPS) caughtUpMs = Date.now();
       return caughtUpMs !== Infinity;
     },
-    end: () => rig.setPrice(price - FALL_STEPS * step),
+    end: () => lowerPrice(rig, price),
     figures: ({ trigger }) => ({
       'moves a second':
         (1_000 * moves.reduce((sum, each) => sum + each, 0)) / (trigger.untilMs - trigger.fromMs),
@@ -182,6 +182,14 @@ async function prepareTrailing({ rig, size }: Scene, name: string, accountCount:
       [CAUGHT_UP]: (caughtUpMs - trigger.untilMs) / 1_000,
     }),
   };
+}
+
+/** Back at the first price, the stops rest during all later triggers. */
+async function lowerPrice(rig: Rig, from: number): Promise<void> {
+  for (let price = from; price > TRAIL.firstPrice;) {
+    price = Math.max(TRAIL.firstPrice, price - FALL_STEPS * TRAIL.step);
+    await Promise.all([rig.setPrice(price), pause(1_000)]);
+  }
 }
 
 /** A part of the load goes to a second venue. Its adapter stands still, and then works off what has gathered. */
