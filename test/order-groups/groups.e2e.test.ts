@@ -179,6 +179,8 @@ test('order-worker starts and stops while groups wait for their workflows', asyn
   } finally {
     enough.abort();
     await placing;
+    // The workflows of the next tests' groups would wait for all of these.
+    await system.database.pool.query(`delete from group_wakes where cause = 'workflow'`);
     worker = await system.start('order-worker');
   }
 });

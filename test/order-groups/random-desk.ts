@@ -129,7 +129,8 @@ class Walk {
     const desk = this.#desk;
     const before = await desk.stopPrices();
     desk.hasTurns = false;
-    await desk.quote(101 + Math.floor(this.#random() * 8));
+    await desk.quote(109);
+    await desk.tekil.advance();
     await this.actions().enter();
     await desk.wait();
     await this.check();
