@@ -16,7 +16,10 @@ export interface Change<T> extends RequestOptions {
 
 interface Exchange<T> {
   readonly answer: Answered<'data', T>;
+  /** True if it is the stored answer to an earlier request. */
   readonly replayed: boolean;
+  /** True if that may have been an attempt of this sender. */
+  readonly mayHaveArrived: boolean;
 }
 
 /** These refusals say nothing about an earlier attempt. */
@@ -92,7 +95,7 @@ export class Sender {
     this.#unanswered.delete(request);
     // The dialog stays open with this text, so the operator can halt again.
     if (lifted.length > 0) throw new Error(lifted[0]);
-    return { answer, replayed: outcome.replayed };
+    return { answer, replayed: outcome.replayed, mayHaveArrived };
   }
 }
 

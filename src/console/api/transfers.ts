@@ -1,5 +1,5 @@
 import { referenceOf } from '../../domain/payments';
-import type { Sender } from '../actions/sender';
+import type { Change, Sender } from '../actions/sender';
 import { api, type Answer } from './api';
 import { PATIENT } from './client';
 import { serverTimeMs } from './clock';
@@ -27,11 +27,13 @@ export function isIdOf(reference: string, transferId: string): boolean {
 export async function sendTransfer(
   sender: Sender,
   request: Schemas['TransferRequest'],
+  options: Pick<Change<unknown>, 'onNotes'> = {},
 ): Promise<Answer<Booking>> {
   const sentAtMs = serverTimeMs();
   for (let number = 1; number <= MAX_TRIES; number += 1) {
     const body = { ...request, transferId: idOfTry(request.transferId, number) };
-    const { answer, replayed } = await sender.exchange(api.POST('/v1/operator/transfers', { body }, PATIENT));
+    const change = api.POST('/v1/operator/transfers', { body }, PATIENT);
+    const { answer, replayed } = await sender.exchange({ ...change, ...options });
     const { data, refusal } = answer;
     if (refusal === undefined) return { data: bookingOf(data, replayed, sentAtMs) };
     if (!replayed && refusal.wasRefused !== true) return { refusal };

@@ -31,21 +31,29 @@ function depositIn(form: FormData) {
   return { amount: amountIn(form, 'amount'), currency, transferId: textIn(form, 'transferId') };
 }
 
+const taken = (accountId: string) => new Error(`the account ${accountId} exists already; choose another id`);
+
+async function requireFree(accountId: string): Promise<void> {
+  const { accounts } = await dataOf(api.GET('/v1/operator/accounts', { params: { query: { accountId } } }));
+  if (accounts.length > 0) throw taken(accountId);
+}
+
 /** Tekil takes the same opening for a retry, but the new client's key must not open somebody else's account. */
 async function openAccount(sender: Sender, steps: Steps, reason: string, form: FormData): Promise<string> {
   const accountId = textIn(form, 'accountId');
   const isFirstTry = steps.read().begun !== accountId;
-  if (isFirstTry) {
-    const { accounts } = await dataOf(api.GET('/v1/operator/accounts', { params: { query: { accountId } } }));
-    if (accounts.length > 0) throw new Error(`the account ${accountId} exists already; choose another id`);
-  }
+  if (isFirstTry) await requireFree(accountId);
   steps.record({ begun: accountId });
   const body = { accountId, ...filledIn(form, ['plan', 'displayName']), reason };
-  const { refusal } = await sender.send(api.POST('/v1/operator/accounts', { body }, PATIENT));
-  if (refusal !== undefined && (isFirstTry || refusal.fields === undefined)) {
-    if (isFirstTry) steps.record({ begun: undefined });
-    throw new ApiError(refusal);
+  const { answer, replayed, mayHaveArrived } = await sender.exchange(
+    api.POST('/v1/operator/accounts', { body }, PATIENT),
+  );
+  const { refusal } = answer;
+  if (isFirstTry && (refusal !== undefined || (replayed && !mayHaveArrived))) {
+    steps.record({ begun: undefined });
+    throw refusal === undefined ? taken(accountId) : new ApiError(refusal);
   }
+  if (refusal !== undefined && refusal.fields === undefined) throw new ApiError(refusal);
   steps.record({ opened: accountId });
   if (refusal === undefined) return accountId;
   throw new Error('the earlier request had opened the account, with its name and plan. Send the rest');
@@ -65,9 +73,9 @@ async function takeOnClient(
   const accountId = steps.read().opened ?? (await openAccount(sender, steps, reason, form));
   try {
     if (hasDeposit) {
-      await dataOf(
-        sendTransfer(sender, { ...deposit, kind: 'DEPOSIT', accountId, ...duplicateCheckIn(form), reason }),
-      );
+      const body = { ...deposit, kind: 'DEPOSIT', accountId, ...duplicateCheckIn(form), reason } as const;
+      // Tekil warns that the account has no key, which the next step creates.
+      await dataOf(sendTransfer(sender, body, { onNotes: () => undefined }));
       steps.record({ deposited: `${deposit.amount} ${deposit.currency}` });
     }
     const body = { accountId, scope: 'trade', reason } as const;
