@@ -23,6 +23,8 @@ export interface Scene {
   readonly order: AcceptOrderCommand;
 }
 
+type OrderScene = Omit<Scene, 'desk'>;
+
 export interface ActionCase {
   readonly action: AuditAction;
   /** Operations and commands. */
@@ -46,7 +48,7 @@ const NO_ADJUSTMENT = [{ adjustmentId: 'none' }, 'there is no adjustment'] as co
 const NO_EXECUTION = [{ executionRef: 'q9999' }, 'there is no execution'] as const;
 
 const aKey = async ({ pool, accountId }: Scene) => ({ keyId: (await createApiKey(pool, accountId)).keyId });
-const theOrder = ({ order }: Scene) => ({ ...keyOf(order) });
+const theOrder = ({ order }: OrderScene) => ({ ...keyOf(order) });
 
 const theOrderWith = (change: string) => async (scene: Scene) => {
   await scene.pool.query(`update orders set ${change} where account_id = $1`, [scene.accountId]);
@@ -94,11 +96,11 @@ export async function aDifference(scene: Pick<Scene, 'pool' | 'accountId'>): Pro
   return (await listDifferences(scene.pool, { source, closed: false, limit: 1 }))[0]!.id;
 }
 
-async function theSetAside({ pool, accountId }: Scene): Promise<Fields> {
+async function theSetAside({ pool, accountId }: OrderScene): Promise<Fields> {
   return { executionRef: (await listSetAside(pool, { accountId, decided: false, limit: 1 }))[0]!.id };
 }
 
-async function aQuarantined(scene: Scene): Promise<Fields> {
+export async function aQuarantined(scene: OrderScene): Promise<Fields> {
   const fill = anExecutionOf(scene.order, 'FILL');
   const message = { payload: JSON.stringify(fill), contentHash: executionContentHash(fill) };
   const origin = { topic: 'executions', partition: 0, offset: '0' };
@@ -108,7 +110,7 @@ async function aQuarantined(scene: Scene): Promise<Fields> {
   return theSetAside(scene);
 }
 
-async function aParked(scene: Scene): Promise<Fields> {
+export async function aParked(scene: OrderScene): Promise<Fields> {
   const { pool, order, accountId } = scene;
   const other = { ...order, request: { ...order.request, clientOrderId: 'other' } };
   await applyTo(pool, other, anExecutionOf(other, 'FILL', { accountId }));

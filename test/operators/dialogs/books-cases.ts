@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { proposeAdjustment } from '../../../src/db/positions/adjustments';
 import { storeLostActions } from '../../../src/db/recovery/lost-actions';
 import { recordRecovery, recordRecoveryEnd } from '../../../src/db/recovery/recovery-runs';
 import { aDifference, aParked, aQuarantined, aTransfer } from '../action-cases';
@@ -12,7 +13,7 @@ const aSetAside = (setAside: typeof aParked) => async (scene: Scene) => {
 
 async function aProposal(scene: Scene) {
   const stage = await aPosition(scene);
-  await scene.colleague('POST adjustments', aTransfer(scene));
+  await proposeAdjustment(scene.pool, aTransfer(scene), 'ann');
   return stage;
 }
 
@@ -42,7 +43,7 @@ const aRecovery = (count: number) => async (scene: Scene) => {
       { id: randomUUID(), entry, text: action, canBeApplied: true, state: 'waiting' },
     ]);
   }
-  return { path: '/system', entries: Math.max(count, 1) };
+  return { path: '/system', entries: Math.max(count, 1), firstEntries: 1 };
 };
 
 let lastDay = 10;
@@ -56,10 +57,9 @@ export const BOOKS_CASES: Cases = {
         await aPosition(scene);
         const day = `2026-01-${(lastDay += 1)}`;
         const { accounts } = await scene.colleague<{ accounts: unknown[] }>(`GET days?day=${day}`);
-        return { path: `/days?day=${day}`, entries: accounts.length };
+        return { path: `/days?day=${day}`, entries: accounts.length, firstEntries: 1 };
       },
       asks: true,
-      hasSteps: true,
       meanwhile: 'nothing',
     },
   ],
@@ -131,7 +131,7 @@ export const BOOKS_CASES: Cases = {
   'pages/system.tsx': [
     { name: 'Apply again', given: aRecovery(1), meanwhile: 'nothing' },
     { name: 'Dismiss', given: aRecovery(1), meanwhile: 'nothing' },
-    { name: 'Apply all again', given: aRecovery(2), hasSteps: true, meanwhile: 'nothing' },
+    { name: 'Apply all again', given: aRecovery(2), meanwhile: 'nothing' },
     { name: 'All of it is done', given: aRecovery(0), meanwhile: 'both' },
   ],
 };

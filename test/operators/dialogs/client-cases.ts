@@ -3,7 +3,9 @@ import { importInstruments } from '../../../src/db/trading/instruments';
 import { TESTER } from '../../support/author';
 import { aDeposit, type Cases, type Scene } from './scene';
 
-const aPayment = ({ accountId }: Scene) => ({ fields: { Amount: '111', Currency: 'USD', Reference: `wire-${accountId}` } });
+const aPayment = ({ accountId }: Scene) => ({
+  fields: { Amount: '111', Currency: 'USD', Reference: `wire-${accountId}` },
+});
 const TOO_MUCH = [{ Amount: '5000' }, /is available/] as const;
 
 async function aPlan({ accountId, colleague }: Scene) {
@@ -29,9 +31,9 @@ export const CLIENT_CASES: Cases = {
           ...{ 'Account id': `new-${accountId}`, Plan: 'unchecked' },
           ...{ 'First deposit': '100', Currency: 'USD', Reference: `wire-${accountId}` },
         },
-        entries: 3,
+        entries: 4,
+        firstEntries: 2,
       }),
-      hasSteps: true,
       wrong: [{ Reference: 'wire 1' }, /without spaces/],
       meanwhile: 'refused',
     },
@@ -95,11 +97,13 @@ export const CLIENT_CASES: Cases = {
       name: 'Set price',
       async given(scene) {
         const symbol = await aSymbol(scene);
-        await scene.pool.query(
-          `insert into nights values ('2020-03-02', '2020-03-02T22:00Z') on conflict do nothing`,
-        );
-        await scene.colleague('POST nights/2020-03-02', { prices: [{ symbol, price: '5000' }] });
-        return { path: '/night?day=2020-03-02', within: symbol, fields: { Price: '5001' } };
+        const day = new Date(Date.now() - 3 * 86_400_000).toISOString().slice(0, 10);
+        await scene.pool.query('insert into nights values ($1, $2) on conflict do nothing', [
+          day,
+          `${day}T22:00Z`,
+        ]);
+        await scene.colleague(`POST nights/${day}`, { prices: [{ symbol, price: '5000' }] });
+        return { path: `/night?day=${day}`, within: symbol, fields: { Price: '5001' } };
       },
       meanwhile: 'refused',
     },

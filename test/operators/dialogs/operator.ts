@@ -12,8 +12,8 @@ import { openConsole, type OpenConsole } from '../open-console';
 import { aKeyOf } from '../people';
 import { aScene, type DialogCase, type Fields, type Scene, type Stage } from './scene';
 
-/** A broken dialog fails five tests, which should not take the whole time of the drill. */
-const WAIT_MS = 10_000;
+/** A broken dialog fails four tests, which should not take the whole time of the drill. */
+const WAIT_MS = 20_000;
 
 /** The test decides when an answer is late or lost, so the page's own time limits must not run out on a busy machine. */
 const WITHOUT_TIME_LIMITS = `{
@@ -36,6 +36,8 @@ const OUTCOME = `(() => {
 
 const isChange = (request: Request): boolean =>
   request.method() !== 'GET' && !/\/(preview|dry-run|session)$/.test(request.url());
+
+export type Prepared = Stage & Scene & Required<Pick<Stage, 'path' | 'entries'>>;
 
 /** One system and one browser, in which an operator fills in dialogs while the test stands between the page and the console. */
 export class Operator {
@@ -72,6 +74,8 @@ export class Operator {
     const operator = new Operator(system, opened, await aKeyOf(system.database.pool, 'treasury'));
     opened.page.setDefaultTimeout(WAIT_MS);
     await opened.page.addInitScript(WITHOUT_TIME_LIMITS);
+    await opened.page.reload();
+    await opened.page.getByRole('navigation').waitFor();
     await opened.page.route('**/v1/operator/**', (route) => operator.#pass(route));
     return operator;
   }
@@ -125,7 +129,7 @@ export class Operator {
   }
 
   /** Builds a new scene for a case, and loads its page. */
-  async prepare({ given }: Pick<DialogCase, 'given'>): Promise<Stage & Scene & { readonly entries: number }> {
+  async prepare({ given }: Pick<DialogCase, 'given'>): Promise<Prepared> {
     const base = `http://127.0.0.1:${this.system.env['CONSOLE_PORT']}/v1/operator/`;
     const scene = await aScene(this.system.database.pool, <T>(route: string, body?: object) => {
       const [method = '', path = ''] = route.split(' ');
@@ -136,8 +140,22 @@ export class Operator {
     [this.reason, this.#holds, this.#reads] = [`why-${randomUUID()}`, 0, undefined];
     this.#held.length = 0;
     this.sent.length = 0;
-    await this.page.goto(stage.path ?? `/accounts/${scene.accountId}`);
-    return { entries: 1, ...stage, ...scene };
+    const { path = `/accounts/${scene.accountId}` } = stage;
+    // Loading the console takes longer than a trial, but a page that all scenes share would first show the previous one.
+    await (path.includes(scene.accountId) ? this.follow(path) : this.page.goto(path));
+    return { entries: 1, path, ...stage, ...scene };
+  }
+
+  /** Opens a page as a link does, without the notes and the state of the present one. */
+  async follow(path: string): Promise<void> {
+    await this.page.evaluate(`(async () => {
+      const drawn = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+      history.pushState(null, '', '/nowhere');
+      await drawn();
+      for (const button of document.querySelectorAll('.note button')) button.click();
+      history.pushState(null, '', ${JSON.stringify(path)});
+      await drawn();
+    })()`);
   }
 
   /** The statement's form is a part of its page. */

@@ -24,6 +24,10 @@ export interface Stage {
   readonly fields?: Fields;
   /** The entries that the action leaves in the audit log. Default: 1. */
   readonly entries?: number;
+  /** Those of its first request, if it sends several. */
+  readonly firstEntries?: number;
+  /** The venue's answer to a colleague's request, which the dialog would wait for. */
+  readonly confirm?: () => Promise<unknown>;
 }
 
 export interface DialogCase {
@@ -35,17 +39,15 @@ export interface DialogCase {
   readonly isVariant?: true;
   readonly given: (scene: Scene) => Stage | Promise<Stage>;
   readonly asks?: true;
-  /** True if it sends several requests, each of which leaves one entry. */
-  readonly hasSteps?: true;
   /** True if its first request is meant to count each time that it is sent. */
   readonly countsAgain?: true;
   /** Fields that are refused, and the refusal. Default: a blank reason. */
   readonly wrong?: readonly [Fields, RegExp];
   /**
-   * What happens if a colleague sends the same request just before: it is `refused`, it needs `nothing` more, or
-   * `both` count.
+   * What happens if a colleague sends the same request just before: it is `refused`, its refusal is `recorded`, it needs
+   * `nothing` more, or `both` count.
    */
-  readonly meanwhile: 'refused' | 'nothing' | 'both';
+  readonly meanwhile: 'refused' | 'recorded' | 'nothing' | 'both';
 }
 
 /** The cases of each file in src/console that has an `Action`, or a life cycle of its own. */

@@ -1,4 +1,5 @@
 import { storeOperatorsCancel } from '../../../src/db/orders/mass-cancels';
+import { anExecutionOf, applyTo } from '../../support/orders';
 import { anOpenOrder, aPosition, type Cases, type Scene } from './scene';
 
 const anOrderWith = (reasons: string) => async (scene: Scene) => {
@@ -20,7 +21,11 @@ export const TRADING_CASES: Cases = {
     {
       name: 'Change',
       of: 'an order',
-      given: async (scene) => ({ ...(await anOpenOrder(scene)), fields: { Limit: '1.06' } }),
+      async given(scene) {
+        const { order, path } = await anOpenOrder(scene);
+        const confirm = () => applyTo(scene.pool, order, anExecutionOf(order, 'REPLACED'));
+        return { path, fields: { Limit: '1.06' }, confirm };
+      },
       wrong: [{ Limit: '1.0600001' }, /multiple|tick/],
       meanwhile: 'refused',
     },
@@ -28,8 +33,8 @@ export const TRADING_CASES: Cases = {
   'pages/order.tsx': [
     { name: 'Seen', given: anOrderWith('{text:odd}'), meanwhile: 'both' },
     { name: 'Request status', given: anOpenOrder, countsAgain: true, meanwhile: 'both' },
-    { name: 'Cancel the order', given: anOpenOrder, meanwhile: 'nothing' },
-    { name: 'End without the venue', given: anOrderWith('{fills_missing}'), meanwhile: 'refused' },
+    { name: 'Cancel the order', given: anOpenOrder, meanwhile: 'both' },
+    { name: 'End without the venue', given: anOrderWith('{fills_missing}'), meanwhile: 'nothing' },
   ],
   'pages/cancel-listed.tsx': [
     {
@@ -37,10 +42,9 @@ export const TRADING_CASES: Cases = {
       async given(scene) {
         await anOpenOrder(scene);
         await anOpenOrder(scene);
-        return { path: `/orders?accountId=${scene.accountId}`, entries: 2 };
+        return { path: `/orders?accountId=${scene.accountId}`, entries: 2, firstEntries: 1 };
       },
-      hasSteps: true,
-      meanwhile: 'nothing',
+      meanwhile: 'both',
     },
   ],
   'pages/group.tsx': [
@@ -51,7 +55,7 @@ export const TRADING_CASES: Cases = {
         await colleague('POST order-groups', { ...terms, twap: { slices: 2, intervalSeconds: 600 } });
         return { path: `/groups/${accountId}/t` };
       },
-      meanwhile: 'nothing',
+      meanwhile: 'both',
     },
   ],
   'positions/close-position.tsx': [
@@ -67,7 +71,7 @@ export const TRADING_CASES: Cases = {
     {
       name: 'Protect',
       given: async (scene) => ({ ...(await aPosition(scene)), fields: { 'Stop loss': '1.02' } }),
-      meanwhile: 'refused',
+      meanwhile: 'recorded',
     },
   ],
   'trading/cancel-progress.tsx': [
@@ -116,9 +120,12 @@ export const TRADING_CASES: Cases = {
   'trading/halt.tsx': [
     {
       name: 'Halt trading',
-      given: ({ accountId }) => ({ fields: { Whose: accountId, 'Also cancel': 'on' }, entries: 2 }),
+      given: ({ accountId }) => ({
+        fields: { Whose: accountId, 'Also cancel': 'on' },
+        entries: 2,
+        firstEntries: 1,
+      }),
       asks: true,
-      hasSteps: true,
       countsAgain: true,
       meanwhile: 'both',
     },

@@ -1,7 +1,7 @@
 import type { Route } from 'playwright-core';
 import { problemOf } from '../../../src/contracts/error-codes';
 import { testWithBrowser } from '../../support/browser';
-import type { Operator } from './operator';
+import type { Operator, Prepared } from './operator';
 import type { DialogCase } from './scene';
 
 /** What every dialog that changes something goes through. The audit log says what has happened. */
@@ -15,8 +15,8 @@ export async function loseAnswer(route: Route): Promise<void> {
   await route.fulfill({ status: 504, headers: { 'retry-after': '3600' } });
 }
 
-async function closeWhileItRetries(operator: Operator, dialog: DialogCase): Promise<void> {
-  await operator.open(dialog.name, await operator.prepare(dialog));
+async function closeWhileItRetries(operator: Operator, dialog: DialogCase, stage: Prepared): Promise<void> {
+  await operator.open(dialog.name, stage);
   operator.hold(2);
   await operator.send();
   await (await operator.takeHeld()).fulfill(BUSY);
@@ -46,9 +46,10 @@ async function closeDuringSlowAnswer(operator: Operator, dialog: DialogCase): Pr
   await operator.fill({ Reason: 'the next dialog' });
   await slow.continue();
   await operator.page.getByText('it is on its way').first().waitFor({ state: 'detached' });
-  const isStopped = dialog.hasSteps === true && stage.entries > 1;
+  const { entries, firstEntries = entries } = stage;
+  const isStopped = firstEntries < entries;
   await operator.console.see(isStopped ? 'It was not completed' : /It had arrived, and is done|and goes on/);
-  expect([operator.sent.length, await operator.entries()]).toEqual([1, isStopped ? 1 : stage.entries]);
+  expect([operator.sent.length, await operator.entries()]).toEqual([1, firstEntries]);
   expect(await operator.form.getByLabel(/^Reason/).inputValue()).toBe('the next dialog');
   expect([await operator.form.getAttribute('data-phase'), operator.page.url()]).toEqual(['editing', address]);
 }
@@ -68,8 +69,7 @@ async function repeatAfterLostAnswer(operator: Operator, dialog: DialogCase): Pr
   expect(await operator.entries()).toBe(stage.entries + Number(dialog.countsAgain === true));
 }
 
-async function correctAndDoubleClick(operator: Operator, dialog: DialogCase): Promise<void> {
-  const stage = await operator.prepare(dialog);
+async function correctAndDoubleClick(operator: Operator, dialog: DialogCase, stage: Prepared): Promise<void> {
   await operator.open(dialog.name, stage);
   const [wrong, refusal] = dialog.wrong ?? BLANK_REASON;
   if (dialog.name === 'Compare') {
@@ -95,6 +95,14 @@ async function correctAndDoubleClick(operator: Operator, dialog: DialogCase): Pr
   expect(await operator.entries()).toBe(stage.entries);
 }
 
+/** The first part changes nothing, so one scene serves both. */
+async function giveUpAndBeginAgain(operator: Operator, dialog: DialogCase): Promise<void> {
+  const stage = await operator.prepare(dialog);
+  await closeWhileItRetries(operator, dialog, stage);
+  await operator.follow(stage.path);
+  await correctAndDoubleClick(operator, dialog, stage);
+}
+
 async function comeAfterColleague(operator: Operator, dialog: DialogCase): Promise<void> {
   const stage = await operator.prepare(dialog);
   await operator.open(dialog.name, stage);
@@ -104,20 +112,22 @@ async function comeAfterColleague(operator: Operator, dialog: DialogCase): Promi
   const request = route.request();
   const theirs = request.postData()?.replaceAll(operator.reason, 'theirs').replace('"desk-', '"theirs-');
   await operator.asColleague(request.method(), request.url(), theirs);
+  await stage.confirm?.();
   await route.continue();
   const outcome = await operator.outcome();
-  const entries = { refused: 0, nothing: stage.entries - 1, both: stage.entries }[dialog.meanwhile];
+  const entries = { refused: 0, recorded: 1, nothing: stage.entries - 1, both: stage.entries }[
+    dialog.meanwhile
+  ];
   expect([outcome, await operator.entries()]).toEqual([
-    dialog.meanwhile === 'refused' ? expect.stringMatching(/^refused/) : 'done',
+    ['refused', 'recorded'].includes(dialog.meanwhile) ? expect.stringMatching(/^refused/) : 'done',
     entries,
   ]);
 }
 
 export const TRIALS = Object.entries({
-  'sends nothing more if it is closed while it retries': closeWhileItRetries,
+  'stops its retries when it is closed, and takes a correction and a double click': giveUpAndBeginAgain,
   'reports a slow answer on the page, and not to the next dialog': closeDuringSlowAnswer,
   'does it once if its answer is lost': repeatAfterLostAnswer,
-  'takes a correction after a refusal, and a double click as one': correctAndDoubleClick,
   'knows that a colleague was faster': comeAfterColleague,
 });
 
