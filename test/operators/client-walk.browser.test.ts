@@ -112,7 +112,7 @@ testWithBrowser('an operator makes a retail plan the default', async () => {
 });
 
 testWithBrowser(
-  'one form takes on a client, once, although answers are lost and a field is wrong',
+  'one form takes on a client, once, although answers are lost and its id is taken',
   async () => {
     const { page, dialog, begin, submit, finish, see } = opened!;
     await follow('Clients');
@@ -120,7 +120,7 @@ testWithBrowser(
       Name: NAME,
       Account: 'ops',
       'First deposit': '12,035.00',
-      Reference: 'wire 1',
+      Reference: 'wire-1',
     });
     await examine('new client');
     await submit();
@@ -136,9 +136,6 @@ testWithBrowser(
     const loseAnswer = (url: string) =>
       page.route(url, (route) => route.fetch().then(() => route.abort()), { times: 1 });
     await loseAnswer('**/accounts');
-    await submit();
-    await see('send the form again to finish it');
-    await dialog.getByLabel('Reference').fill('wire-1');
     await loseAnswer('**/transfers');
     await loseAnswer('**/api-keys');
     await finish();
@@ -362,10 +359,11 @@ testWithBrowser(
     await open('/days?day=2026-03-13');
     await start();
     await see('0 of 3 done');
-    await dialog.getByRole('button', { name: 'Cancel' }).click();
+    await dialog.getByRole('button', { name: 'Stop and close' }).click();
     await page.locator('.dialog').waitFor({ state: 'detached' });
     await (await requestOf('alder')).continue();
     await see('stopped with 1 of 3 done');
+    await page.getByRole('button', { name: 'OK' }).click();
 
     await start();
     await (await requestOf('birch')).continue({ postData: '{}' });
@@ -373,6 +371,8 @@ testWithBrowser(
     await (await requestOf('cedar')).continue();
     await see('It was refused for birch: ');
     await examine('closing');
+    await submit();
+    await see('Close it?');
     await submit();
     await (await requestOf('birch')).continue();
     await page.getByRole('row', { name: 'birch Birch Ltd closed by ops' }).waitFor();
