@@ -101,7 +101,10 @@ describe('the cleanup', () => {
   test('stops at its limit and leaves the rest to the next run', async () => {
     await insertProcessedEvents(database.pool, 250, WINDOW_MS);
     const { result, deps } = await run({ plan: aPlan({ maxBatches: 2 }) });
-    expect(result).toMatchObject({ stopped: 'bounded', tables: [{ rows: 200 }, { rows: 0 }, { rows: 0 }] });
+    expect(result).toMatchObject({
+      stopped: 'bounded',
+      tables: [{ rows: 200 }, { rows: 0 }, { rows: 0 }, { rows: 0 }],
+    });
     expect(result.why).toContain('processed_events');
     expect(await metric(deps, 'dedupPurgeRuns')).toEqual([{ outcome: 'bounded', value: 1 }]);
   });
@@ -170,7 +173,7 @@ describe('the cleanup', () => {
       expect(await countProcessedEvents(database.pool)).toBe(10);
       expect((await metrics.dedupGuardRefusing.get()).values).toEqual([]);
       answers = true;
-      expect(await handle.result()).toMatchObject({ stopped: 'done', tables: [{ rows: 10 }, {}, {}] });
+      expect(await handle.result()).toMatchObject({ stopped: 'done', tables: [{ rows: 10 }, {}, {}, {}] });
     });
   });
 
@@ -222,7 +225,7 @@ describe('the cleanup', () => {
       },
     });
     const result = await (await start()).result();
-    expect(result).toMatchObject({ stopped: 'done', tables: [{ rows: 300, batches: 4 }, {}, {}] });
+    expect(result).toMatchObject({ stopped: 'done', tables: [{ rows: 300, batches: 4 }, {}, {}, {}] });
     expect(killed).toBe(true);
   });
 
@@ -236,7 +239,7 @@ describe('the cleanup', () => {
     expect(left).toBeGreaterThan(0);
     useActivities();
     worker = await startWorker();
-    expect(await handle.result()).toMatchObject({ stopped: 'done', tables: [{ rows: 5_000 }, {}, {}] });
+    expect(await handle.result()).toMatchObject({ stopped: 'done', tables: [{ rows: 5_000 }, {}, {}, {}] });
   });
 
   test('shows its progress while it runs', async () => {

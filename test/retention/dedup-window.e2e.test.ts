@@ -63,7 +63,10 @@ describe('the scheduled cleanup', () => {
       const response = await fetch(`http://127.0.0.1:${worker.adminPort}/metrics`);
       return (await response.text()).includes('tekil_dedup_guard_refusing 0');
     });
-    expect(await trigger('dedup-cleanup')).toMatchObject({ stopped: 'done', tables: [{ rows: 10 }, {}, {}] });
+    expect(await trigger('dedup-cleanup')).toMatchObject({
+      stopped: 'done',
+      tables: [{ rows: 10 }, {}, {}, {}],
+    });
     expect(await countProcessedEvents(system.database.pool)).toBe(0);
     expect(await trigger('positions-verify')).toMatchObject({ positions: 0, done: true });
     expect(await worker.metric('tekil_positions_verifications_total', { outcome: 'equal' })).toBe(1);
