@@ -43,7 +43,6 @@ beforeAll(async () => {
       publishCommand: (command, instruments, route, terms, origin) =>
         Promise.resolve(void topic.push({ command, instruments, route, terms, origin, by: 'workflow' })),
       announceAnswer: () => undefined,
-      recordDuplicate: () => undefined,
     }),
   );
 });

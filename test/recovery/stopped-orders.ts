@@ -93,7 +93,6 @@ export async function startStoppedOrders() {
     findInstruments: () => Promise.resolve({}),
     findTerms: () => Promise.resolve(undefined),
     announceAnswer: () => undefined,
-    recordDuplicate: () => undefined,
   };
   const handleOf = (order: AcceptOrderCommand) =>
     harness.client.workflow.getHandle(orderWorkflowId(order.request));
