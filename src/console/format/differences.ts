@@ -158,6 +158,7 @@ interface Subject {
 function changeText(decision: DecisionName, { count, order }: Subject): string {
   if (decision === 'accept')
     return `closes ${count === 1 ? 'the break' : countText(count, 'break')} without a change`;
+  if (count > 1) return 'changes the books as each break below says';
   return order === undefined
     ? 'changes the books to what the statement shows'
     : `books the trade on the order ${order}`;

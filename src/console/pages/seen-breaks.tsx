@@ -41,7 +41,7 @@ export function SeenBreaks({
   const [shown, setShown] = useState(present);
   const { reread } = useDialog();
   useEffect(reread, [reread, shown]);
-  const own = useOwnName();
+  const [own, nameOf] = [useOwnName(), usePeople()];
   const seen = seenOf(shown);
   const isOutdated = present.some(
     ({ id, proposal }) => proposal !== null && proposal.by !== own && proposal.at !== seen.proposedAt[id],
@@ -65,7 +65,7 @@ export function SeenBreaks({
       ) : null}
       <div className="proposals" role="region" aria-label="What is decided" tabIndex={0}>
         {shown.map((each) => (
-          <Facts key={each.id} difference={each} />
+          <Facts key={each.id} facts={factsOf(each, nameOf)} />
         ))}
       </div>
       {seen.first === undefined ? null : children?.(seen.first)}
@@ -73,10 +73,10 @@ export function SeenBreaks({
   );
 }
 
-function Facts({ difference }: { readonly difference: Difference }): ReactElement {
+function Facts({ facts }: { readonly facts: ReturnType<typeof factsOf> }): ReactElement {
   return (
     <dl>
-      {factsOf(difference, usePeople()).map(([name, text]) => (
+      {facts.map(([name, text]) => (
         <div key={name}>
           <dt>{name}</dt>
           <dd>{text}</dd>
