@@ -73,24 +73,22 @@ export async function forgetSettled(queryable: Queryable, lane: Lane, limits: Li
   return row !== undefined;
 }
 
-const dueIn = (lane: Lane, isReady = 'true'): string => `
-  select c.order_id, c.command, c.attempt, o.account_id, o.client_order_id, o.status from ${WITH_ORDER}
-  where c.lane = '${lane}' and ${IS_DUE} and ${NEEDS_WORKFLOW} and ${isReady}`;
-
-const oldestFirst = (due: string): string =>
-  `${due} order by c.hand_over_at limit $2::integer for update of c skip locked`;
-
 const IS_URGENT = `((c.answer_by > now()) is not true and ${isUnanswered('c', 'o')})`;
 
-/** Each account gets its first turn before any gets its second. A query with a window function can't lock its own rows. */
-const byAccount = (due: string): string => `
-  select due.* from (
-    ${due} order by ${IS_URGENT} desc, row_number() over (partition by o.account_id order by ${IS_URGENT} desc, c.hand_over_at), c.hand_over_at
-  ) due, lateral (select from venue_commands c where ${keyOf('c')} = ${keyOf('due')} and ${IS_DUE} for update skip locked) locked
-  limit $2::integer`;
-
-const takeSql = (next: string): string => `
-  with next as materialized (${next})
+/** The oldest go first. Among the plans, each account gets its first turn before any gets its second. */
+function takeSql(lane: Lane, isReady = 'true'): string {
+  const due = `
+    select c.order_id, c.command, c.attempt, o.account_id, o.client_order_id, o.status from ${WITH_ORDER}
+    where c.lane = '${lane}' and ${IS_DUE} and ${NEEDS_WORKFLOW} and ${isReady}`;
+  const oldestFirst = `${due} order by c.hand_over_at limit $2::integer for update of c skip locked`;
+  // A query with a window function can't lock its own rows.
+  const byAccount = `
+    select due.* from (
+      ${due} order by ${IS_URGENT} desc, row_number() over (partition by o.account_id order by ${IS_URGENT} desc, c.hand_over_at), c.hand_over_at
+    ) due, lateral (select from venue_commands c where ${keyOf('c')} = ${keyOf('due')} and ${IS_DUE} for update skip locked) locked
+    limit $2::integer`;
+  return `
+  with next as materialized (${lane === 'plans' ? byAccount : oldestFirst})
   update venue_commands c set ${HAND_OVERS.renew('c')}
   from next o where ${keyOf('c')} = ${keyOf('o')}
   returning c.order_id::text as "orderId", c.command as "command", c.attempt as "attempt",
@@ -100,6 +98,7 @@ const takeSql = (next: string): string => `
              where c.command = 'REPLACE'
                and (r.account_id, r.client_order_id, r.attempt) = (o.account_id, o.client_order_id, c.attempt)) as "replacement",
             c.command = 'NEW_ORDER' and ${needsAcceptance('o')} as "needsAcceptance", ${isUnsentCommand('c')} is true as "isUnsent"`;
+}
 
 /** While overdue answers are still being booked, Tekil is behind and not the venue. Asking again would only add to its work. */
 const IS_BEHIND_ANSWERS = `c.answer_by >= (
@@ -110,25 +109,19 @@ const IS_BEHIND_ANSWERS = `c.answer_by >= (
 const TAKE = {
   cancels: {
     name: 'take-cancel-hand-overs',
-    text: takeSql(
-      oldestFirst(dueIn('cancels', `not ${mustCancelWait('o')} and (${IS_BEHIND_ANSWERS}) is not true`)),
-    ),
+    text: takeSql('cancels', `not ${mustCancelWait('o')} and (${IS_BEHIND_ANSWERS}) is not true`),
   },
   // An order that is at the venue can wait for the plans and the books, because an execution starts its workflow by itself.
   plans: {
     name: 'take-plan-hand-overs',
     text: takeSql(
-      byAccount(
-        dueIn(
-          'plans',
-          `(${IS_URGENT} or not ${hasDuePlans()}) and (c.published_at is null or not ${reportsWait('o.venue', 'c.hand_over_at')})`,
-        ),
-      ),
+      'plans',
+      `(${IS_URGENT} or not ${hasDuePlans()}) and (c.published_at is null or not ${reportsWait('o.venue', 'c.hand_over_at')})`,
     ),
   },
   ends: {
     name: 'take-end-hand-overs',
-    text: takeSql(oldestFirst(dueIn('ends'))),
+    text: takeSql('ends'),
   },
 };
 
