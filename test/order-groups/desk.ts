@@ -301,7 +301,7 @@ export class Desk {
   /** Plans the groups that something has woken, or those that wait for a time. Returns false if there are none. */
   async plan(isTimeUp = false): Promise<boolean> {
     const { rows } = await this.tekil.pool.query<{ id: string }>(
-      `select distinct group_id as "id" from group_wakes where account_id = $1 and cause <> 'workflow' and ($2 or cause <> 'time') order by 1`,
+      `select distinct group_id as "id" from group_wakes where account_id = $1 and cause <> 'workflow' and ($2 or cause not in ('time', 'slice')) order by 1`,
       [this.tekil.accountId, isTimeUp],
     );
     for (const { id } of rows) await this.tekil.advance(id);
