@@ -12,9 +12,9 @@ const orderStepBody = z
     }),
     startedAt: utcField,
     durationMs: z.int(),
-    isLongest: z.literal(true).exactOptional(),
+    isLongest: z.boolean().exactOptional(),
     isOpen: z
-      .literal(true)
+      .boolean()
       .exactOptional()
       .meta({ description: 'The step has not ended, and counts up to now.' }),
   })

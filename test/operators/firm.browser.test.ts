@@ -165,6 +165,9 @@ testWithBrowser("an order's page draws who took its time, on one axis", async ()
                             detail = detail || '{"executedAt": "2026-03-14T09:26:08Z"}' where client_order_id = 'slow';
     insert into publications select id, '2026-03-14T09:26:05Z', 1, 'NEW_ORDER' from orders where client_order_id = 'slow'`);
   await open(`/orders/${account.accountId}/slow`);
+  await see(/^Longest step: Working the order \(venue\), .* so far/);
+  await market.pool.query(`update orders set status = 'CANCELLED' where client_order_id = 'slow'`);
+  await open(`/orders/${account.accountId}/slow`);
   await see('the stored times cannot tell them apart');
   await see(`Trace id ${rootIdsOf('default', `order:${account.accountId}:slow`).traceId}`);
   const rows = page.getByRole('list', { name: 'Steps' }).getByRole('listitem');

@@ -13,11 +13,11 @@ import {
   type IdentifiedCommand,
   type NamedOrder,
   type OrderHistory,
+  type RecordingKit,
   type StartedAdapter,
   type VenueAdapterOptions,
 } from '../kit';
 import { translateWithChecks, type CheckContext, type CheckedTranslation } from './check-answer';
-import type { RecordingKit } from '../kit/venue-adapter';
 import { FixLine, type LineEvents, type LineOptions } from './fix-line';
 import { isoTime, type FixMessage } from '../../fix/fix-message';
 import { REJECTIONS, type Translation } from './incoming';

@@ -20,7 +20,7 @@ const STORE = `
     insert into sent_messages (command_id, sent_at, raw)
     select s.id, s.at, s.raw from json_to_recordset($1::json) as s (id text, at timestamptz, raw text),
       lateral (select from commands where id = s.id offset 0) known
-    on conflict do nothing
+    on conflict (command_id, sent_at) do nothing
   )
   insert into repeated_reports as r (report_number, count, last_at)
   select known.number, count(*), max(c.at) from json_to_recordset($2::json) as c (digest text, at timestamptz),
