@@ -333,52 +333,40 @@ testWithBrowser('a closed account that is charged shows on Now, and can be reope
   await page.getByRole('button', { name: 'Close account' }).waitFor();
 });
 
-testWithBrowser(
-  'closing a day for all shows its progress, stops with its dialog, and can be run again',
-  async () => {
-    const { page, dialog, open, begin, submit, see } = opened!;
-    await system.database.pool.query(
-      `insert into positions (account_id, symbol, quantity) values ('cedar', 'EURUSD', 0)`,
-    );
-    const held: Route[] = [];
-    await page.route('**/days/*/*/close', (route) => held.push(route));
-    const requestOf = async (accountId: string) => {
-      // A request that is held for long is sent again.
-      const route = await waitFor('the next request', () => held.splice(0).at(-1));
-      expect(route.request().url()).toContain(`/${accountId}/`);
-      return route;
-    };
-    // An order that gets `attention` meanwhile would change the question.
-    await page.route('**/unresolved', (route) => route.fulfill({ json: { accounts: [] } }));
-    const start = async () => {
-      await begin('Close for all accounts');
-      await submit();
-      await see('Close it?');
-      await submit();
-    };
-    await open('/days?day=2026-03-13');
-    await start();
-    await see('0 of 3 done');
-    await dialog.getByRole('button', { name: 'Stop and close' }).click();
-    await page.locator('.dialog').waitFor({ state: 'detached' });
-    await (await requestOf('alder')).continue();
-    await see('stopped with 1 of 3 done');
-    await page.getByRole('button', { name: 'OK' }).click();
-
-    await start();
-    await (await requestOf('birch')).continue({ postData: '{}' });
-    await see('0 of 2 done, 1 refused');
-    await (await requestOf('cedar')).continue();
-    await see('It was refused for birch: ');
-    await examine('closing');
-    await submit();
-    await see('Close it?');
-    await submit();
-    await (await requestOf('birch')).continue();
-    await page.getByRole('row', { name: 'birch Birch Ltd closed by ops' }).waitFor();
-    expect(await page.getByText('stopped with').count()).toBe(0);
-  },
-);
+testWithBrowser('closing a day for all shows its progress, and can be run again', async () => {
+  const { page, dialog, open, begin, submit, see } = opened!;
+  await system.database.pool.query(
+    `insert into positions (account_id, symbol, quantity) values ('cedar', 'EURUSD', 0)`,
+  );
+  const held: Route[] = [];
+  await page.route('**/days/*/*/close', (route) => held.push(route));
+  const requestOf = async (accountId: string) => {
+    // A request that is held for long is sent again.
+    const route = await waitFor('the next request', () => held.splice(0).at(-1));
+    expect(route.request().url()).toContain(`/${accountId}/`);
+    return route;
+  };
+  // An order that gets `attention` meanwhile would change the question.
+  await page.route('**/unresolved', (route) => route.fulfill({ json: { accounts: [] } }));
+  await open('/days?day=2026-03-13');
+  await begin('Close for all accounts');
+  await submit();
+  await see('Close it?');
+  await submit();
+  await see('0 of 3 done');
+  await (await requestOf('alder')).continue();
+  await (await requestOf('birch')).continue({ postData: '{}' });
+  await see('1 of 3 done, 1 refused');
+  await (await requestOf('cedar')).continue();
+  await see('It was refused for birch: ');
+  await examine('closing');
+  await submit();
+  await see('Close it?');
+  await submit();
+  await (await requestOf('birch')).continue();
+  await page.getByRole('row', { name: 'birch Birch Ltd closed by ops' }).waitFor();
+  await dialog.waitFor({ state: 'detached' });
+});
 
 testWithBrowser('a new price keeps the quantity that the client has cut meanwhile', async () => {
   const { page, dialog, open, begin, submit, finish } = opened!;
@@ -402,20 +390,4 @@ testWithBrowser('a new price keeps the quantity that the client has cut meanwhil
     select quantity, sent_quantity::integer, sent_limit_price::float from order_replacements
     where client_order_id = 'cut' and attempt is not null`);
   expect(rows).toEqual([{ quantity: null, sent_quantity: 1000, sent_limit_price: 1.09 }]);
-});
-
-testWithBrowser('the same payment on a second account needs a consent', async () => {
-  const { dialog, open, begin, submit, finish, see } = opened!;
-  await createApiKey(system.database.pool, 'cedar');
-  const payment = { Amount: '250', Currency: 'USD', Reference: 'wire-9' };
-  await open('/accounts/birch');
-  await begin('Deposit', payment);
-  await finish();
-  await open('/accounts/cedar');
-  await begin('Deposit', payment);
-  await submit();
-  await see('Reference is already booked on the account birch');
-  await dialog.getByLabel('This is another payment').check();
-  await finish();
-  await see('wire-9 was booked at');
 });

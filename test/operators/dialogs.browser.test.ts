@@ -83,6 +83,23 @@ testWithBrowser('a refused withdrawal is booked once the money is there, and the
   expect(await balancesOf(stage)).toEqual([3500]);
 });
 
+testWithBrowser('the same payment on a second account needs a consent', async () => {
+  const operator = await operatorOf();
+  const fields = { Amount: '250', Currency: 'USD', Reference: 'wire-9' };
+  const deposit = async () => {
+    const stage = await operator.prepare({ given: () => ({ fields }) });
+    await operator.open('Deposit', stage);
+    await operator.send();
+    return { ...stage, outcome: await operator.outcome() };
+  };
+  const [first, second] = [await deposit(), await deposit()];
+  expect(second.outcome).toContain(`Reference is already booked on the account ${first.accountId}`);
+  await operator.fill({ 'This is another payment': 'on' });
+  await operator.send();
+  await operator.console.see('wire-9 was booked at');
+  expect([await balancesOf(first), await balancesOf(second)]).toEqual([[250], [250]]);
+});
+
 testWithBrowser('a second debt of the day is written off, too', async () => {
   const operator = await operatorOf();
   const stage = await operator.prepare({ given: () => ({}) });
