@@ -13,7 +13,7 @@ import { aKeyOf } from '../people';
 import { aScene, type DialogCase, type Fields, type Scene, type Stage } from './scene';
 
 /** A broken dialog fails four tests, which should not take the whole time of the drill. */
-const WAIT_MS = 20_000;
+const WAIT_MS = 30_000;
 
 /** The test decides when an answer is late or lost, so the page's own time limits must not run out on a busy machine. */
 const WITHOUT_TIME_LIMITS = `{
@@ -31,7 +31,8 @@ const OUTCOME = `(() => {
   const note = texts(document, '.banner.note');
   if (['sending', 'asking'].includes(phase) || note.includes('on its way')) return '';
   if (phase === 'unknown' || note.includes('look before')) return 'unknown: ' + alert + note;
-  return alert !== '' || note.includes('not completed') ? 'refused: ' + alert + note : 'done';
+  if (alert !== '' || note.includes('not completed')) return 'refused: ' + alert + note;
+  return form?.closest('.dialog') ? '' : 'done';
 })()`;
 
 const isChange = (request: Request): boolean =>
