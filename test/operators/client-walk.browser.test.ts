@@ -374,7 +374,7 @@ testWithBrowser('a new price keeps the quantity that the client has cut meanwhil
   const order = { accountId: 'birch', clientOrderId: 'cut', symbol: SYMBOL, side: 'buy', type: 'limit' };
   quote(1.1);
   await waitFor('the order', async () => {
-    const data = { ...order, quantity: '10000', limitPrice: '1.08', reason: 'by phone' };
+    const data = { ...order, quantity: '10000', limitPrice: '1.08', timeInForce: 'day', reason: 'by phone' };
     return (
       await page.request.post('/v1/operator/orders', { headers: { 'x-tekil-console': '1' }, data })
     ).ok();
