@@ -27,7 +27,8 @@ export const TRADING_CASES: Cases = {
         return { path, fields: { Limit: '1.06' }, confirm };
       },
       wrong: [{ Limit: '1.0600001' }, /multiple|tick/],
-      meanwhile: 'refused',
+      // A change to the terms that the order has by then undoes nothing.
+      meanwhile: 'both',
     },
   ],
   'pages/order.tsx': [

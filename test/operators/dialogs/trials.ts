@@ -124,7 +124,7 @@ async function comeAfterColleague(operator: Operator, dialog: DialogCase): Promi
   ]);
 }
 
-export const TRIALS = Object.entries({
+const TRIALS = Object.entries({
   'stops its retries when it is closed, and takes a correction and a double click': giveUpAndBeginAgain,
   'reports a slow answer on the page, and not to the next dialog': closeDuringSlowAnswer,
   'does it once if its answer is lost': repeatAfterLostAnswer,
