@@ -10,26 +10,32 @@ interface Props {
 
 /**
  * Shows a message instead of a part that throws while it is rendered. Without it, React would remove everything, the kill switch
- * included. The part is tried again at each new address.
+ * included. The part is tried again at each new address, and whenever its parent renders it anew, for example with a new answer.
  */
 export function Contained(props: Props): ReactElement {
   return <Boundary {...props} address={usePathname() + useSearch()} />;
 }
 
-interface State {
+interface Attempt {
   readonly address: string;
+  readonly children: ReactNode;
+}
+
+interface State extends Attempt {
   readonly fault: string | undefined;
 }
 
-class Boundary extends Component<Props & Pick<State, 'address'>, State> {
-  override state: State = { address: this.props.address, fault: undefined };
+class Boundary extends Component<Props & Attempt, State> {
+  override state: State = { address: this.props.address, children: this.props.children, fault: undefined };
 
   static getDerivedStateFromError(error: unknown): Partial<State> {
     return { fault: String(error) };
   }
 
-  static getDerivedStateFromProps({ address }: Pick<State, 'address'>, state: State): State | null {
-    return address === state.address ? null : { address, fault: undefined };
+  static getDerivedStateFromProps({ address, children }: Attempt, state: State): State | null {
+    return address === state.address && children === state.children
+      ? null
+      : { address, children, fault: undefined };
   }
 
   override render(): ReactNode {
