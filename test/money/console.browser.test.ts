@@ -98,7 +98,7 @@ testWithBrowser(
     await deliverMovements(system!.database.pool, [aFee(accountId, fee)]);
     await open('/orders?text=bad-fill');
     await page
-      .getByRole('row', { name: 'buy 10 market GTC 4 6 1.040 −1.25 USD main Partly filled' })
+      .getByRole('row', { name: 'Partly filled EURUSD buy 10 market GTC 4 6 1.040 −1.25 USD main' })
       .waitFor();
     const [names, order] = await download('Orders');
     expect(names).toBe(

@@ -125,9 +125,11 @@ function NoClient({ accountId }: Client): ReactElement {
       <Title>No such client</Title>
       <section className="card w12" aria-label="No such client">
         <p>There is no client with the account id “{accountId}”.</p>
-        <Link href={`/accounts?${new URLSearchParams({ text: accountId }).toString()}`} className="button">
-          Search the clients
-        </Link>
+        <p>
+          <Link href={`/accounts?${new URLSearchParams({ text: accountId }).toString()}`}>
+            Search the clients
+          </Link>
+        </p>
       </section>
     </>
   );

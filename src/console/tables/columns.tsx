@@ -47,8 +47,20 @@ export function useOrderColumns(
   const instrumentOf = useInstruments();
   return useMemo(() => {
     const all = [...termColumns(instrumentOf), ...executionColumns(instrumentOf, hasFees)];
-    return width === 'page' ? all : all.filter(({ isLastInFiles = false }) => !isLastInFiles);
+    return width === 'page'
+      ? withEarlyStatus(all)
+      : all.filter(({ isLastInFiles = false }) => !isLastInFiles);
   }, [instrumentOf, width, hasFees]);
+}
+
+/** The blotter may be wider than the window, so the status follows the order's id. In files, it stays before the added columns. */
+function withEarlyStatus(columns: readonly Column<ListedOrder>[]): Column<ListedOrder>[] {
+  const status = columns
+    .filter(({ name }) => name === 'Status')
+    .map((each) => ({ ...each, isLastInFiles: true }));
+  return columns
+    .filter(({ name }) => name !== 'Status')
+    .flatMap((column) => (column.name === 'Order' ? [column, ...status] : column));
 }
 
 function termColumns(instrumentOf: InstrumentOf): readonly Column<ListedOrder>[] {
@@ -133,7 +145,6 @@ function executionColumns(instrumentOf: InstrumentOf, hasFees: boolean): readonl
     {
       name: 'Status',
       under: 'Order',
-      acts: () => true,
       text: ({ refusalCode, status }) => statusName(refusalCode ?? status),
       cell: (order) =>
         order.refusalCode === undefined ? (

@@ -13,7 +13,7 @@ export interface Column<R> {
   readonly isOnlyInFiles?: boolean;
   /** Comes last in CSV files, wherever the page shows it: the columns of a release keep their places. */
   readonly isLastInFiles?: boolean;
-  /** True for a row that has buttons or its status here. They stay in sight, however narrow the window is. */
+  /** True for a row that has buttons here. They stay in sight, however narrow the window is. */
   readonly acts?: (row: R) => boolean;
   /** Left out on a phone, where there is only room for a few columns. */
   readonly isMinor?: boolean;
