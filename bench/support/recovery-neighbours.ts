@@ -32,7 +32,8 @@ const BEFORE_MS = 10_000;
 const LASTS_MS = 30_000;
 /** Temporal's requests a second in `rate-limit`. They are too few for a steady load. */
 const TEMPORAL_LIMIT = 14;
-const CLOSING = { timeoutMs: 120_000, intervalMs: 2_000 };
+/** Workflows end at the pace that is left for them, so the wait only ends early if that has stopped. */
+const CLOSING = { timeoutMs: 600_000, intervalMs: 2_000, withoutProgressMs: 60_000 };
 const SILENT = { share: 1 / 3, accounts: 50, terms: { symbol: 'USDJPY', venue: SECOND_VENUE } };
 /** The market rises by one step a second. */
 const TRAIL = { firstPrice: 1.1, distance: 0.5, step: 0.002 };
@@ -116,14 +117,15 @@ async function prepareCancelAll(rig: Rig, name: string, count: number, stops: nu
 async function countLeftOpen({ id, temporalAddress, pool }: Rig): Promise<number> {
   const connection = await Connection.connect({ address: temporalAddress });
   const { workflow } = new Client({ connection, namespace: id });
-  let left = NaN;
+  let [left, fewest, progressMs] = [NaN, Infinity, Date.now()];
   const haveEnded = async (): Promise<true | undefined> => {
     const { count } = await workflow.count(`WorkflowType = 'orderWorkflow' and ExecutionStatus = 'Running'`);
     left = Math.max(
       0,
       count - ((await pool.query(`select from orders where ${isOpen('orders')}`)).rowCount ?? 0),
     );
-    return left === 0 || undefined;
+    if (left < fewest) [fewest, progressMs] = [left, Date.now()];
+    return left === 0 || Date.now() > progressMs + CLOSING.withoutProgressMs || undefined;
   };
   try {
     await pollUntil(haveEnded, CLOSING);
