@@ -129,7 +129,7 @@ export const CLIENT_CASES: Cases = {
     },
     {
       name: 'Change plan',
-      given: async (scene) => ({ fields: { Plan: (await aPlan(scene)).plan } }),
+      given: async (scene) => ({ fields: { Plan: (await aPlan(scene)).plan }, reloads: true }),
       meanwhile: 'refused',
     },
     {

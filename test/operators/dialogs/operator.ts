@@ -143,7 +143,8 @@ export class Operator {
     this.sent.length = 0;
     const { path = `/accounts/${scene.accountId}` } = stage;
     // Loading the console takes longer than a trial, but a page that all scenes share would first show the previous one.
-    await (path.includes(scene.accountId) ? this.follow(path) : this.page.goto(path));
+    const isOwn = path.includes(scene.accountId) && stage.reloads !== true;
+    await (isOwn ? this.follow(path) : this.page.goto(path));
     return { entries: 1, path, ...stage, ...scene };
   }
 

@@ -22,6 +22,8 @@ export interface Stage {
   /** A text in the row or card that has the button. */
   readonly within?: string;
   readonly fields?: Fields;
+  /** True if it needs a list that the console keeps for a minute, such as the plans. */
+  readonly reloads?: true;
   /** The entries that the action leaves in the audit log. Default: 1. */
   readonly entries?: number;
   /** Those of its first request, if it sends several. */
