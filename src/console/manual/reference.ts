@@ -94,7 +94,7 @@ const OPERATOR_SUBJECTS: readonly (Tag & { readonly resources: readonly string[]
   {
     name: 'Operator: System',
     description: 'The overview, FIX sessions, and recovery after a restore',
-    resources: ['overview', 'fix-sessions', 'recovery'],
+    resources: ['overview', 'lights', 'fix-sessions', 'recovery'],
   },
 ];
 
