@@ -50,8 +50,8 @@ export async function setDefaultPlan(
   by: string,
   once = new Once(),
 ): Promise<Noted<{ readonly defaultPlan: string | null; readonly joined: number }>> {
-  const requireDefault = (queryable: Queryable): Promise<void> =>
-    requireExpected(expected, async () => ({ defaultPlan: await findDefaultPlan(queryable) }));
+  const requireDefault = (queryable: Queryable, done?: string): Promise<void> =>
+    requireExpected(expected, async () => ({ defaultPlan: await findDefaultPlan(queryable) }), done);
   const { joined, notes } = await once.runSteps(pool, {
     async prepare() {
       await requireCheckedBooks(pool);
@@ -69,7 +69,8 @@ export async function setDefaultPlan(
     },
     async change(connection, joining) {
       await connection.query(`select ${exclusive(LOCKS.rules)}`);
-      await requireDefault(connection);
+      const done = `the default stays, although ${joining.joined} accounts have joined the plan ${existing}`;
+      await requireDefault(connection, joining.joined > 0 ? done : undefined);
       await storeDefaultPlan(connection, plan, { by, reason });
       return joining;
     },
