@@ -11,6 +11,8 @@ import { inTurn, openAccounts, readEnds, submitTimed } from './recovery-traffic'
 const LASTING_FACTOR = 4;
 const YARDSTICK_CALLERS = 12;
 const PATIENT_MS = 180_000;
+/** As before a market opens. Tekil would take the orders of an earlier trigger for its usual load. */
+const QUIET_MS = 6_000;
 const OPENING_MS = 1_000;
 /** A refused client makes no attempt in the last 5 of its 30 s. */
 const GIVING_UP_MS = 25_000;
@@ -86,7 +88,7 @@ async function prepareClients(
   judge: (observed: Observed) => Round,
 ): Promise<Action> {
   const next = inTurn(await openAccounts(rig, name, size));
-  await dropConnections();
+  await Promise.all([dropConnections(), pause(QUIET_MS)]);
   let sent: Observed['orders'] = [];
   return {
     act: ({ observed }) => {

@@ -144,11 +144,9 @@ export const orderLifeBody = z
       .record(z.string(), z.unknown())
       .nullable()
       .meta({ description: "The quote gate's verdict on the order, with the data behind it." }),
-    events: z
-      .array(orderEventBody)
-      .meta({
-        description: 'The first 500 events. Each request has `askedBy` in its detail, if that is known.',
-      }),
+    events: z.array(orderEventBody).meta({
+      description: 'The first 500 events. Each request has `askedBy` in its detail, if that is known.',
+    }),
     duplicates: z
       .array(duplicateBody)
       .meta({ description: 'The latest 200, oldest first. Each minute has its own.' }),

@@ -97,12 +97,9 @@ export const allowedQuantityQuery = z.strictObject({
 export const allowedQuantityBody = z
   .strictObject({
     allowedQuantity: amountField.nullable().meta({ description: 'Null if nothing limits it.' }),
-    code: z
-      .string()
-      .nullable()
-      .meta({
-        description:
-          'The refusal of a larger order. `OVERLOADED`: fills are booked late, so an order needs `reduceOnly`.',
-      }),
+    code: z.string().nullable().meta({
+      description:
+        'The refusal of a larger order. `OVERLOADED`: fills are booked late, so an order needs `reduceOnly`.',
+    }),
   })
   .meta({ id: 'AllowedQuantity' });

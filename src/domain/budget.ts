@@ -29,15 +29,17 @@ export const PACES = {
 export type Work = keyof typeof PACES;
 
 /** A new order is slow if it takes this long from its request to its acceptance. */
-export const SLOW_ORDER_MS = 750;
+export const SLOW_ORDER_MS = 400;
 /** A group's plan is late after this time. */
 export const LATE_PLAN_MS = 1_000;
 /** Temporal's SDK repeats a call that a rate limit has refused after 0.8 s at the earliest. */
 export const SLOW_CALL_MS = 750;
 /** A delay takes this long to show, and as long to go away. Halving more often would react to the same one again. */
 const HALVE_EVERY_MS = 3_000;
-/** A high rate grows by this share in a second. */
-const GROWTH = 0.1;
+/** A high rate grows by this share in a second. An overshoot delays clients' orders for seconds, so it grows slowly beside them. */
+const GROWTH = { idle: 0.1, usual: 0.04 } as const;
+/** Only a longer queue of upkeep raises its rate. That may find a rate limit of Temporal, which then delays fills, too. */
+export const LONG_UPKEEP = 200;
 /** A rate that isn't used up loses half of what it has gained in this time. */
 const HALF_LIFE_MS = 30_000;
 /** Turns are saved for at most this long. */
@@ -55,6 +57,8 @@ export interface LoadSigns {
   /** The number of the latest orders of clients that were looked at, and of the slow ones among them. */
   readonly orders: number;
   readonly slowOrders: number;
+  /** True if about `LONG_UPKEEP` workflows or more wait to be ended or updated. */
+  readonly isUpkeepLong: boolean;
 }
 
 export type Load = 'idle' | 'usual' | 'behind';
@@ -82,13 +86,17 @@ export function firstAllowance({ least }: Pace): Allowance {
   return { rate: least, turns: 1, atMs: never, halvedAtMs: never, pausedUntilMs: never, heldUntilMs: never };
 }
 
+export function mayGrow(work: Work, { isUpkeepLong }: LoadSigns): boolean {
+  return work !== 'upkeep' || isUpkeepLong;
+}
+
 /** Adds the turns of the time that has passed. */
-export function refill(before: Allowance, pace: Pace, load: Load, nowMs: number): Allowance {
+export function refill(before: Allowance, pace: Pace, load: Load, nowMs: number, grows = true): Allowance {
   if (nowMs < before.pausedUntilMs) return { ...before, atMs: nowMs };
   const isBehind = load === 'behind';
   const next = isBehind
     ? halved(before, pace, nowMs)
-    : { ...before, rate: nextRate(before, pace, pace[load], nowMs) };
+    : { ...before, rate: nextRate(before, pace, load, nowMs, grows) };
   const rate = isBehind ? pace.least : next.rate;
   const earned = (rate * Math.min(nowMs - before.atMs, SAVED_MS)) / 1_000;
   const turns = Math.min(next.turns + earned, Math.max(1, (rate * SAVED_MS) / 1_000));
@@ -99,12 +107,14 @@ export function refill(before: Allowance, pace: Pace, load: Load, nowMs: number)
 function nextRate(
   { rate, turns, atMs, heldUntilMs }: Allowance,
   pace: Pace,
-  first: number,
+  load: keyof typeof GROWTH,
   nowMs: number,
+  grows: boolean,
 ): number {
   if (nowMs < heldUntilMs) return rate;
-  const usedMs = turns < 1 ? Math.min(nowMs - atMs, 2 * SAVED_MS) : 0;
-  const grown = Math.min(rate + (Math.max(pace.step, rate * GROWTH) * usedMs) / 1_000, pace.most);
+  const first = pace[load];
+  const usedMs = grows && turns < 1 ? Math.min(nowMs - atMs, 2 * SAVED_MS) : 0;
+  const grown = Math.min(rate + (Math.max(pace.step, rate * GROWTH[load]) * usedMs) / 1_000, pace.most);
   const unusedMs = nowMs - atMs - usedMs;
   return unusedMs === 0 ? grown : first + Math.max(grown - first, 0) * 0.5 ** (unusedMs / HALF_LIFE_MS);
 }

@@ -1,4 +1,4 @@
-import type { Browser, Locator, Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import type { Instrument } from '../../src/contracts/instruments';
 import { setAsideKey, setAsideReportOf } from '../../src/contracts/set-aside-report';
 import { importInstruments } from '../../src/db/trading/instruments';
@@ -11,6 +11,7 @@ import { freeTestPort } from '../support/ports';
 import { aBody, startSystem, SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import { waitFor } from '../support/wait-for';
 import { findViolations } from './axe';
+import { confirmAction, type Steps } from './open-console';
 import { aKeyOf, type Person } from './people';
 
 const MARKUP = '<img src=x onerror=document.title="run">';
@@ -77,20 +78,7 @@ describe('the console', () => {
   const follow = async (link: string | RegExp): Promise<void> => {
     await page.getByRole('link', { name: link }).first().click();
   };
-  /** Clicks a button and confirms its dialog with a reason. What concerns many is asked about once more. */
-  const act = async (
-    name: string,
-    reason: string,
-    { fill, asksAgain = false }: { fill?: (dialog: Locator) => Promise<unknown>; asksAgain?: boolean } = {},
-  ): Promise<void> => {
-    await page.getByRole('button', { name, exact: true }).first().click();
-    const dialog = page.getByRole('dialog');
-    await fill?.(dialog);
-    await dialog.getByLabel('Reason').fill(reason);
-    await dialog.locator('[type=submit]').click();
-    if (asksAgain) await dialog.getByRole('button', { name: /^Yes, / }).click();
-    await dialog.waitFor({ state: 'hidden' });
-  };
+  const act = (name: string, reason: string, steps?: Steps) => confirmAction(page, name, reason, steps);
   const submitOrder = async (change = {}, by = client): Promise<string> => {
     const body = aBody({ quantity: '10', ...change });
     expect((await by.submit(body)).status).toBe(201);

@@ -74,3 +74,19 @@ export async function openConsole({
     close: () => browser.close(),
   };
 }
+
+export interface Steps {
+  readonly fill?: (dialog: Locator) => Promise<unknown>;
+  readonly asksAgain?: boolean;
+}
+
+/** Clicks a button and confirms its dialog with a reason. What concerns many is asked about once more. */
+export async function confirmAction(page: Page, name: string, reason: string, steps: Steps = {}) {
+  await page.getByRole('button', { name, exact: true }).first().click();
+  const dialog = page.getByRole('dialog');
+  await steps.fill?.(dialog);
+  await dialog.getByLabel('Reason').fill(reason);
+  await dialog.locator('[type=submit]').click();
+  if (steps.asksAgain === true) await dialog.getByRole('button', { name: /^Yes, / }).click();
+  await dialog.waitFor({ state: 'hidden' });
+}

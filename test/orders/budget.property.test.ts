@@ -3,6 +3,7 @@ import {
   firstAllowance,
   judgeLoad,
   MAX_PAUSE_MS,
+  mayGrow,
   PACES,
   refill,
   SLOW_ORDER_MS,
@@ -122,6 +123,23 @@ test('the upkeep of two processes seldom uses up a rate limit of Temporal, and t
     expect(refusedTicks * TICK_MS).toBeLessThan(3_000);
     expect(ends).toBeGreaterThan(300);
   }
+});
+
+test('a short queue of upkeep stays at its first rate, below any rate limit of Temporal', () => {
+  const ratesOf = (isUpkeepLong: boolean) =>
+    (['upkeep', 'slices'] as const).map((work) => {
+      const grows = mayGrow(work, { isUpkeepLong });
+      let allowance = firstAllowance(PACES[work]);
+      for (let nowMs = 0; nowMs < 30_000; nowMs += TICK_MS) {
+        allowance = refill(allowance, PACES[work], 'idle', nowMs, grows);
+        allowance = spend(allowance, turnsLeft(allowance));
+      }
+      return allowance.rate > PACES[work].idle;
+    });
+  expect([ratesOf(false), ratesOf(true)]).toEqual([
+    [false, true],
+    [true, true],
+  ]);
 });
 
 test('after a call without an answer, the upkeep pauses for long, and comes back slower', () => {

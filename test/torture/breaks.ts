@@ -167,8 +167,8 @@ export const BREAKS: readonly Break[] = [
   {
     name: 'a change of an order does not wake its group, which forgets the stop',
     file: 'src/db/order-groups/wakes.ts',
-    from: "wakesWith(`<> 'workflow'`)",
-    to: "wakesWith(`= 'none'`)",
+    from: 'wakesWith(IS_PLAN,',
+    to: "wakesWith(`= 'none'`,",
     rule: 'a position has its stop or needs attention',
   },
   {

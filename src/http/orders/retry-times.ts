@@ -6,7 +6,7 @@ const CALM_MS = 5_000;
 /** The capacity is the number of starts in so many seconds in a row in which orders had to wait. */
 const MEASURED_SECONDS = 5;
 /** The usual load is the median of so many seconds before an overload. */
-const USUAL_SECONDS = 15;
+const USUAL_SECONDS = 9;
 /** Each busy second with fewer starts lowers the capacity by this factor, so that it follows a machine that has become slower. */
 const FORGETTING = 0.99;
 /** Before the capacity is known, a longer wait could leave the machine idle. */

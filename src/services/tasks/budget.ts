@@ -3,6 +3,7 @@ import {
   afterCall,
   firstAllowance,
   judgeLoad,
+  mayGrow,
   PACES,
   refill,
   spend,
@@ -40,8 +41,9 @@ export function createBudget(findSigns: () => Promise<LoadSigns>): Budget {
     left: async (work) => {
       if (look === undefined || performance.now() >= look.untilMs)
         look = { signs: findSigns(), untilMs: performance.now() + LOOK_LASTS_MS };
-      const load = judgeLoad(await look.signs);
-      allowances.set(work, refill(allowanceOf(work), PACES[work], load, performance.now()));
+      const signs = await look.signs;
+      const [load, grows] = [judgeLoad(signs), mayGrow(work, signs)];
+      allowances.set(work, refill(allowanceOf(work), PACES[work], load, performance.now(), grows));
       return turnsLeft(allowanceOf(work));
     },
     spend: (work, turns) => {
