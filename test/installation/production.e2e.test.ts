@@ -229,7 +229,9 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
     const { code, output } = await machine.attempt(`(unset VENUE_DATABASE_URL; ${settings} tekil status)`);
     silent.close();
     expect(code).toBe(1);
-    expect(output.split('\n').filter((line) => !line.startsWith('FAILED'))).toEqual([]);
+    expect(output.split('\n').filter((line) => !line.startsWith('FAILED'))).toEqual([
+      expect.stringMatching(/^note +lights +Trading at risk: unreachable \| Trading: unknown/),
+    ]);
     for (const name of SERVERS) expect(output).toMatch(new RegExp(`${name} .*(ECONNREFUSED|no answer)`));
     expect(output).not.toContain('secret');
   });
