@@ -37,6 +37,9 @@ const comparedBody = z
     }),
     accountId: z.string().optional(),
     clientOrderId: z.string().optional(),
+    venueOrderId: z.string().optional().meta({
+      description: "Present in `ours` if the statement names the order by this id, which is the venue's.",
+    }),
     symbol: z.string().optional(),
     side: z.enum(SIDES).optional(),
     quantity: amountField,

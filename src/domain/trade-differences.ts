@@ -8,7 +8,7 @@ const FIXED_FIELDS = ['accountId', 'clientOrderId', 'symbol', 'side'] as const;
 
 export type TradeField = (typeof CORRECTABLE_FIELDS | typeof FIXED_FIELDS)[number];
 
-type Compared = Readonly<Partial<Record<TradeField, string | undefined>>>;
+type Compared = Readonly<Partial<Record<TradeField | 'venueOrderId', string | undefined>>>;
 
 interface Break {
   readonly kind: string;
@@ -25,11 +25,12 @@ export const FIELD_NOUNS: Readonly<Record<TradeField, string>> = {
   side: 'side',
 };
 
-/** A field that the statement leaves out doesn't differ. */
+/** A field that the statement leaves out doesn't differ, nor does an order that it names by the venue's id. */
 export function listDifferingFields({ kind, theirs, ours }: Break): TradeField[] {
   if (kind !== 'DIFFERENT' || theirs === null || ours === null) return [];
+  const booked = { ...ours, clientOrderId: ours.venueOrderId ?? ours.clientOrderId };
   return [...CORRECTABLE_FIELDS, ...FIXED_FIELDS].filter(
-    (field) => theirs[field] !== undefined && ours[field] !== undefined && theirs[field] !== ours[field],
+    (field) => theirs[field] !== undefined && booked[field] !== undefined && theirs[field] !== booked[field],
   );
 }
 

@@ -2,6 +2,7 @@ import type { DifferenceBody } from '../../src/contracts/differences';
 import { listActions } from '../../src/db/audit-log';
 import { listUnresolved } from '../../src/db/reconciliation/unresolved';
 import type { Execution, ExecutionBatch } from '../../src/domain/execution';
+import { listDifferingFields } from '../../src/domain/trade-differences';
 import { startHttpApi, type HttpApi, type HttpClient } from '../support/http-api';
 import { anAcceptedOrder, anExecutionOf, applyTo } from '../support/orders';
 
@@ -204,7 +205,7 @@ describe('differences with the same cause', () => {
   /** Imports the only fill of a filled order, with a change. */
   async function aChangedTrade(source: string, change: Partial<Execution>) {
     const order = await anAcceptedOrder(api.pool, { accountId: source.toLowerCase(), quantity: '1' });
-    const fill = anExecutionOf(order, 'FILL', { source, quantity: '1' });
+    const fill = anExecutionOf(order, 'FILL', { source, quantity: '1', venueOrderId: 'V-1' });
     await applyTo(api.pool, order, fill);
     const imported = await post(ann, STATEMENTS, {
       source,
@@ -229,6 +230,22 @@ describe('differences with the same cause', () => {
     );
     for (const by of [ann, bob]) await decide(by, 'accept');
     expect(await unresolved()).toEqual([]);
+  });
+
+  test.each([
+    ['V-1', ['price']],
+    ['V-2', ['price', 'clientOrderId']],
+  ])('with another price and the order %s differ in %j', async (clientOrderId, fields) => {
+    const source = `NAMED-${clientOrderId}`;
+    const { group, decide } = await aChangedTrade(source, { clientOrderId, price: '1.2' });
+    const { differences } = (await ann.get(`/v1/operator/differences?source=${source}`)).json;
+    expect((differences as DifferenceBody[]).map(listDifferingFields)).toEqual([fields]);
+    await decide(ann, 'accept');
+    const forRecovery = await api.pool.query(
+      `select from audit_log a join statement_differences d on d.ours = a.input -> 'ours' where d.id = $1`,
+      [group!.ids[0]],
+    );
+    expect(forRecovery.rowCount).toBe(1);
   });
 
   test('leave nothing unresolved once an adopted price is booked, and are listed with their day', async () => {

@@ -20,9 +20,17 @@ import { compareDifference, lockSource } from './compare-statements';
 import { DifferenceRefusedError } from './difference-refused';
 import { isDifferenceIn, type StatedPeriod } from './stated-period';
 
+/** A broker may name an order by its own id, which is no difference. */
+const OURS = `
+  case when kind = 'DIFFERENT' and exists (
+    select from orders o
+    where o.account_id = ours ->> 'accountId' and o.client_order_id = ours ->> 'clientOrderId'
+      and o.venue_order_id = theirs ->> 'clientOrderId')
+  then ours || jsonb_build_object('venueOrderId', theirs -> 'clientOrderId') else ours end`;
+
 const COLUMNS = `
   id::text as "id", source as "source", kind as "kind", execution_id as "executionId", account_id as "accountId",
-  client_order_id as "clientOrderId", symbol as "symbol", theirs as "theirs", ours as "ours", money as "money",
+  client_order_id as "clientOrderId", symbol as "symbol", theirs as "theirs", ${OURS} as "ours", money as "money",
   ${rfc3339('found_at')} as "foundAt", proposal as "proposal", decision as "decision",
   ${rfc3339('settled_at')} as "settledAt"`;
 
@@ -194,12 +202,14 @@ async function adjustPosition(
 function entryOf(before: DifferenceBody, after: DifferenceBody, booked: object): Omit<Action, keyof Author> {
   const { id, foundAt, settledAt, proposal, decision, ...content } = after;
   assert(proposal !== null, 'a proposal comes first');
+  // A recovery finds the difference by its stored values.
+  const ours = after.ours && { ...after.ours, venueOrderId: undefined };
   return {
     action: `${decision === null ? 'propose' : 'agree'} to ${proposal.decision} difference`,
     subject: id,
     before: valuesOf(before),
     after: valuesOf(after),
-    input: { ...content, proposedBy: proposal.by, ...booked },
+    input: { ...content, ours, proposedBy: proposal.by, ...booked },
   };
 }
 
