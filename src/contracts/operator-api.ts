@@ -123,6 +123,7 @@ export const setAsideListQuery = z.strictObject({
   accountId: accountIdField.optional(),
   clientOrderId: clientOrderIdField.optional(),
   source: foreignIdField.optional(),
+  executionId: foreignIdField.optional(),
   decided: choiceField(['true', 'false'])
     .default('false')
     .transform((text) => text === 'true')

@@ -116,6 +116,17 @@ test('an order is found by its id and by that of its fill', async () => {
   }
 });
 
+test('a quarantined or unmatched report is found by its execution id', async () => {
+  const order = await anAcceptedOrder(api.pool);
+  const unknown = { ...order, request: { ...order.request, clientOrderId: 'unknown' } };
+  await applyTo(api.pool, order, anExecutionOf(order, 'FILL', { executionId: 'E%1', symbol: 'OTHER' }));
+  await applyTo(api.pool, unknown, anExecutionOf(unknown, 'FILL', { executionId: 'E%2' }));
+  for (const [executionId, reason] of Object.entries({ 'E%1': 'wrong_order', 'E%2': 'parked' })) {
+    const report = await openFirstHit(executionId, ID_PAGES.decision, 'executions/{executionRef}');
+    expect(report).toMatchObject({ executionId, reason });
+  }
+});
+
 test('a group is found by its id, before its own orders', async () => {
   for (const groupId of new Set(fc.sample(IDS.groupId, 10).map((id) => `g${id}`.slice(0, 60)))) {
     const { post } = await setup();

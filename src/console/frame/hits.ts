@@ -1,10 +1,10 @@
-import { accountPath, groupPath, orderPath } from '../../domain/console-paths';
+import { accountPath, decisionPath, groupPath, orderPath } from '../../domain/console-paths';
 import { lowerCase } from '../../domain/letter-case';
 import { ACCOUNT_ID, isClientOrderId } from '../../domain/order';
 import { isGroupId } from '../../domain/order-groups/group';
 import type { Order, Schemas } from '../api/schemas';
 import { quantityText } from '../format/figures';
-import { countText, plainWords, sideName, statusName } from '../format/words';
+import { countText, plainWords, setAsideText, sideName, statusName } from '../format/words';
 
 /** What the search asks for, and in which order it shows what it has found. */
 
@@ -28,6 +28,7 @@ type Query = Readonly<Record<string, string | number>>;
 
 interface Lists {
   readonly accounts: Schemas['AccountList'];
+  readonly executions: { readonly executions: readonly Schemas['SetAsideExecution'][] };
   readonly orders: Schemas['FoundOrders'];
   readonly 'order-groups': { readonly groups: readonly Group[] };
   readonly plans: { readonly plans: readonly Schemas['Plan'][] };
@@ -47,6 +48,8 @@ export async function findHits(typed: string, read: ReadList): Promise<Hit[]> {
   const plans = async () => namedLike(text, (await read('plans', {})).plans.map(planHit));
   const filled = async (executionId: string) =>
     (await orders({ executionId })).map((hit) => ({ ...hit, id: executionId }));
+  const setAside = async (executionId: string) =>
+    (await read('executions', { executionId, decided: 'true', limit })).executions.map(reportHit);
   // Only the id of an execution can begin or end with a space.
   const executionIds = [...new Set([typed, text])].filter((id) => EXECUTION_ID.test(id));
   const found = await Promise.all([
@@ -55,6 +58,7 @@ export async function findHits(typed: string, read: ReadList): Promise<Hit[]> {
     isClientOrderId(text) ? orders({ clientOrderId: text }) : [],
     isGroupId(text) ? groups() : [],
     ...executionIds.map(filled),
+    ...executionIds.map(setAside),
     plans(),
     isPart ? orders({ text }) : [],
   ]);
@@ -111,6 +115,11 @@ function groupHit(group: Group): Hit {
   const { accountId, groupId, symbol, status } = group;
   const about = `${accountId} · group in ${symbol} · ${plainWords(status).toLowerCase()}`;
   return { path: groupPath(group), id: groupId, name: groupId, about };
+}
+
+function reportHit({ id, executionId, reason, decision }: Schemas['SetAsideExecution']): Hit {
+  const about = `report ${id} · ${setAsideText(reason).toLowerCase()} · ${decision === null ? 'open' : 'decided'}`;
+  return { path: decisionPath(id), id: executionId ?? '', name: executionId ?? id, about };
 }
 
 function orderHit(order: Order): Hit {

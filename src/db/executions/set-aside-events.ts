@@ -9,6 +9,7 @@ export interface SetAsideFilter {
   readonly accountId?: string | undefined;
   readonly clientOrderId?: string | undefined;
   readonly source?: string | undefined;
+  readonly executionId?: string | undefined;
   /** Includes executions that already have a decision. */
   readonly decided: boolean;
   /** Last row of the previous page. */
@@ -40,7 +41,7 @@ const COLUMNS = `
 
 /** Lists executions that were set aside, newest first. */
 export async function listSetAside(queryable: Queryable, filter: SetAsideFilter): Promise<SetAsideBody[]> {
-  const { reason, accountId, clientOrderId, source, decided, after, limit } = filter;
+  const { reason, accountId, clientOrderId, source, executionId, decided, after, limit } = filter;
   return allRows<SetAsideBody>(queryable, {
     text: `
       select ${COLUMNS}
@@ -49,6 +50,7 @@ export async function listSetAside(queryable: Queryable, filter: SetAsideFilter)
         and ($2::text is null or s.account_id = $2::text)
         and ($3::text is null or s.client_order_id = $3::text)
         and ($4::text is null or s.source = $4::text)
+        and ($10::text is null or s.execution_id = $10::text)
         and ($5::boolean or s.decision_id is null)
         and ($6::timestamptz is null
              or (s.set_aside_at, s.kind, s.number) < ($6::timestamptz, $7::text, $8::bigint))
@@ -65,6 +67,7 @@ export async function listSetAside(queryable: Queryable, filter: SetAsideFilter)
       after?.id.slice(0, 1),
       after?.id.slice(1),
       limit,
+      executionId,
     ],
   });
 }
