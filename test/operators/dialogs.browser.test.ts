@@ -113,6 +113,26 @@ testWithBrowser('a second debt of the day is written off, too', async () => {
   }
 });
 
+testWithBrowser('a write-off asks if the client has paid since it was opened', async () => {
+  const operator = await operatorOf();
+  const stage = await operator.prepare({ given: () => ({}) });
+  const money = { accountId: stage.accountId, currency: 'USD' };
+  await stage.colleague('POST charges', { ...money, chargeId: 'fee', kind: 'FEE', debit: '20' });
+  await operator.page.reload();
+  await operator.open('Write off', stage);
+  for (const [amount, balance, question] of [
+    ['5', /balance from .15\.00/, 'The debt is only 15.00 USD'],
+    ['15', /balance from 0\.00/, 'no debt to write off any more'],
+  ] as const) {
+    await stage.colleague('POST transfers', { ...money, transferId: amount, kind: 'DEPOSIT', amount });
+    await operator.console.see(balance);
+    await operator.button.click();
+    await operator.console.see(question);
+  }
+  expect(operator.sent).toEqual([]);
+  await operator.leave();
+});
+
 testWithBrowser('a new client whose deposit is refused is finished in the same form', async () => {
   const { operator, pool, accountId } = await begin('New client');
   await operator.fill({ 'First deposit': '100.005' });

@@ -151,6 +151,16 @@ function referenceDoubt({ kind, transferId }: Terms): string | undefined {
     : undefined;
 }
 
+/** The client may have paid since the dialog was opened. */
+function debtDoubt({ kind, amount, currency }: Terms, debt: Money | undefined): string | undefined {
+  if (kind !== 'CORRECTION') return undefined;
+  if (debt === undefined) return 'The account has no debt to write off any more. Credit it anyway?';
+  const isComparable = debt.currency === currency && isAmount(debt.amount) && isAmount(amount);
+  return isComparable && isNegative(difference(debt.amount, amount))
+    ? `The debt is only ${exactMoney(debt.amount, currency)} ${currency}. Credit more than that?`
+    : undefined;
+}
+
 function send(
   sender: Sender,
   { kind, isCredit, ...terms }: Terms,
@@ -223,7 +233,7 @@ function Move({
       preview={(form) => (
         <Known>{known.includes(termsIn(form).currency) ? <Outcome {...termsIn(form)} /> : null}</Known>
       )}
-      question={(form) => referenceDoubt(termsIn(form))}
+      question={(form) => [debtDoubt(termsIn(form), debt), referenceDoubt(termsIn(form))].join(' ').trim()}
       onDone={onDone}
       run={(reason, form, sender) => send(sender, termsIn(form), reason, form)}
     >
