@@ -43,11 +43,11 @@ export function ruleOf(rules: readonly Rule[], { accountId, symbol }: RuleScope)
   return rules.find((rule) => rule.accountId === (accountId ?? null) && rule.symbol === (symbol ?? null));
 }
 
-/** Stops all trading, or resumes it. It is on every page. */
+/** Stops all trading, or resumes it. It is on every page, and halting needs no knowledge of the present state. */
 export function HaltButton(): ReactElement | null {
-  const { data } = useStates();
-  if (data === undefined) return null;
-  const general = ruleOf(data.rules, {});
+  const { data, error } = useStates();
+  if (data === undefined && error === null) return null;
+  const general = ruleOf(data?.rules ?? [], {});
   return (
     <>
       <Halt isOffered={general?.state !== 'HALTED'} />
