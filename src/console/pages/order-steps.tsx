@@ -40,24 +40,30 @@ function Conclusion({
   readonly total: Schemas['OrderStepList']['total'];
 }): ReactElement {
   const longest = steps.find(({ isLongest }) => isLongest === true);
+  const alike = steps.filter((step) => longest !== undefined && rowOf(step) === rowOf(longest)).length;
   return (
     <p>
       {total === undefined ? null : <strong>{capitalised(totalText(total))}. </strong>}
       {longest === undefined
         ? null
         : `Longest step: ${longest.name} (${partiesText(longest.parties)}), ${lengthText(longest.durationMs)}${longest.isOpen === true ? ' so far' : ''}.`}
+      {alike > 1 ? ` Its row adds up ${alike} such steps.` : null}
     </p>
   );
 }
 
 /** Steps that recur, as with several fills, share a row. */
+function rowOf({ name, parties }: Step): string {
+  return [name, ...parties].join();
+}
+
 function StepChart({ steps }: { readonly steps: readonly Step[] }): ReactElement {
   const [first] = steps;
   if (first === undefined) return <p className="empty">No step has ended yet.</p>;
   const axis = { startMs: Date.parse(first.startedAt), lengthMs: sumOf(steps) };
   const rows = new Map<string, Step[]>();
   for (const step of steps) {
-    const key = [step.name, ...step.parties].join();
+    const key = rowOf(step);
     rows.set(key, [...(rows.get(key) ?? []), step]);
   }
   return (
