@@ -107,6 +107,10 @@ const swapRatesField = z.array(
     .meta({ id: 'SwapRate' }),
 );
 
+export const swapRatesQuery = z.strictObject({
+  from: dayField.optional().meta({ description: 'Begins with the rates of this day. Default: today.' }),
+});
+
 export const swapRatesBody = z.strictObject({ rates: swapRatesField }).meta({ id: 'SwapRates' });
 
 export const closingPriceBody = z

@@ -8,6 +8,7 @@ import { Market, SAMPLING } from '../margin/market';
 import { testWithBrowser } from '../support/browser';
 import { freeTestPort } from '../support/ports';
 import { startSystem, type TestSystem } from '../support/system';
+import { waitFor } from '../support/wait-for';
 import { publishAtOnce } from '../money/transfers';
 import { openConsole, type OpenConsole } from './open-console';
 
@@ -154,6 +155,31 @@ testWithBrowser('a form that is sent again undoes no correction', async () => {
   expect(await listSwapRates(market.pool, { from: '2999-01-01', symbols: ['EURUSD'] })).toMatchObject(rates);
 });
 
+testWithBrowser("a backdated swap rate starts with that day's, and undoes no correction of it", async () => {
+  const { open, see, begin, submit, finish, dialog } = await desk();
+  const from = nextDay(tradingDayOf(Date.now(), SAMPLING.tradingDayEnd), -2);
+  const set = (short: string, day?: string) => {
+    const rates = [{ symbol: 'EURUSD', long: '-2', short, daysPerYear: 360 as const }];
+    return importSwaps(market.pool, { from: day, rates, reason: 'set' }, 'bob', SAMPLING);
+  };
+  await set('1.5');
+  await set('1.1', from);
+  await open('/swaps');
+  await begin('New rate', { Symbol: 'EURUSD', 'First day': from, Long: '-3' });
+  await waitFor(
+    'the rate',
+    async () => (await dialog.getByLabel('Short').inputValue()) === '1.1' || undefined,
+  );
+  await set('1.2', from);
+  await submit();
+  await see('Short: 1.1 → 1.2');
+  await finish();
+  expect(await listSwapRates(market.pool, { from, symbols: ['EURUSD'] })).toMatchObject([
+    { from, long: '-3', short: '1.2' },
+    { long: '-2', short: '1.5' },
+  ]);
+});
+
 testWithBrowser("an order's page draws who took its time, on one axis", async () => {
   const { page, open, see } = await desk();
   const account = await market.account('50000');
@@ -179,6 +205,29 @@ testWithBrowser("an order's page draws who took its time, on one axis", async ()
   const axis = (await rows.nth(1).locator('.bars').boundingBox())!;
   const bar = (await rows.nth(1).locator('.bars > span').boundingBox())!;
   expect([bar.x - axis.x, bar.width].map((pixels) => Math.round((8 * pixels) / axis.width))).toEqual([1, 4]);
+  await page.route('**/steps', async (route) => {
+    const json = (await (await route.fetch()).json()) as { steps: object[] };
+    const again = {
+      ...json.steps[1],
+      startedAt: '2026-03-14T09:26:08Z',
+      durationMs: 1000,
+      isLongest: undefined,
+    };
+    await route.fulfill({ json: { ...json, steps: [...json.steps, again] } });
+  });
+  await see('Publishing the order (Tekil), 4.0 s. Its row adds up 2 such steps.');
+});
+
+testWithBrowser('the kill switch works while the trading state cannot be read', async () => {
+  const { page, open, begin, finish } = await desk();
+  await page.route(/trading-rules\?/, (route) => route.abort());
+  await open('/');
+  await begin('Halt trading');
+  await finish('Halt?');
+  expect((await findRule(market.pool, {}))?.state).toBe('HALTED');
+  await page.unrouteAll();
+  await begin('Resume trading');
+  await finish();
 });
 
 testWithBrowser('a second press of Halt halts, although the first one has no answer', async () => {

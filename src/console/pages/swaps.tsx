@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { TRIPLE_DAYS } from '../../domain/nights/swap';
 import { Action, amountIn, filledIn, textIn } from '../actions/action';
-import { api, useLive, useMayMoveMoney } from '../api/api';
+import { api, dataOf, useLive, useMayMoveMoney } from '../api/api';
 import { useSymbols } from '../api/books';
 import { useToday } from '../api/clock';
 import { Amount, closeOutConsent, Consent, Options, Text } from '../actions/fields';
@@ -66,11 +66,19 @@ export function SwapsPage(): ReactElement {
 
 const TERMS = ['long', 'short', 'tripleDay', 'pointSize', 'daysPerYear'];
 
-/** The rate in force on the form's first day. The list begins with today's, so that stands for any earlier one. */
-function rateIn(form: FormData, rates: readonly Rate[], today: string): Rate | undefined {
+/** The rate that the form replaces: the one in force on its first day. The page's list has none that has ended before today. */
+function replacedIn(form: FormData, rates: readonly Rate[], today: string) {
   const { symbol, plan, from = '' } = filledIn(form, ['symbol', 'plan', 'from']);
-  const day = from > today ? from : today;
-  return rates.findLast((each) => each.symbol === symbol && each.plan === plan && each.from <= day);
+  const day = /^\d{4}-\d\d-\d\d$/.test(from) ? from : today;
+  const among = (all: readonly Rate[]): Rate | undefined =>
+    all.findLast((each) => each.symbol === symbol && each.plan === plan && each.from <= day);
+  const read = async () =>
+    among((await dataOf(api.GET('/v1/operator/swaps', { params: { query: { from: day } } }))).rates);
+  return {
+    subject: JSON.stringify([symbol, plan, day]),
+    shown: among(rates),
+    read: day < today ? read : undefined,
+  };
 }
 
 const field = (name: keyof Rate) => ({ name, label: fieldName(name) });
@@ -83,14 +91,12 @@ function SetRate({ present }: { readonly present?: Rate }): ReactElement {
       ...filledIn(form, ['long', 'short', 'pointSize'], amountIn),
       ...(textIn(form, 'daysPerYear') === '' ? {} : { daysPerYear: Number(amountIn(form, 'daysPerYear')) }),
     } as Schemas['SwapTerms'];
-    // The form has not shown the rate of a day before that of the list.
-    const isShown = (textIn(form, 'from') || today) >= (rateIn(form, rates, today)?.from ?? today);
     const body = {
       ...filledIn(form, ['plan', 'from']),
       rates: [rate],
       allowHigh: form.has('allowHigh'),
       ...closeOutConsent(form),
-      ...(isShown ? { expected: startIn(form).expected } : {}),
+      expected: startIn(form).expected,
       reason,
     };
     return api.POST('/v1/operator/swaps', { body });
@@ -106,14 +112,7 @@ function SetRate({ present }: { readonly present?: Rate }): ReactElement {
       run={save}
     >
       {(form) => (
-        <Stored
-          names={TERMS}
-          subject={
-            JSON.stringify(filledIn(form, ['symbol', 'plan'])) +
-            (textIn(form, 'from') > today ? textIn(form, 'from') : '')
-          }
-          shown={rateIn(form, rates, today)}
-        >
+        <Stored names={TERMS} {...replacedIn(form, rates, today)}>
           <div className="filters">
             <Options
               {...field('symbol')}

@@ -6,6 +6,7 @@ import {
   nightStateBody,
   swapImportBody,
   swapRatesBody,
+  swapRatesQuery,
 } from '../../contracts/nights';
 import { importJudgedSwaps, setJudgedPrices } from '../../db/nights/judge-revision';
 import { findNight, findNightState } from '../../db/nights/night-state';
@@ -34,9 +35,10 @@ export const NIGHT_OPERATIONS = {
     route: 'GET /v1/operator/swaps',
     permission: 'observe',
     summary: 'List the swap rates of today, and of later days',
+    query: swapRatesQuery,
     answer: { schema: swapRatesBody },
-    handle: async ({ pool, tradingDayEnd }) => ({
-      rates: await listSwapRates(pool, { from: todayOf(await calendar(pool, tradingDayEnd)) }),
+    handle: async ({ pool, tradingDayEnd }, { query: { from } }) => ({
+      rates: await listSwapRates(pool, { from: from ?? todayOf(await calendar(pool, tradingDayEnd)) }),
     }),
   }),
   importSwapRates: operation({
