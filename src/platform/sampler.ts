@@ -8,7 +8,7 @@ export interface Sample {
   /** The `sample` label of the sampler's own metrics. */
   readonly name: string;
   /** Queries the values and sets the gauges. Must have its own time limit, and reject if it fails. */
-  readonly take: () => Promise<void>;
+  readonly take: (stopping: AbortSignal) => Promise<void>;
   /** Removes the gauges, because their values are too old. */
   readonly forget: () => void;
 }
@@ -33,20 +33,20 @@ export function startSampler(
   let pauseMs = intervalMs;
   const takeRound = async (signal: AbortSignal): Promise<void> => {
     pauseMs = await round(async () => {
-      for (const take of takers) if (!signal.aborted) await take();
+      for (const take of takers) if (!signal.aborted) await take(signal);
     });
   };
   lifecycle.started('sampler', repeat(takeRound, () => pauseMs).stop);
 }
 
 /** Returns a function that takes the sample and updates the sampler's metrics. It never rejects. */
-function track(sample: Sample, maxAgeMs: number, metrics: Metrics, logger: Logger): () => Promise<void> {
+function track(sample: Sample, maxAgeMs: number, metrics: Metrics, logger: Logger): Sample['take'] {
   const { name } = sample;
   let takenAtMs = performance.now();
   metrics.sampleTimestampSeconds.setToCurrentTime({ sample: name });
-  return async () => {
+  return async (stopping) => {
     try {
-      await sample.take();
+      await sample.take(stopping);
       takenAtMs = performance.now();
       metrics.sampleTimestampSeconds.setToCurrentTime({ sample: name });
       metrics.samplesTaken.inc({ sample: name, outcome: 'taken' });

@@ -1,15 +1,16 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { publishedEvent } from '../contracts/published';
 import { findPublicationState, recordMovedTopic } from '../db/books';
 import { listOpenOrders } from '../db/orders/open-orders';
 import { listOpenGaps } from '../db/recovery/read-offsets';
-import type { OrderKey } from '../domain/order';
+import { lateExecutionsWorkflowId, orderWorkflowId, type OrderKey } from '../domain/order';
 import { withAdmin } from '../kafka/connections';
 import { countMessages, readLast } from '../kafka/topic-reader';
 import type { Lifecycle } from '../platform/lifecycle';
 import type { Logger } from '../platform/logger';
 import type { Metrics } from '../platform/metrics';
 import { startSampler } from '../platform/sampler';
-import { findOrderRuns } from '../temporal/order-runs';
+import { findLatestRunId, type TemporalCalls } from '../temporal/run-tasks';
 import type { BooksGuard } from './books-guard';
 import type { Stores } from './recovery-parts';
 
@@ -22,6 +23,8 @@ interface LossParts extends Stores {
 
 /** Number of open orders whose workflows one check looks for. */
 const CHECKED_ORDERS = 20;
+/** A sample spreads its calls over this share of its interval. At once, they would use up a low rate limit, and fills would wait. */
+const SPREAD_SHARE = 0.5;
 
 /** Finds out if Kafka or Temporal has lost what PostgreSQL knows. */
 export function lossChecks(stores: Stores): Readonly<Record<'kafka' | 'temporal', () => Promise<boolean>>> {
@@ -44,21 +47,31 @@ async function lacksEvents({ pool, kafka, topics: { orderEvents: topic } }: Stor
 /**
  * Returns a function that finds out if an open order has no workflow. Some orders prove nothing about the others, because a fill or
  * a request starts a lost workflow again. So each call checks the next orders, or the same ones while one of them has none.
+ * @param spreadMs the time over which a call spreads its requests to Temporal, unless the process is stopping
  */
-export function watchWorkflows({
-  pool,
-  temporal,
-  rpcTimeoutMs,
-}: Pick<Stores, 'pool' | 'temporal' | 'rpcTimeoutMs'>): () => Promise<boolean> {
+export function watchWorkflows(
+  { pool, ...calls }: Pick<Stores, 'pool' | 'temporal' | 'rpcTimeoutMs'>,
+  spreadMs = 0,
+): (stopping?: AbortSignal) => Promise<boolean> {
   let after: OrderKey | undefined;
-  return async () => {
+  return async (signal) => {
     const orders = await listOpenOrders(pool, {}, { after, limit: CHECKED_ORDERS });
     const started = orders.filter(({ mayBeUnstarted }) => !mayBeUnstarted);
-    const runs = await Promise.all(started.map((order) => findOrderRuns(temporal, rpcTimeoutMs, order)));
-    const isLost = runs.some(({ length }) => length === 0);
+    const lookInTurn = async (order: OrderKey, index: number): Promise<boolean> => {
+      await pause((spreadMs * index) / CHECKED_ORDERS, undefined, { signal }).catch(() => undefined);
+      return hasWorkflow(calls, order);
+    };
+    const isLost = (await Promise.all(started.map(lookInTurn))).includes(false);
     if (!isLost) after = orders[CHECKED_ORDERS - 1];
     return isLost;
   };
+}
+
+async function hasWorkflow(calls: TemporalCalls, order: OrderKey): Promise<boolean> {
+  const runId =
+    (await findLatestRunId(calls, orderWorkflowId(order))) ??
+    (await findLatestRunId(calls, lateExecutionsWorkflowId(order)));
+  return runId !== undefined;
 }
 
 /**
@@ -96,11 +109,11 @@ export function startLossSampling(
   const hasLost = {
     postgresql: () => Promise.resolve(guard.state === 'incomplete'),
     kafka: async () => (await hasOpenGap(stores)) || ((await lacksEvents(stores)) && !(await hasMoved())),
-    temporal: watchWorkflows(stores),
+    temporal: watchWorkflows(stores, intervalMs * SPREAD_SHARE),
   };
-  const take = async (): Promise<void> => {
+  const take = async (stopping: AbortSignal): Promise<void> => {
     for (const [store, check] of Object.entries(hasLost)) {
-      const lost = await check();
+      const lost = await check(stopping);
       metrics.lostData.set({ store }, lost ? 1 : 0);
       if (lost) logger.error({ store }, 'a store has lost data: run "tekil recover"');
     }

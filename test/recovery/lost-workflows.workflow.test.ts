@@ -1,3 +1,4 @@
+import { pollUntil } from '../../src/platform/repeat';
 import { watchWorkflows } from '../../src/recovery/loss-sampling';
 import { anAcceptedOrder, anOrderCommand } from '../support/orders';
 import { connectHarness, startOrderWorkflow, type TemporalHarness } from '../support/temporal-harness';
@@ -13,7 +14,7 @@ afterEach(async () => {
 });
 
 /** Open orders of one account. All but the last have a workflow, as if fills had started them again after a loss. */
-async function setup(count: number) {
+async function setup(count: number, spreadMs = 0) {
   const { accountId } = anOrderCommand().request;
   const commands = await Promise.all(
     Array.from({ length: count }, (_, index) =>
@@ -22,7 +23,7 @@ async function setup(count: number) {
   );
   await Promise.all(commands.slice(0, -1).map((command) => startOrderWorkflow(harness, command)));
   return {
-    isLost: watchWorkflows({ pool: database.pool, temporal: harness.client, rpcTimeoutMs: 10_000 }),
+    isLost: watchWorkflows({ pool: database.pool, temporal: harness.client, rpcTimeoutMs: 10_000 }, spreadMs),
     recover: () => startOrderWorkflow(harness, commands.at(-1)!),
   };
 }
@@ -37,6 +38,22 @@ test('one lost workflow among many is found, and reported until it is recovered'
   expect([await isLost(), await isLost(), await isLost()]).toEqual([false, true, true]);
   await recover();
   expect([await isLost(), await isLost()]).toEqual([false, false]);
+});
+
+test('a sample asks Temporal about one order at a time, and finishes when the process stops', async () => {
+  const { isLost, recover } = await setup(3, 36_000_000);
+  await recover();
+  const questions = jest.spyOn(harness.client.workflowService, 'describeWorkflowExecution');
+  const stopping = new AbortController();
+  const answer = isLost(stopping.signal);
+  await pollUntil(() => Promise.resolve(questions.mock.results[0]?.value), {
+    timeoutMs: 60_000,
+    intervalMs: 10,
+  });
+  expect(questions).toHaveBeenCalledTimes(1);
+  stopping.abort();
+  expect(await answer).toBe(false);
+  expect(questions).toHaveBeenCalledTimes(3);
 });
 
 test('an order of a group lacks no workflow until the venue has it, because it is stored first', async () => {
