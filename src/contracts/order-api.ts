@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { toMilliseconds } from '../domain/timestamp';
 import {
   endsAtOnce,
   isImmediate,
@@ -46,9 +47,8 @@ export const TRADING_FIELDS = {
   }),
   timeInForce: choiceField(TIMES_IN_FORCE),
   expireAt: timestampField
-    .refine((text) => !/\.\d{4,}Z$/.test(text), {
-      error: 'must not be more precise than a millisecond',
-    })
+    // Timers and venues know milliseconds.
+    .overwrite((text) => toMilliseconds(text))
     .exactOptional(),
 };
 

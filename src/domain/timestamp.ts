@@ -40,6 +40,11 @@ export function canonicalTimestamp(text: string): string | undefined {
   return withoutTrailingZeros(fraction === '' ? `${whole}Z` : `${whole}.${fraction}Z`);
 }
 
+/** Cuts off what a canonical timestamp has beyond milliseconds. */
+export function toMilliseconds(utc: string): string {
+  return withoutTrailingZeros(utc.replace(/(\.\d{3})\d+Z$/, '$1Z'));
+}
+
 function withoutTrailingZeros(utc: string): string {
   return utc.includes('.') && utc.endsWith('0Z') ? utc.replace(/\.?0+Z$/, 'Z') : utc;
 }

@@ -50,6 +50,16 @@ describe('the request hash', () => {
     expect(hashOf(change)).not.toBe(hashOf());
   });
 
+  test.each([
+    ['.120999', '.12'],
+    ['.000001', ''],
+  ])('an expireAt with %s seconds is cut to milliseconds', (written, cut) => {
+    const hashAt = (fraction: string) =>
+      hashOf({ timeInForce: 'gtd', expireAt: `2030-01-01T00:00:00${fraction}Z` });
+    expect(hashAt(written)).toBe(hashAt(cut));
+    expect(() => hashAt('x')).toThrow('RFC 3339');
+  });
+
   test('the time zone of expireAt does not matter', () => {
     const utc = { timeInForce: 'gtd', expireAt: '2030-01-01T00:00:00Z' };
     expect(hashOf({ ...utc, expireAt: '2030-01-01T02:00:00.000+02:00' })).toBe(hashOf(utc));
