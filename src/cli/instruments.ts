@@ -133,7 +133,6 @@ async function importFile(
   await withPool('instruments', databaseUrl, async (pool) => {
     const kind = restate === true ? { ...INSTRUMENT_LIST, onlyBeside: {} } : INSTRUMENT_LIST;
     const read = await readListFile(path, await withMarginChecks(pool, kind), answer);
-    if (read.items.length === 0) throw new Error(`nothing was imported from ${path}\nit has no instruments`);
     if (once.isDryRun) printDoubts(read);
     const known = new Set((await listInstruments(pool)).map(({ symbol }) => symbol));
     const { losing, notes } = await once.run(pool, async (connection) => ({

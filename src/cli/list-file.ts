@@ -20,7 +20,9 @@ export async function readListFile<T>(
 ): Promise<ReadList<T>> {
   try {
     const typed = path === '-' ? [await buffer(process.stdin)] : undefined;
-    return await readList(() => typed ?? createReadStream(path), kind, formatOfAnswers(answers));
+    const read = await readList(() => typed ?? createReadStream(path), kind, formatOfAnswers(answers));
+    if (read.items.length === 0) throw new Error('it has no rows to import');
+    return read;
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new Error(`nothing was imported from ${path}\n${reason}`, { cause });

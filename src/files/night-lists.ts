@@ -120,6 +120,7 @@ const SWAP_SHAPE: Omit<ListKind<SwapTerms>, 'line'> = {
   identifying: ['symbol', 'long', 'short'],
   numbers: ['long', 'short', 'pointSize', 'daysPerYear'],
   percentages: ['long', 'short'],
+  checkedDates: ['from'],
   otherNames: {
     symbol: SYMBOL_NAMES,
     long: sideNames('long'),
@@ -172,6 +173,7 @@ const CLOSING_PRICE_SHAPE: Omit<ListKind<ClosingPrice>, 'line'> = {
   needed: ['symbol', 'price'],
   identifying: ['symbol', 'price'],
   numbers: ['price'],
+  checkedDates: ['day'],
   otherNames: {
     symbol: SYMBOL_NAMES,
     price: ['closingprice', 'closeprice', 'close', 'settlementprice'],

@@ -140,6 +140,14 @@ test('the closing price of a later trading day is refused', async () => {
   await expect(readList(file, CLOSING_PRICE_LIST)).rejects.toThrow('--day is 2026-03-07');
 });
 
+test('an answer says which day a closing price is of', async () => {
+  const file = bytes('symbol,close,trading day\nUS500,5040,07/03/2026\n');
+  expect((await readList(file, CLOSING_PRICE_LIST, { dateOrder: 'day-first' })).warnings).toEqual([]);
+  await expect(readList(file, CLOSING_PRICE_LIST, { dateOrder: 'month-first' })).rejects.toThrow(
+    'is 2026-07-03',
+  );
+});
+
 test('a closing price that is empty or can be read in two ways is not guessed', async () => {
   await expect(readList(bytes('symbol,close\nUS500,\n'), CLOSING_PRICE_LIST)).rejects.toThrow(
     'line 2: price must',

@@ -145,6 +145,10 @@ describe('instruments', () => {
       { rule: 'holiday', expected: 'on 2026-12-25 America/New_York' },
     ]);
     expect(await closedAt('2026-12-26T15:00:00Z')).toMatchObject([{ rule: 'tradingHours' }]);
+    for (const empty of ['', 'calendar,date\n']) {
+      writeFileSync(file, empty);
+      await expect(holidays('import', file)).rejects.toThrow('it has no rows to import');
+    }
     writeFileSync(file, 'calendar,date\nnyse,2027-01-01');
     expect((await holidays('import', file)).err).toMatch(
       /no instrument follows the calendar nyse.*did you mean NYSE/,

@@ -116,6 +116,14 @@ describe('reference data', () => {
     expect(items).toEqual([{ name: '€ bond', symbol: 'B' }]);
   });
 
+  test('says why it does not use an answer', async () => {
+    const answers = { dateOrder: 'month-first', timeZone: 'Asia/Tokyo' } as const;
+    expect((await readList(file('calendar,date\nNYSE,24/12/2026'), HOLIDAY_LIST, answers)).warnings).toEqual([
+      expect.stringContaining('timeZone is not used'),
+      "dateOrder=month-first is not used, because the file's values only fit dateOrder=day-first",
+    ]);
+  });
+
   test('with a date that can be two needs an answer', async () => {
     const days = file('calendar,date\nNYSE,04/03/2026\n');
     await expect(readList(days, HOLIDAY_LIST)).rejects.toThrow(

@@ -1,6 +1,12 @@
 import type { z } from 'zod';
 import { fieldFaults } from '../../contracts/fields';
-import { DATE_ORDERS, DECIMAL_SIGNS, type DateOrder, type StatementFormat } from '../../contracts/statements';
+import {
+  DATE_ORDERS,
+  DECIMAL_SIGNS,
+  type DateOrder,
+  type DecimalSign,
+  type StatementFormat,
+} from '../../contracts/statements';
 import { decimal } from '../../domain/decimal';
 import { TableError } from './decode-text';
 import {
@@ -14,7 +20,7 @@ import {
 } from './list-header';
 import { openTable } from './open-table';
 import { percentageWarning, placeOf, type FileBytes, type TableRow, type TableRows } from './table-rows';
-import { WritingChoice } from './writing-choice';
+import { overruledAnswers, WritingChoice } from './writing-choice';
 import { readingsOfNumber, readNumber } from './written-numbers';
 import { hasTimeOfDay, readTime } from './written-times';
 
@@ -30,6 +36,8 @@ export interface ListKind<T> extends ListColumns {
   /** Those of the numbers that may have a percent sign, which they keep. */
   readonly percentages?: readonly string[];
   readonly dates?: readonly string[];
+  /** Dates that `line` only checks. They follow an answer, but are never asked about. */
+  readonly checkedDates?: readonly string[];
   /** Fields with times of day, whose hours may have one digit. */
   readonly hours?: readonly string[];
   /** Fields whose heading can name a unit. `line` gets it under the field's name with `Heading`. */
@@ -63,6 +71,7 @@ interface ListRow extends TableRow {
 
 const MAX_ROWS = 1_000_000;
 const MAX_MISTAKES = 100;
+const LIST_SETTINGS = ['encoding', 'delimiter', 'decimalSign', 'dateOrder'];
 
 /**
  * Reads a list from CSV or a workbook, however a spreadsheet has saved it.
@@ -78,17 +87,19 @@ export async function readList<T>(
   );
   const { rows, headers, unusedColumns, unusedRows } = await findRows(table.rows(), kind);
   const signed = (kind.percentages ?? []).flatMap((field) => takePercentSigns(rows, field));
-  normalise(rows, kind.numbers, {
+  const decimalSign = normalise(rows, kind.numbers, {
     ...{ setting: 'decimalSign', ways: DECIMAL_SIGNS, readingsOf: readingsOfNumber },
     answerFor: (text) =>
       format.decimalSign ?? (table.separator === ',' && !text.includes(',') ? '.' : undefined),
   });
   for (const putBack of signed) putBack();
-  normalise(rows, kind.dates, {
+  const dateOrder = normalise(rows, kind.dates, {
     ...{ setting: 'dateOrder', ways: DATE_ORDERS, readingsOf: readingsOfDate },
     answerFor: () => format.dateOrder,
   });
+  applyDateOrder(rows, kind.checkedDates ?? [], format.dateOrder);
   const warnings = new Set([
+    ...unusedAnswers(format, decimalSign, dateOrder),
     ...headers.flatMap((header) => columnWarnings(header, kind)),
     ...(kind.numbers ?? [])
       .filter((field) => kind.percentages?.includes(field) !== true)
@@ -98,6 +109,15 @@ export async function readList<T>(
     for (const warning of normaliseRates(rows, field)) warnings.add(warning);
   const { items, doubts, notes } = readItems(rows, kind);
   return { items, unusedColumns, unusedRows: [...unusedRows, ...notes], warnings: [...warnings, ...doubts] };
+}
+
+function unusedAnswers(format: StatementFormat, decimalSign?: DecimalSign, dateOrder?: DateOrder): string[] {
+  return [
+    ...Object.keys(format)
+      .filter((setting) => !LIST_SETTINGS.includes(setting))
+      .map((setting) => `${setting} is not used, because a list only takes ${LIST_SETTINGS.join(', ')}`),
+    ...overruledAnswers(format, { ...(decimalSign && { decimalSign }), ...(dateOrder && { dateOrder }) }),
+  ];
 }
 
 /** @throws {TableError} with the mistakes */
@@ -208,12 +228,15 @@ interface Writing<Way extends string> {
   readonly answerFor: (doubtful: string) => Way | undefined;
 }
 
-/** Rewrites numbers or dates in their plain form. @throws {TableError} if neither the file nor an answer says how */
+/**
+ * Rewrites numbers or dates in their plain form, and returns the way in which they were written.
+ * @throws {TableError} if neither the file nor an answer says how
+ */
 function normalise<Way extends string>(
   rows: readonly ListRow[],
   fields: readonly string[] | undefined,
   { setting, ways, readingsOf, answerFor }: Writing<Way>,
-): void {
+): Way | undefined {
   const cells = rows.flatMap((row) =>
     Object.entries(row.values)
       .filter(([field]) => fields?.includes(field) === true)
@@ -230,6 +253,21 @@ function normalise<Way extends string>(
   }
   for (const { row, field, text, readings } of cells)
     row.values[field] = (way === undefined ? [...readings.values()][0] : readings.get(way)) ?? text;
+  return way;
+}
+
+function applyDateOrder(
+  rows: readonly ListRow[],
+  fields: readonly string[],
+  answer: DateOrder | undefined,
+): void {
+  if (answer === undefined) return;
+  for (const { values } of rows) {
+    for (const field of fields) {
+      const date = readTime(values[field] ?? '')?.dates.find(({ order }) => order === answer)?.date;
+      if (date !== undefined) values[field] = date;
+    }
+  }
 }
 
 /**

@@ -1,3 +1,5 @@
+import type { StatementFormat } from '../../contracts/statements';
+
 /** A cell that can be read in more than one way, with what each way gives. */
 export interface Doubt<Way extends string> {
   readonly place: string;
@@ -34,4 +36,14 @@ export class WritingChoice<Way extends string> {
   get doubt(): Doubt<Way> | undefined {
     return this.found === undefined ? this.firstDoubt : undefined;
   }
+}
+
+/** Names the answers that a file's own values contradict. */
+export function overruledAnswers(answered: StatementFormat, used: StatementFormat): string[] {
+  return (['decimalSign', 'dateOrder', 'signedQuantities'] as const).flatMap((setting) => {
+    const [answer = used[setting], way = answer] = [answered[setting], used[setting]];
+    return answer === way
+      ? []
+      : `${setting}=${answer} is not used, because the file's values only fit ${setting}=${way}`;
+  });
 }
