@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { SIDES } from '../domain/order';
+import type { ClockChange } from '../domain/time-zone';
 import {
   accountIdField,
   choiceField,
@@ -88,6 +89,8 @@ export interface TradeEntry {
   readonly mayRepeat?: true;
   /** True if `executedAt` is the beginning of a day, because the file has no time of day. */
   readonly isDateOnly?: true;
+  /** Present if its time is local, and the clocks change within a day. `executedAt` is then the first moment that it can mean. */
+  readonly clockChange?: ClockChange;
   /** True if it cancels or corrects a trade of an earlier statement. */
   readonly isCancellation?: true;
   /** Absent if the file doesn't say. */

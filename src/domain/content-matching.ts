@@ -1,11 +1,33 @@
 import { groupBy } from './groups';
+import type { ClockChange } from './time-zone';
 
 /** Matches trades of a statement that have no execution id with fills. */
 
-/** How exactly a statement writes its times, with the length of that unit. */
-export const PRECISION_MS = { second: 1_000, minute: 60_000, day: 86_400_000 } as const;
+const HOUR_MS = 3_600_000;
+
+/** What a written time stands for, with the time from its first moment to its last. A repeated one occurs again an hour later. */
+export const PRECISION_MS = {
+  second: 1_000,
+  minute: 60_000,
+  day: 24 * HOUR_MS,
+  repeated_second: HOUR_MS + 1_000,
+  repeated_minute: HOUR_MS + 60_000,
+  short_day: 23 * HOUR_MS,
+  long_day: 25 * HOUR_MS,
+} as const;
 
 export type Precision = keyof typeof PRECISION_MS;
+
+export const PRECISIONS = Object.keys(PRECISION_MS) as readonly Precision[];
+
+/** @param unit how exactly the statement writes the time */
+export function precisionOf(unit: Precision, change: ClockChange | undefined): Precision {
+  if (change === undefined) return unit;
+  if (unit === 'day')
+    return change.longerMs > 0 ? 'long_day' : change.longerMs <= -HOUR_MS ? 'short_day' : unit;
+  if (!change.isRepeated) return unit;
+  return unit === 'second' ? 'repeated_second' : 'repeated_minute';
+}
 
 /** Statements round times, and a broker's back office has its own clock. */
 const TOLERANCE_MS = 2_000;
@@ -35,8 +57,9 @@ export function provisionalIdOf(contentId: string, differenceId: string, precisi
 export function parseProvisionalId(
   id: string,
 ): { readonly contentId: string; readonly precision: Precision } | undefined {
-  const [, precision, contentId = null] = /^adopted-\d+-(second|minute|day)-(.*)$/.exec(id) ?? [];
-  return isContentId(contentId) ? { contentId, precision: precision as Precision } : undefined;
+  const [, name, contentId = null] = /^adopted-\d+-(\w+)-(.*)$/.exec(id) ?? [];
+  const precision = PRECISIONS.find((each) => each === name);
+  return precision !== undefined && isContentId(contentId) ? { contentId, precision } : undefined;
 }
 
 interface Traded {
@@ -76,6 +99,13 @@ function exactWindow({ atMs, precision }: WrittenTime): Window {
 export function windowOf(time: WrittenTime): Window {
   const [fromMs, beforeMs] = exactWindow(time);
   return [fromMs - (time.isCancellation === true ? CANCELLATION_MS : TOLERANCE_MS), beforeMs + TOLERANCE_MS];
+}
+
+/** Of the window of a repeated time, only the two ends count. */
+export function isInWindow(atMs: number, time: WrittenTime, [fromMs, beforeMs] = windowOf(time)): boolean {
+  const isBetween =
+    time.precision.startsWith('repeated') && atMs >= beforeMs - HOUR_MS && atMs < fromMs + HOUR_MS;
+  return atMs >= fromMs && atMs < beforeMs && !isBetween;
 }
 
 type Key<T> = (each: T) => string | null | undefined;
@@ -136,13 +166,14 @@ function pair<F extends CandidateFill>(
 function takeEarliest<F extends CandidateFill>(
   free: F[],
   trade: ContentTrade,
-  [fromMs, beforeMs]: Window,
+  window: Window,
 ): F | undefined {
+  const [, beforeMs] = window;
   for (const [index, { atMs, accountId, isElsewhere }] of free.entries()) {
     if (atMs >= beforeMs) break;
     const isPossible =
       (trade.accountId ?? accountId) === accountId && (!isElsewhere || trade.isCancellation === true);
-    if (atMs >= fromMs && isPossible) return free.splice(index, 1)[0];
+    if (isPossible && isInWindow(atMs, trade, window)) return free.splice(index, 1)[0];
   }
   return undefined;
 }

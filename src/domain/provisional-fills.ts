@@ -1,4 +1,4 @@
-import { parseProvisionalId, windowOf } from './content-matching';
+import { isInWindow, parseProvisionalId } from './content-matching';
 import { decimal, decimalText, ZERO, type Decimal } from './decimal';
 import type { Execution } from './execution';
 
@@ -21,8 +21,7 @@ export function isAtTimeOf(
   { executedAt }: OrderFill,
 ): boolean {
   const { precision = 'second' } = parseProvisionalId(provisional.executionId) ?? {};
-  const [fromMs, beforeMs] = windowOf({ atMs: Date.parse(provisional.executedAt), precision });
-  return Date.parse(executedAt) >= fromMs && Date.parse(executedAt) < beforeMs;
+  return isInWindow(Date.parse(executedAt), { atMs: Date.parse(provisional.executedAt), precision });
 }
 
 /**

@@ -42,6 +42,32 @@ export function unixMsOf(localMs: number, timeZone: string): number | undefined 
   );
 }
 
+/** Like `unixMsOf`, but a skipped time gives the moment at which the clocks skip it. A day begins then if it has no midnight. */
+export function firstUnixMsOf(localMs: number, timeZone: string): number {
+  const unixMs = unixMsOf(localMs, timeZone);
+  if (unixMs !== undefined) return unixMs;
+  const latestMs = localMs - offsetMs(localMs - DAY_MS, timeZone);
+  let skippedMs = latestMs - (latestMs % QUARTER_MS);
+  while (skippedMs - 1 + offsetMs(skippedMs - 1, timeZone) >= localMs) skippedMs -= QUARTER_MS;
+  return skippedMs;
+}
+
+/** What a change of the clocks does to a local time. */
+export interface ClockChange {
+  /** True if the clocks show it again an hour later. */
+  readonly isRepeated: boolean;
+  /** How much longer than 24 hours it is until the same time of the next day. */
+  readonly longerMs: number;
+}
+
+/** Returns undefined unless the clocks change within a day. */
+export function clockChangeAfter(localMs: number, timeZone: string): ClockChange | undefined {
+  const firstMs = firstUnixMsOf(localMs, timeZone);
+  const longerMs = firstUnixMsOf(localMs + DAY_MS, timeZone) - firstMs - DAY_MS;
+  const isRepeated = firstMs + HOUR_MS + offsetMs(firstMs + HOUR_MS, timeZone) === localMs;
+  return longerMs === 0 ? undefined : { isRepeated, longerMs };
+}
+
 export function isTimeZone(text: string): boolean {
   try {
     return new Intl.DateTimeFormat('en-US', { timeZone: text }) instanceof Intl.DateTimeFormat;

@@ -1,10 +1,9 @@
 import type { TradingDayEnd } from './deadlines';
 import { applyStep, type Step } from './position-steps';
 import type { Position } from './position';
-import { offsetMs, unixMsOf } from './time-zone';
+import { firstUnixMsOf, offsetMs } from './time-zone';
 
 const MINUTE_MS = 60_000;
-const QUARTER_MS = 15 * MINUTE_MS;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 const NOON_MINUTE = 12 * 60;
 
@@ -35,14 +34,7 @@ function dateOf(ms: number): string {
 
 /** When a trading day begins, which is when the one before ends; Unix time in milliseconds. */
 export function startOfTradingDay(day: string, end: TradingDayEnd): number {
-  const localMs = Date.parse(day) + startMinute(end) * MINUTE_MS;
-  const latestMs = localMs - offsetMs(localMs - DAY_MS, end.timeZone);
-  const startMs = unixMsOf(localMs, end.timeZone);
-  if (startMs !== undefined) return startMs;
-  // Clocks that are put forward skip this time. The day then begins when they do, at a full quarter of an hour.
-  let skippedMs = latestMs - (latestMs % QUARTER_MS);
-  while (skippedMs - 1 + offsetMs(skippedMs - 1, end.timeZone) >= localMs) skippedMs -= QUARTER_MS;
-  return skippedMs;
+  return firstUnixMsOf(Date.parse(day) + startMinute(end) * MINUTE_MS, end.timeZone);
 }
 
 /** The bounds of an installation's trading days, as Unix time in milliseconds. */

@@ -223,7 +223,7 @@ create table content_trades (
   fees jsonb,
   constraint content_trades_pkey PRIMARY KEY (id),
   constraint content_trades_once UNIQUE (content_key, statement_id, ordinal),
-  constraint content_trades_time_precision_check CHECK ((time_precision = ANY (ARRAY['second'::text, 'minute'::text, 'day'::text])))
+  constraint content_trades_time_precision_check CHECK ((time_precision = ANY (ARRAY['second'::text, 'minute'::text, 'day'::text, 'repeated_second'::text, 'repeated_minute'::text, 'short_day'::text, 'long_day'::text]))) NOT VALID
 );
 CREATE INDEX content_trades_execution ON public.content_trades USING btree (execution_id) WHERE (execution_id IS NOT NULL);
 CREATE INDEX content_trades_provisional ON public.content_trades USING btree (source) WHERE (execution_id ~~ 'adopted-%'::text);

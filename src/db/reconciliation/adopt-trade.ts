@@ -1,7 +1,7 @@
 import type { DifferenceBody } from '../../contracts/differences';
 import { BROKERS_TRADE_ADVICE } from '../../domain/adjustment';
 import { assert } from '../../domain/assert';
-import { isContentId, provisionalIdOf, type Precision } from '../../domain/content-matching';
+import { isContentId, PRECISIONS, provisionalIdOf, type Precision } from '../../domain/content-matching';
 import { decimal } from '../../domain/decimal';
 import type { Execution, ExecutionBatch } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
@@ -70,11 +70,7 @@ async function findProvisionalId(
       select (select execution_id from fills where source = $1::text and execution_id = any ($3::text[]) limit 1) as "booked",
              (select time_precision from content_trades where source = $1::text and execution_id = $2::text
               order by id desc limit 1) as "precision"`,
-    values: [
-      source,
-      contentId,
-      (['second', 'minute', 'day'] as const).map((each) => provisionalIdOf(contentId, id, each)),
-    ],
+    values: [source, contentId, PRECISIONS.map((each) => provisionalIdOf(contentId, id, each))],
   });
   return row?.booked ?? provisionalIdOf(contentId, id, row?.precision ?? 'second');
 }

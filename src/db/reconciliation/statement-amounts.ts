@@ -4,7 +4,7 @@ import { QUOTE_CURRENCY, type StatementBody, type StatementFormat } from '../../
 import { PRECISION_MS, type Precision } from '../../domain/content-matching';
 import { decimal, decimalText } from '../../domain/decimal';
 import { FIRM_SOURCE, MOVEMENT_KINDS } from '../../domain/money';
-import { isStatementZone, offsetMs, unixMsOf } from '../../domain/time-zone';
+import { firstUnixMsOf, isStatementZone, offsetMs } from '../../domain/time-zone';
 import { StatementError, type ReadLine } from '../../files/statements/statement-file';
 import { firstRow, type PoolClient } from '../pool';
 
@@ -123,7 +123,7 @@ export class StatementAmounts {
     const offset = offsetMs(atMs, this.#timeZone);
     const midnightMs = atMs + offset - ((atMs + offset) % PRECISION_MS.day);
     const instant = (localMs: number): string =>
-      new Date(unixMsOf(localMs, this.#timeZone) ?? localMs - offset).toISOString();
+      new Date(firstUnixMsOf(localMs, this.#timeZone)).toISOString();
     return { from: instant(midnightMs), to: instant(midnightMs + PRECISION_MS.day) };
   }
 

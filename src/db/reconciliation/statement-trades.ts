@@ -1,7 +1,7 @@
 import { repeatedTrade, StatementError, type ReadLine } from '../../files/statements/statement-file';
 import type { StatementPosition, StatementTrade } from '../../contracts/statement-lines';
 import type { StatementBody } from '../../contracts/statements';
-import type { Precision } from '../../domain/content-matching';
+import { precisionOf, type Precision } from '../../domain/content-matching';
 import { SYMBOL } from '../../domain/order';
 import { decimal, decimalText } from '../../domain/decimal';
 import { allRows, type PoolClient } from '../pool';
@@ -53,7 +53,7 @@ export async function storeTrades(
     .map((line) => ({
       ...(accountId === undefined ? {} : { accountId }),
       ...ownTrade(statement, line),
-      precision: line.isDateOnly === true ? ('day' as const) : statement.precision,
+      precision: precisionOf(line.isDateOnly === true ? 'day' : statement.precision, line.clockChange),
       isCancellation: line.isCancellation === true,
     }));
   await storeContentTrades(connection, statement, unidentified);

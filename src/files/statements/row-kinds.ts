@@ -2,7 +2,7 @@ import type { Side } from '../../domain/order';
 import { isExact, isNumber, type Column } from './column-rules';
 import type { Role } from './reference-roles';
 import { dividendKind, isReinvestment, reversedDividend } from './row-dividends';
-import { isCharge } from './row-money';
+import { hasFee, isCharge } from './row-money';
 import type { StatementRow } from './statement-row';
 import { TITLE_OR_TOTAL } from './statement-sections';
 import {
@@ -18,6 +18,7 @@ import {
   NOT_TRADED,
   sideOf,
   sideOfEffect,
+  splitUnit,
   TRADE_STATUS,
   withoutPointZero,
   withoutSecurity,
@@ -286,7 +287,7 @@ function kindWithoutTerms(row: StatementRow, words: readonly Word[]): RowKind {
   const unfilled = means(words, 'order') ?? unfilledStatus(row, words);
   if (unfilled !== undefined) return unused(unfilled);
   const doubt = isNonZero(row.text('amount')) ? means(words, undefined) : undefined;
-  if (isNothingFilled(row)) return { is: 'unused', reason: 'nothing filled', ...(doubt && { doubt }) };
+  if (isNothingFilled(row, trade)) return { is: 'unused', reason: 'nothing filled', ...(doubt && { doubt }) };
   return claimsToBeTrade(row, trade, words) ? trade : unknownKind(row, means(words, undefined));
 }
 
@@ -326,10 +327,11 @@ function unfilledStatus(row: StatementRow, words: readonly Word[]): Word | undef
   return words.find(({ field, meaning }) => field === 'busted' && meaning !== 'detail');
 }
 
-/** With an id or a reference, a row without terms may cancel a trade. */
-function isNothingFilled(row: StatementRow): boolean {
-  if (row.table.isTrusted || row.written('executionId') !== '' || referenceOf(row) !== '') return false;
-  return /^0[.,0]*$/.test(row.text('quantity')) && !isNonZero(priceOf(row));
+/** With an id or a reference, a row without terms may cancel a trade. One that only charges a fee doesn't. */
+function isNothingFilled(row: StatementRow, { is, says, busted }: TradeKind): boolean {
+  if (referenceOf(row) !== '' || !/^0[.,0]*$/.test(splitUnit(row.text('quantity')).number)) return false;
+  if (hasFee(row) && is === 'trade' && says !== 'correction' && !busted) return true;
+  return !row.table.isTrusted && row.written('executionId') === '' && !isNonZero(priceOf(row));
 }
 
 function claimsToBeTrade(row: StatementRow, { is, side }: TradeKind, words: readonly Word[]): boolean {

@@ -70,7 +70,7 @@ function feesOf(row: StatementRow): StatementFee[] {
   return row.format.feeSign === 'positive' ? fees.map(negated) : fees;
 }
 
-const hasFee = (row: StatementRow): boolean =>
+export const hasFee = (row: StatementRow): boolean =>
   writtenAmounts(row, 'fee').some(({ text }) => /[1-9]/.test(text));
 
 /** The fees of a trade. They are unknown if only its payment row has some, or if they belong to both trades of a closed position. */

@@ -33,7 +33,12 @@ export function tradesOf(row: StatementRow, kind: TradeKind): TradeEntry[] {
       row,
       fields,
     );
-    return time?.time === undefined ? { trade, isDateOnly: true } : { trade };
+    const clockChange = row.clockChange(time);
+    return {
+      trade,
+      ...(time?.time === undefined && { isDateOnly: true }),
+      ...(clockChange && { clockChange }),
+    };
   };
   if (row.table.kind !== 'closedPositions') return [read(OPENING, side)];
   const { layout } = row.table;

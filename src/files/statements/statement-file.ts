@@ -4,6 +4,7 @@ import type { StatementFormat, StatementQuestion } from '../../contracts/stateme
 import { decodeText, TableError } from '../tables/decode-text';
 import { openTable, readSample } from '../tables/open-table';
 import type { FileBytes } from '../tables/table-rows';
+import { overruledAnswers } from '../tables/writing-choice';
 import { closestTable, feeRateNotes, missingColumns } from './column-questions';
 import { knowledgeOf, type Background, type Knowledge } from './statement-answers';
 import { linesOf, readJsonLines } from './statement-events';
@@ -104,12 +105,13 @@ async function openStatementTable(file: FileBytes, known: Knowledge): Promise<Op
     const read = readRows(sections.place(rows()), conclusion.format, references, tally);
     return withoutMistakes(survey.hasTradeTimes ? read : withDatesOnly(read));
   };
+  const overruled = [survey.overruledZone, ...overruledAnswers(format, conclusion.format)];
   const notes = [...survey.uncompared.notes, ...feeRateNotes(tables, format), symbolNote, survey.percentage];
   return {
     ...conclusion,
     tables,
     lines,
-    notes: [...notes, tableNote, ...references.notes].filter((note) => note !== undefined),
+    notes: [...notes, tableNote, ...references.notes, ...overruled].filter((note) => note !== undefined),
   };
 }
 

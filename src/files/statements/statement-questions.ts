@@ -66,6 +66,7 @@ export function concludeSurvey(
     ...oddSignsOf(survey, format),
     pricePerOf(survey, format),
     asking(survey.orderLog.question === undefined ? [] : [survey.orderLog.question]),
+    asking(survey.pairedRows.questions()),
     accountOfAll(survey, knowledge, isDocumented),
     asking(survey.uncompared.questions),
     ...moneyOf(survey, format),

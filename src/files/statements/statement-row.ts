@@ -1,6 +1,13 @@
 import type { StatementField, StatementFormat } from '../../contracts/statements';
+import type { ClockChange } from '../../domain/time-zone';
 import { readNumber } from '../tables/written-numbers';
-import { instantOf, readTime, withoutMidnight, type WrittenTime } from '../tables/written-times';
+import {
+  clockChangeOf,
+  instantOf,
+  readTime,
+  withoutMidnight,
+  type WrittenTime,
+} from '../tables/written-times';
 import { isNumber, type Column } from './column-rules';
 import type { HeadedRow } from './statement-headings';
 import type { StatementTable } from './statement-tables';
@@ -66,20 +73,32 @@ export class StatementRow {
   time(field: TimeField): WrittenTime | undefined {
     const written = readTime(this.text(field));
     if (written === undefined || written.offset !== undefined) return written;
-    const { layout } = this.table;
-    const offset = [...layout.all('timeOfDay'), ...layout.all(field)].find(
-      (column) => column.offset !== undefined,
-    )?.offset;
+    const offset = this.columnWithZone(field)?.offset;
     return offset === undefined ? written : { ...written, offset };
+  }
+
+  columnWithZone(field: TimeField): Column | undefined {
+    const { layout } = this.table;
+    return [...layout.all('timeOfDay'), ...layout.all(field)].find(({ offset }) => offset !== undefined);
   }
 
   /** Returns the text itself if it is no time. */
   instant(field: TimeField, written = this.time(field)): string {
-    const { dateOrder, timeZone = 'UTC' } = this.format;
-    const date = written?.dates.find(({ order }) => order === undefined || order === dateOrder)?.date;
+    const { timeZone = 'UTC' } = this.format;
+    const date = this.dateIn(written);
     const instant =
       written === undefined || date === undefined ? undefined : instantOf(date, written, timeZone);
     return instant ?? this.text(field);
+  }
+
+  clockChange(written: WrittenTime | undefined): ClockChange | undefined {
+    const date = this.dateIn(written);
+    if (written === undefined || date === undefined) return undefined;
+    return clockChangeOf(date, written, this.format.timeZone ?? 'UTC');
+  }
+
+  private dateIn(written: WrittenTime | undefined): string | undefined {
+    return written?.dates.find(({ order }) => order === undefined || order === this.format.dateOrder)?.date;
   }
 
   private impliedText(field: StatementField): string {

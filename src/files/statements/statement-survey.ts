@@ -3,12 +3,13 @@ import { TableError } from '../tables/decode-text';
 import { percentageWarning, placeOf } from '../tables/table-rows';
 import { WritingChoice } from '../tables/writing-choice';
 import { readingsOfNumber } from '../tables/written-numbers';
-import { hasTimeOfDay, type WrittenTime } from '../tables/written-times';
+import { hasTimeOfDay, readTime, type WrittenTime } from '../tables/written-times';
 import { omitsMultiplier } from './row-arithmetic';
 import { isExact, type Column } from './column-rules';
 import { LaterDates, type PossibleStatus } from './later-dates';
 import { isPlainTrade } from './linked-trades';
 import { OrderLog } from './order-log';
+import { PairedRows } from './paired-rows';
 import {
   doubtfulWord,
   hasFixedWords,
@@ -62,6 +63,8 @@ export class StatementSurvey {
   hasTradeTimes = false;
   /** A time whose zone has a name that other zones have, too. */
   sharedZone: (SeenCell & { readonly zones: readonly string[] }) | undefined;
+  /** A note on the first time that the name of its column puts in another zone than the answer does. */
+  overruledZone: string | undefined;
   /** Accounts that titles name. */
   readonly titleAccounts = new Set<string>();
   /** The tables that have rows to read, and whether one of these names its account. */
@@ -75,6 +78,7 @@ export class StatementSurvey {
   /** A note on the first number that is shown as a percentage. */
   percentage: string | undefined;
   readonly orderLog = new OrderLog();
+  readonly pairedRows = new PairedRows();
   negativeSale: SeenCell | undefined;
   hasPositiveSale = false;
   fee: SeenCell | undefined;
@@ -215,6 +219,7 @@ export class StatementSurvey {
     this.seeStatus(row, place);
     this.seeClosing(row, place);
     this.orderLog.seeFill(row, this.freeColumns.get(table) ?? []);
+    this.pairedRows.see(row, side);
     if (!table.isTrusted && table.layout.proofOf('busted') !== 'answer')
       this.laterDates.see(row, this.freeColumns.get(table) ?? []);
     if (!TotalCheck.appliesTo(table)) return;
@@ -296,6 +301,7 @@ export class StatementSurvey {
 
   private seeTime(row: StatementRow, field: TimeField, place: string): void {
     this.seeDate(row, field, place);
+    this.overruledZone ??= overruledZoneNote(row, field, place);
     if (this.timeWithoutZone !== undefined) return;
     const written = row.time(field);
     if (written === undefined) return;
@@ -309,6 +315,20 @@ export class StatementSurvey {
     if (!/^\d{4}-/.test(text))
       this.dateOrder.see(() => ({ text, place, readings: ordersOf(row.time(field)) }));
   }
+}
+
+function overruledZoneNote(row: StatementRow, field: TimeField, place: string): string | undefined {
+  const { timeZone } = row.format;
+  const column = timeZone === undefined ? undefined : row.columnWithZone(field);
+  const written = column && readTime(row.text(field));
+  if (column === undefined || written === undefined) return undefined;
+  // The order of day and month may not be known yet.
+  const ofDate = { dates: written.dates.slice(0, 1).map(({ date }) => ({ date })) };
+  const [named, answered] = [row.time(field), written].map((time) =>
+    row.instant(field, { ...time, ...ofDate }),
+  );
+  if (named === answered) return undefined;
+  return `timeZone=${timeZone} is not used for times such as ${row.text(field)} (${place}), because the name of their column, "${column.name}", gives another zone. If the name is wrong, remove the zone from it`;
 }
 
 /** An order that has expired may have fills. */

@@ -1,6 +1,6 @@
 import { canonicalTimestamp } from '../../domain/timestamp';
 import { type DateOrder } from '../../contracts/statements';
-import { unixMsOf } from '../../domain/time-zone';
+import { clockChangeAfter, firstUnixMsOf, unixMsOf, type ClockChange } from '../../domain/time-zone';
 
 /** Languages in which the names of months are known. */
 const LANGUAGES = ['en', 'de', 'fr', 'es', 'it', 'nl', 'pt'];
@@ -202,6 +202,7 @@ export function offsetInName(name: string): string | undefined {
 
 /**
  * Converts a date and a time of day to RFC 3339 in UTC. Returns undefined if the clocks of the time zone skip this time.
+ * Midnight stands for the beginning of its day, so it is never skipped.
  * @param timeZone of a time without an offset
  */
 export function instantOf(date: string, clock: Clock, timeZone: string): string | undefined {
@@ -210,9 +211,19 @@ export function instantOf(date: string, clock: Clock, timeZone: string): string 
   if (hasUnclearZone === true && timeZone === 'UTC') return undefined;
   if (offset !== undefined || timeZone === 'UTC')
     return canonicalTimestamp(`${date}T${time}${offset ?? 'Z'}`);
-  const unixMs = unixMsOf(Date.parse(`${date}T${time.slice(0, 8)}Z`), timeZone);
+  const unixMs = (isMidnight(time) ? firstUnixMsOf : unixMsOf)(localMsOf(date, clock), timeZone);
   if (unixMs === undefined) return undefined;
   return canonicalTimestamp(`${new Date(unixMs).toISOString().slice(0, 19)}${time.slice(8)}Z`);
+}
+
+/** A time with an offset knows no change of the clocks. */
+export function clockChangeOf(date: string, clock: Clock, timeZone: string): ClockChange | undefined {
+  if (timeZone === 'UTC' || offsetIn(clock, timeZone) !== undefined) return undefined;
+  return clockChangeAfter(localMsOf(date, clock), timeZone);
+}
+
+function localMsOf(date: string, { time = '00:00:00' }: Clock): number {
+  return Date.parse(`${date}T${time.slice(0, 8)}Z`);
 }
 
 function offsetIn({ offset, zones = [] }: Clock, timeZone: string): string | undefined {
