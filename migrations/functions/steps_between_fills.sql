@@ -3,10 +3,10 @@
 create or replace function steps_between_fills(account text, traded text, after bigint, up_to bigint)
 returns table (
   position_sequence bigint, effective_at timestamptz, source text, quantity numeric, price numeric, is_trade boolean,
-  new_units numeric, old_units numeric, lot_size numeric, step_number bigint
+  new_units numeric, old_units numeric, lot_size numeric, step_number bigint, fill_sequence bigint
 ) language sql stable as $body$
   select s.position_sequence, s.effective_at, s.source, s.quantity, s.price, s.is_trade, s.new_units, s.old_units, s.lot_size,
-         case when not s.is_fill then s.number end
+         case when not s.is_fill then s.number end, case when s.is_fill then s.number end
   from (
     select a.position_sequence, a.effective_at, false as is_fill, a.number, e.source, a.quantity, a.price, a.is_trade,
            a.new_units, a.old_units, a.lot_size, a.counts_at

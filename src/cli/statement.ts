@@ -22,7 +22,7 @@ const PAGE_ROWS = 1_000;
 
 /** The columns of each kind, in the order of the API's fields. */
 export const STATEMENT_COLUMNS = {
-  fills: Object.keys(fillBody.omit({ commission: true }).shape),
+  fills: Object.keys(fillBody.omit({ commission: true, displayProfit: true }).shape),
   positions: Object.keys(positionBody.omit({ multiplier: true }).shape),
   profits: Object.keys(dailyProfitBody.shape),
 } as const;

@@ -3,6 +3,10 @@ import { RESULT_MEMBERS } from './result-members';
 
 type Members = Readonly<Record<string, unknown>>;
 
+const STATEMENT_ROUTE = /^GET \/v1\/(operator\/)?(days|months)\//;
+/** The beginning of a statement as a page or as CSV. A gateway's login page is HTML, too. */
+const STATEMENT_TEXT = /^(<!doctype html>\s*<html [^>]*data-tekil="statement"|entry,day,symbol,)/;
+
 /**
  * Tells Tekil's answers from those of a proxy or gateway, which say nothing about the request. It goes by the body: proxies
  * add and remove headers.
@@ -11,8 +15,11 @@ type Members = Readonly<Record<string, unknown>>;
  */
 export async function readAnswer(route: string, response: Response): Promise<Answer | NoAnswer> {
   const { status, headers, url } = response;
-  const body = parseObject(await response.text());
+  const text = await response.text();
   const retryAfter = headers.get('retry-after');
+  if (status === 200 && STATEMENT_ROUTE.test(route) && STATEMENT_TEXT.test(text))
+    return { status, retryAfter, replayed: false, body: text };
+  const body = parseObject(text);
   if (body !== undefined && (response.ok ? isResult(route, status, body) : isProblem(response, body))) {
     const notes = headers.get('tekil-notes')?.split(' | ') ?? [];
     return { status, retryAfter, notes, replayed: headers.get('idempotency-replayed') === 'true', body };

@@ -121,4 +121,26 @@ export abstract class Reads {
       return [fills, nextCursor];
     });
   }
+
+  /**
+   * Reads the statement of a trading day (`2026-03-13`) or a month (`2026-03`), as an HTML page to print or as CSV.
+   * @throws {RefusalError | OutcomeUnknownError}
+   */
+  async statement(
+    period: string,
+    { format = 'page', ...options }: CallOptions & { readonly format?: 'page' | 'csv' } = {},
+  ): Promise<string> {
+    const query = { format };
+    const answer: Answered<'data', unknown> = /^\d{4}-\d{2}$/.test(period)
+      ? await this.request(
+          'GET',
+          '/v1/months/{month}',
+          { params: { path: { month: period }, query } },
+          options,
+        )
+      : await this.request('GET', '/v1/days/{day}', { params: { path: { day: period }, query } }, options);
+    const text = dataOf(answer);
+    if (typeof text !== 'string') throw new TypeError('format must be "page" or "csv"');
+    return text;
+  }
 }

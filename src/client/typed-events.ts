@@ -20,6 +20,12 @@ interface Effect {
   readonly position?: Pick<Schemas['Position'], 'quantity' | 'averagePrice' | 'realisedProfit'>;
 }
 
+/** As the fill was listed right after its booking. The events of releases up to 0.10.0 have none of it. */
+type Outcome = Pick<
+  Schemas['Fill'],
+  'cause' | 'groupId' | 'realisedProfit' | 'profitCurrency' | 'displayProfit'
+>;
+
 interface Amendment extends Report, Effect {
   /** The fill that is cancelled or corrected. */
   readonly refExecutionId: string;
@@ -41,7 +47,7 @@ interface Details extends Record<GivenUp, Attempt>, Record<ForOperators, Readonl
   ACCEPTED: { readonly venue?: string };
   REFUSED: { readonly code: string; readonly detail: string };
   NEW: Report;
-  FILL: Report & Trade & Effect;
+  FILL: Report & Trade & Effect & Outcome;
   BUST: Amendment;
   CORRECT: Amendment & Trade;
   REJECTED: Report;

@@ -55,7 +55,7 @@ const ownDay = {
   }),
 };
 
-const tradeOfDay = fillBody.extend({
+const tradeOfDay = fillBody.omit({ displayProfit: true }).extend({
   ...ownDay,
   closeOut: z
     .boolean()

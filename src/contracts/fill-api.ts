@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { FILL_CAUSES } from '../domain/fill-outcome';
 import { SIDES } from '../domain/order';
 import {
   accountIdField,
@@ -7,6 +8,7 @@ import {
   clientOrderIdField,
   cursorField,
   dayField,
+  groupIdField,
   limitField,
   NEEDS_DAY,
   nextCursorField,
@@ -66,6 +68,23 @@ export const fillBody = z
     bookedAt: utcField,
     fees: feesField,
     commission: commissionField,
+    cause: z.enum(FILL_CAUSES).optional().meta({
+      description:
+        "What its order was for: a role in a group, a close, a close-out, or else a client's or an operator's `order`. Absent only in days that an earlier release has closed.",
+    }),
+    groupId: groupIdField.optional().meta({ description: 'The order group that has placed its order.' }),
+    realisedProfit: amountField.optional().meta({
+      description:
+        'What it adds to the P&L of its position, before fees. A bust or correction of an earlier fill can change it. Absent if it closes nothing.',
+    }),
+    profitCurrency: z.string().optional().meta({
+      description:
+        'That of `realisedProfit`: the quote currency. Absent without it, or without an instrument.',
+    }),
+    displayProfit: z.strictObject({ amount: amountField, currency: z.string() }).optional().meta({
+      description:
+        '`realisedProfit` for a message to the client: rounded, and in the currency of a margin account if there was a rate. It is not booked.',
+    }),
   })
   .meta({ id: 'Fill' });
 

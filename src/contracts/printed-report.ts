@@ -1,4 +1,5 @@
 import { decimal, decimalText, ZERO, type Decimal } from '../domain/decimal';
+import { CAUSE_NAMES } from '../domain/fill-outcome';
 import { bookedMoney, netMoney, roundedMoney, withThousands } from '../domain/money-text';
 import { CHARGE_PREFIX, FIRM_SOURCE, TRADE_KINDS, WRITE_OFF_PREFIX } from '../domain/money';
 import { nounFor } from '../domain/noun-for';
@@ -164,9 +165,12 @@ function tradeTables({ day, month, trades, changes }: ShownReport, prices: Price
     table('Trades', trades, {
       Time: ({ executedAt }) => clock(executedAt),
       Symbol: ({ symbol }) => symbol,
-      Side: ({ side, closeOut }) => (closeOut === true ? `${side} (close-out)` : side),
+      Side: ({ side, closeOut, cause = closeOut === true ? 'closeOut' : 'order' }) =>
+        cause === 'order' ? side : `${side} (${CAUSE_NAMES[cause]})`,
       '#Quantity': ({ effectiveQuantity }) => withThousands(effectiveQuantity),
       '#Price': ({ symbol, effectivePrice }) => prices.exact(symbol, effectivePrice),
+      '#P&L': ({ realisedProfit, profitCurrency: currency = '' }) =>
+        realisedProfit && `${withThousands(roundedMoney(realisedProfit, currency))} ${currency}`.trim(),
       '#Fees': ({ fees = [] }) => fees.map(charge).join(', '),
       '#Commission': ({ commission }) => (commission === undefined ? '' : charge(commission)),
       Order: ({ clientOrderId }) => clientOrderId,

@@ -54,6 +54,14 @@ async function firstEvent(tekil: Tekil, options?: EventOptions): Promise<unknown
 }
 
 describe('behind a gateway, the client', () => {
+  test("doesn't take a login page for a statement", async () => {
+    const login: Step = (response) =>
+      void response.writeHead(200).end('<!doctype html>\n<html lang="en">Sign in');
+    await expect(setup([login, REFUSED]).statement('2026-03')).rejects.toMatchObject({
+      problem: { code: 'UNAUTHENTICATED' },
+    });
+  });
+
   test.each<[string, Step[]]>([
     ['504, then 429 with a code', [page(504), answer(429, { code: '900800', message: 'throttled' })]],
     ['a problem document', [answer(403, { type: 'about:blank', code: 'NOT_PERMITTED', status: 403 })]],

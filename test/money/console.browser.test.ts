@@ -116,7 +116,9 @@ testWithBrowser(
 
     await open(`/positions/${accountId}/${SYMBOL}`);
     const [columns, fill] = await download('Fills');
-    expect(columns).toBe('Executed,Order,Symbol,Side,Quantity,Price,Fees,Source,Execution,Amended by');
+    expect(columns).toBe(
+      'Executed,Order,Symbol,Side,Quantity,Price,Fees,Source,Execution,Amended by,Cause,Realised P&L,Currency',
+    );
     expect(fill).toContain(",'-1.25 USD,");
   },
 );

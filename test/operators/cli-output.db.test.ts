@@ -40,7 +40,7 @@ afterAll(() => desk.stop());
 const tekil = (line: string) => runTekil(registerAll, line.split(' '));
 const json = async (line: string): Promise<unknown> => JSON.parse((await tekil(`${line} --json`)).out);
 
-test('the CSV of fills ends with their fees', async () => {
+test('the CSV of fills ends with their fees, cause and P&L', async () => {
   const fills = (await json('statement fills --account acme')) as FillBody[];
   const { source, executionId, executedAt: occurredAt } = fills[0]!;
   const fee = { source, executionId, occurredAt, accountId: 'acme', kind: 'FEE', revision: 1 } as const;
@@ -51,9 +51,9 @@ test('the CSV of fills ends with their fees', async () => {
     ]),
   );
   expect((await tekil('statement fills --account acme')).out.split('\n')).toEqual([
-    expect.stringMatching(/,executedAt,bookedAt,fees$/),
-    expect.stringMatching(/Z,BNB -0.01; USD -1.5$/),
-    expect.stringMatching(/Z,$/),
+    expect.stringMatching(/,executedAt,bookedAt,fees,cause,groupId,realisedProfit,profitCurrency$/),
+    expect.stringMatching(/Z,BNB -0.01; USD -1.5,order,,,$/),
+    expect.stringMatching(/Z,,order,,,$/),
   ]);
 });
 

@@ -1,5 +1,6 @@
 import { parse } from 'csv-parse/sync';
 import { registerStatement } from '../../src/cli/statement';
+import { Tekil } from '../../src/client/tekil';
 import { loadConfig } from '../../src/config/config';
 import type { Report } from '../../src/contracts/day-report';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
@@ -68,6 +69,18 @@ async function setup() {
   const close = () => closeDay(api.pool, { accountId, day: DAY }, api.deps.tradingDayEnd, TESTER);
   return { account, accountId, tell, changeOrder, rest, read, report, table, close };
 }
+
+test('the typed client fetches the statement of a day and of a month, as a page or as CSV', async () => {
+  const { account, accountId, read } = await setup();
+  await account.trade('CENTS', '10', '50', { executedAt: BEFORE });
+  const tekil = new Tekil({ url: `http://127.0.0.1:${api.port}`, apiKey: (await api.client(accountId)).key });
+  for (const path of PERIODS) {
+    const period = path.split('/')[1]!;
+    expect(await tekil.statement(period)).toBe(await read(path, 'page'));
+    expect(await tekil.statement(period, { format: 'csv' })).toContain(`TRADE,${DAY},CENTS,buy,10,50`);
+  }
+  await expect(tekil.statement('March')).rejects.toMatchObject({ problem: { code: 'INVALID_REQUEST' } });
+});
 
 const OPEN_AT_END = 'Orders that were open at the end';
 

@@ -3,6 +3,8 @@ import { registerPositions } from '../../src/cli/positions';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { bookExecutionsWithin } from '../../src/db/executions/apply-executions';
 import { storeOrder } from '../../src/db/orders/accept-order';
+import { listFills } from '../../src/db/positions/fill-list';
+import { inTransaction } from '../../src/db/transaction';
 import type { Execution } from '../../src/domain/execution';
 import { CHECKPOINT_INTERVAL } from '../../src/domain/position-steps';
 import { anExecutionOf, anOrderCommand, applyTo } from '../support/orders';
@@ -108,6 +110,25 @@ describe('a position of 100,000 fills', () => {
     const last = orders.at(-1)!;
     expect(await rowsRead(last, anExecutionOf(last, 'FILL'))).toBe(ofShort);
   });
+
+  test('a page of fills reads only those since the checkpoint before it, and has the P&L of the whole history', () =>
+    inTransaction(database.pool, async (connection) => {
+      const { accountId, clientOrderId } = orders[701]!.request;
+      const countRead = async (): Promise<number> => {
+        const { rows } = await connection.query<{ read: number }>(`
+          select (seq_tup_read + idx_tup_fetch)::integer as read from pg_stat_xact_user_tables where relname = 'fills'`);
+        return rows[0]!.read;
+      };
+      const before = await countRead();
+      const page = await listFills(connection, { accountId, clientOrderId, limit: 100 });
+      expect((await countRead()) - before).toBeLessThan(
+        2 * page.length + Number(CHECKPOINT_INTERVAL) + OTHER_ROWS,
+      );
+      expect(page.filter(({ realisedProfit }) => realisedProfit !== undefined).length).toBeGreaterThan(50);
+      await connection.query('savepoint cached; delete from position_checkpoints');
+      expect(await listFills(connection, { accountId, clientOrderId, limit: 100 })).toEqual(page);
+      await connection.query('rollback to cached');
+    }));
 
   test('tekil positions verify prints a changed value and exits with 1', async () => {
     expect(await verify()).toMatchObject({ out: 'positions: 1, differences: 0', exitCode: 0 });

@@ -2,6 +2,7 @@ import { adjustmentRequestBody } from '../../src/contracts/adjustments';
 import type { PositionDifference } from '../../src/contracts/maintenance';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { proposeAdjustment } from '../../src/db/positions/adjustments';
+import { listFills } from '../../src/db/positions/fill-list';
 import { findPosition, type PositionRow } from '../../src/db/positions/positions';
 import { verifyPositions } from '../../src/db/positions/verify-positions';
 import { decimal, decimalText, ZERO } from '../../src/domain/decimal';
@@ -66,6 +67,12 @@ describe('after a renaming', () => {
     for (const [index, order] of orders.entries()) await apply(order, fills[index]!);
     return { orders, fills };
   };
+  const profitsOfFills = async (accountId: string, both: readonly TwoFills[], index: number) => {
+    const listed = await listFills(database.pool, { accountId, limit: 100 });
+    return both.map(
+      ({ fills }) => listed.find((each) => each.executionId === fills[index]!.executionId)!.realisedProfit,
+    );
+  };
   const amendBoth = async ({ orders, fills }: TwoFills, type: 'BUST' | 'CORRECT', change: object) => {
     for (const [index, order] of orders.entries()) {
       const refExecutionId = fills[index]!.executionId;
@@ -104,6 +111,7 @@ describe('after a renaming', () => {
       const { quantity, averagePrice } = (await held(otherId, OLD))!;
       expect(await held(accountId, NEW)).toMatchObject({ quantity, averagePrice });
       expect(await profitOf(accountId)).toBe(await profitOf(otherId));
+      expect(await profitsOfFills(accountId, fills, 0)).toEqual(await profitsOfFills(otherId, fills, 1));
       await expectVerified(accountId);
     }
   });

@@ -70,7 +70,7 @@ describe("an account's books", () => {
     expect(fills).toHaveLength(2);
     expect(fills[0]).toMatch(/^source,executionId,clientOrderId,symbol,side,quantity,price,/);
     expect(fills[1]).toMatch(
-      /^TEST,"trade ""2"", 2026-03-12",.*,EURUSD,sell,1,3,1,3,,2026-03-12T12:00:00\.000000Z,\S+Z,$/,
+      /^TEST,"trade ""2"", 2026-03-12",.*,EURUSD,sell,1,3,1,3,,2026-03-12T12:00:00\.000000Z,\S+Z,,order,,2,$/,
     );
   });
 });

@@ -1,6 +1,7 @@
 // runs: every-landing, waiting
 import { instrumentLine } from '../../src/contracts/instruments';
 import { findFunds } from '../../src/db/money/balances';
+import { listFills } from '../../src/db/positions/fill-list';
 import { verifyPositions } from '../../src/db/positions/verify-positions';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { restoreExecutions } from '../../src/recovery/lost-executions';
@@ -75,6 +76,14 @@ test.each(['new', 'repeated'])('a %s fill that overtakes the recovery moves to i
   await verifyPositions(pool, 'acme', (difference) => {
     throw new Error(JSON.stringify(difference));
   });
+  const { rows } = await pool.query(
+    `select detail ->> 'realisedProfit' as profit from order_events where detail ? 'realisedProfit'`,
+  );
+  const fills = await listFills(pool, { accountId: 'acme', limit: 9 });
+  expect([rows, fills.flatMap(({ realisedProfit = [] }) => realisedProfit)]).toEqual([
+    [{ profit: '500' }],
+    ['500'],
+  ]);
 });
 
 test('more executions than fit in memory come back in several passes', async () => {

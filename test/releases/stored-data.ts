@@ -2,8 +2,11 @@ import { Client } from 'pg';
 import { migrate } from '../../src/db/migrations';
 import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { allRows, type Queryable } from '../../src/db/pool';
+import { listFills } from '../../src/db/positions/fill-list';
+import { listAllPositions } from '../../src/db/positions/positions';
 import { verifyPositions } from '../../src/db/positions/verify-positions';
 import { DEDUP_LAYOUTS, type DedupLayout } from '../../src/db/retention/dedup-layout';
+import { decimal, decimalText, ZERO } from '../../src/domain/decimal';
 import { silentLogger } from '../../src/platform/logger';
 import { openJournal } from '../../src/venues/kit/open-journal';
 import { send, startHttpApi, type HttpApi } from '../support/http-api';
@@ -89,6 +92,16 @@ export function testMigration(release: string, layout: DedupLayout, leastReads: 
       // An order's last check is only shown while an order-worker runs.
       const { check: _check, ...expected } = JSON.parse(request.answer) as { check?: object };
       expect(answer).toMatchObject({ path: request.path, status: request.status, ...expected });
+    }
+  });
+
+  test('has fills whose P&L adds up to that of their position', async () => {
+    for (const { accountId, symbol, realisedProfit } of await listAllPositions(database.pool, {
+      limit: 100,
+    })) {
+      const fills = await listFills(database.pool, { accountId, symbol, limit: 1_000 });
+      const sum = fills.reduce((all, fill) => all.plus(decimal(fill.realisedProfit ?? '0')), ZERO);
+      expect([accountId, symbol, decimalText(sum)]).toEqual([accountId, symbol, realisedProfit]);
     }
   });
 

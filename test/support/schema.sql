@@ -386,6 +386,7 @@ create table fills (
   counts_at timestamp with time zone,
   commission numeric,
   commission_currency text,
+  conversion jsonb,
   constraint fills_execution_unique UNIQUE (source, execution_id),
   constraint fills_position_sequence_unique UNIQUE (account_id, symbol, position_sequence),
   constraint fills_order FOREIGN KEY (account_id, client_order_id) REFERENCES orders(account_id, client_order_id),
@@ -415,6 +416,7 @@ comment on column fills.position_sequence is 'Order in which fills are applied t
 comment on column fills.counts_after is 'For a trade from before a split that arrived after it, or of an order from before a symbol change: the fill that it follows';
 comment on column fills.counts_at is 'Orders it among the steps that follow the same fill. Null: executed_at does';
 comment on column fills.commission is 'What the fill adds to the commission of its order, after those that were executed before it. Negative, as it is posted';
+comment on column fills.conversion is 'The price that converted its quote currency into that of its account when it was booked. Only for display. Null if it needs none, or there was none';
 
 create table forgotten_events (
   number bigint not null,

@@ -1,10 +1,11 @@
 import { useMemo, type ReactElement } from 'react';
+import { CAUSE_NAMES } from '../../domain/fill-outcome';
 import { roundedMoney } from '../../domain/money-text';
 import { accountColumn } from '../tables/account-column';
 import { orderPath } from '../frame/address';
 import { useInstruments } from '../api/books';
 import { currencyOf, exactMoney, priceText, quantityText, type Instrument } from '../format/figures';
-import { Clock, Id, Side } from '../frame/parts';
+import { Clock, Id, Money, Side } from '../frame/parts';
 import type { Column } from '../tables/rows';
 import type { Schemas } from '../api/schemas';
 
@@ -87,6 +88,7 @@ function accountFillColumns(
     { name: 'Currency', isOnlyInFiles: true, text: currencyIn },
     { ...FEES, isMinor: of === 'accounts' },
     { ...COMMISSION, isMinor: true },
+    ...OUTCOME,
     ...REFERENCES,
   ];
 }
@@ -96,6 +98,25 @@ const EXECUTED: Column<Schemas['Fill']> = {
   text: ({ executedAt }) => executedAt,
   cell: ({ executedAt }) => <Clock at={executedAt} />,
 };
+
+const OUTCOME: readonly Column<Schemas['Fill']>[] = [
+  {
+    name: 'Cause',
+    under: 'Quantity',
+    isLastInFiles: true,
+    text: ({ cause }) => (cause === undefined ? '' : CAUSE_NAMES[cause]),
+  },
+  {
+    name: 'Realised P&L',
+    shortName: 'P&L',
+    under: 'Price',
+    isNumber: true,
+    isLastInFiles: true,
+    text: ({ realisedProfit = '' }) => realisedProfit,
+    cell: ({ realisedProfit, profitCurrency = '' }) =>
+      realisedProfit === undefined ? null : <Money amount={realisedProfit} currency={profitCurrency} />,
+  },
+];
 
 const REFERENCES: readonly Column<Schemas['Fill']>[] = [
   { name: 'Source', isMinor: true, text: ({ source }) => source },
@@ -150,6 +171,8 @@ export function fillColumns(
     { ...orderColumn(() => accountId), under: 'Executed' },
     { name: 'Symbol', text: ({ symbol }) => symbol },
     ...tradeColumns(instrumentOf),
+    ...OUTCOME,
+    { name: 'Currency', isOnlyInFiles: true, isLastInFiles: true, text: (fill) => fill.profitCurrency ?? '' },
     ...(hasFees ? [POSITION_FEES] : []),
     ...REFERENCES,
     AMENDED_BY,

@@ -73,7 +73,9 @@ export function FillTable({
           rows={rows}
           columns={columns}
           keyOf={({ source, executionId }) => `${source} ${executionId}`}
-          versionOf={({ amendedBy, fees }) => JSON.stringify([amendedBy, fees])}
+          versionOf={({ amendedBy, fees, realisedProfit }) =>
+            JSON.stringify([amendedBy, fees, realisedProfit])
+          }
           empty={empty}
           {...fills.paging}
         />

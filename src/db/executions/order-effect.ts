@@ -3,6 +3,7 @@ import { withQuarantined, withReasons } from '../../domain/attention';
 import type { HashedExecution } from '../../domain/content-hash';
 import { decimalText } from '../../domain/decimal';
 import type { Execution } from '../../domain/execution';
+import { causeOf } from '../../domain/fill-outcome';
 import { statesTrades } from '../../domain/missing-fills';
 import { attentionWithOldReports, raisesDoubt } from '../../domain/old-reports';
 import { advanceOrder, refusedCancelOf, type OrderProgress } from '../../domain/order-progress';
@@ -165,7 +166,8 @@ function advance(
     });
     const dated = { ...after, acceptedAtMs: order.acceptedAtMs };
     after = { ...after, attention: attentionWithOldReports(dated, isDecided ? undefined : execution) };
-    const detail = { ...timelineDetail(execution), ...effectOf(execution, after, booked) };
+    const outcome = execution.type === 'FILL' ? { ...causeOf(order), ...booked.profits.get(execution) } : {};
+    const detail = { ...timelineDetail(execution), ...effectOf(execution, after, booked), ...outcome };
     return { type: execution.type, detail };
   });
   const refused = quarantined.map(({ execution, reason }) => ({

@@ -1,18 +1,19 @@
 import { assert } from '../../domain/assert';
 import { decimal, decimalText } from '../../domain/decimal';
+import type { OrderOrigin } from '../../domain/fill-outcome';
 import type { QuoteEvidence } from '../../domain/fill-prices';
 import { missingQuantity, statesTrades } from '../../domain/missing-fills';
 import type { OrderKey, OrderTerms, Side } from '../../domain/order';
-import type { Role } from '../../domain/order-groups/group';
 import type { OrderProgress } from '../../domain/order-progress';
 import { MAIN_VENUE } from '../../domain/venue';
 import { withNamedParameters } from '../named-parameters';
 import { allRows, type PoolClient } from '../pool';
 import { findAmendedFills } from './amended-fills';
+import { isClosingOrder } from './close-link';
 import { rebuildReports } from './earlier-orders';
 
 /** An order's row, locked until the transaction ends. */
-export interface LockedOrder extends OrderKey, OrderProgress {
+export interface LockedOrder extends OrderKey, OrderProgress, OrderOrigin {
   readonly id: string;
   readonly acceptedAtMs: number;
   readonly symbol: string;
@@ -22,9 +23,6 @@ export interface LockedOrder extends OrderKey, OrderProgress {
   readonly quote: QuoteEvidence | null;
   /** Only without a quote: the stored price of its symbol, if there is one. */
   readonly storedPrice: string | null;
-  /** Null unless a group has placed it. */
-  readonly role: Role | null;
-  readonly closeOut: boolean;
   /** The sources of all venues but `main`. They are read with the order to save a statement. */
   readonly furtherSources: readonly { readonly source: string; readonly venue: string }[];
   readonly hasProvisionalFills: boolean;
@@ -85,7 +83,7 @@ export async function lockOrders(connection: PoolClient, keys: readonly OrderKey
              reported_through as "reportedThrough", requested_quantity::text as "requestedQuantity",
              coalesce(venue, '${MAIN_VENUE}') as "venue", has_provisional_fills as "hasProvisionalFills", group_role as "role",
              closes_out as "closeOut", id::text as "id", (extract(epoch from accepted_at) * 1000)::float8 as "acceptedAtMs",
-             commission is not null as "hasCommission",
+             commission is not null as "hasCommission", group_id as "groupId", ${isClosingOrder('locked')} as "isOfClose",
              case when quote_evidence ->> 'verdict' = 'open' then json_build_object(
                'bid', quote_evidence -> 'bid', 'ask', quote_evidence -> 'ask', 'allowsZero', quote_evidence ? 'allowsZero') end as "quote",
              case when quote_evidence ->> 'verdict' is distinct from 'open'

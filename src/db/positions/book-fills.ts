@@ -13,6 +13,7 @@ import {
 } from '../../domain/booking-sets';
 import { decimal, fixedPointOf } from '../../domain/decimal';
 import { executionIdentityText, type Execution } from '../../domain/execution';
+import type { FillProfit } from '../../domain/fill-outcome';
 import { countedTime } from '../../domain/old-reports';
 import type { Side } from '../../domain/order';
 import type { Totals } from '../../domain/order-progress';
@@ -24,6 +25,7 @@ import { postEntries } from '../money/entries';
 import type { LockedOrder } from '../orders/order-updates';
 import type { PoolClient } from '../pool';
 import { deferToCommit, together } from '../transaction';
+import { profitsOfBooking } from './booked-profits';
 import {
   fillIdentityText,
   findAmendments,
@@ -63,6 +65,7 @@ export interface BookedFills {
   readonly changes: ReadonlyMap<Execution, Totals>;
   /** The position after each execution that has changed it. */
   readonly positions: ReadonlyMap<Execution, PositionText>;
+  readonly profits: ReadonlyMap<Execution, FillProfit>;
   /** Fills and amendments that were booked before and whose dedup rows have been deleted since. They have no effect. */
   readonly outsideWindow: ReadonlySet<Execution>;
   /** The new fills that another source may have reported, too. */
@@ -82,6 +85,7 @@ interface AmendedRow extends AmendedFill<Execution> {
 const NOTHING: BookedFills = {
   changes: new Map(),
   positions: new Map(),
+  profits: new Map(),
   outsideWindow: new Set(),
   possibleCopies: new Set(),
   amended: [],
@@ -133,6 +137,7 @@ export async function bookFills(
       booked,
       moves.map(({ execution, after }) => ({ execution, after: positionText(after, multiplier) })),
     ),
+    profits: await profitsOfBooking(connection, fills, { start: position, moves, places, onlyAppends }),
     outsideWindow,
     possibleCopies: new Set(trading.flatMap((batch) => possibleCopiesOf(batch, placed))),
     amended: [...amended.values()].map(({ reported }) => reported),

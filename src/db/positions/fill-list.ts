@@ -2,6 +2,7 @@ import type { AccountFill, FillBody } from '../../contracts/fill-api';
 import type { OrderKey } from '../../domain/order';
 import { currencyOf, multiplierOf } from '../money/terms';
 import { allRows, rfc3339, type Queryable } from '../pool';
+import { outcomeColumn, outcomeJoins, readOutcomes, type OutcomeRow } from './fill-outcomes';
 
 /** A fill's place in the list. */
 export type FillPlace = Pick<FillBody, 'executedAt' | 'source' | 'executionId'>;
@@ -83,11 +84,13 @@ export async function listFills(
   queryable: Queryable,
   filter: FillFilter & { readonly accountId: string },
 ): Promise<FillBody[]> {
-  const rows = await allRows<ChargedRow<FillBody>>(queryable, {
-    text: `select ${fillColumns('f')}, ${feesOf('f')} as "fees" from fills f where ${MATCHING}`,
+  const rows = await allRows<ChargedRow<FillBody> & OutcomeRow>(queryable, {
+    text: `
+      select ${fillColumns('f')}, ${feesOf('f')} as "fees", ${outcomeColumn('f')}
+      from (select * from fills f where ${MATCHING}) f ${outcomeJoins('f')} ${LATEST_FIRST}`,
     values: valuesOf(filter),
   });
-  return rows.map(withCharges<FillBody>);
+  return readOutcomes(rows).map(withCharges<FillBody>);
 }
 
 /** Lists fills with their account and notional, the latest execution first. */
@@ -98,14 +101,14 @@ export async function listAllFills(queryable: Queryable, filter: FillFilter): Pr
       ? `with recursive ${SOURCES}
          select f.* from sources s, lateral (select * from fills f where f.source = s.source and ${MATCHING}) f ${LATEST_FIRST}`
       : `select * from fills f where ${MATCHING}`;
-  const rows = await allRows<ChargedRow<AccountFill>>(queryable, {
+  const rows = await allRows<ChargedRow<AccountFill> & OutcomeRow>(queryable, {
     text: `
       select ${fillColumns('f')}, f.account_id as "accountId", ${currencyOf('f.symbol')} as "currency", ${feesOf('f')} as "fees",
-             trim_scale(f.effective_quantity * f.effective_price * ${multiplierOf('f.symbol')})::text as "notional"
-      from (${page}) f ${LATEST_FIRST}`,
+             trim_scale(f.effective_quantity * f.effective_price * ${multiplierOf('f.symbol')})::text as "notional", ${outcomeColumn('f')}
+      from (${page}) f ${outcomeJoins('f')} ${LATEST_FIRST}`,
     values: valuesOf(filter),
   });
-  return rows.map(withCharges<AccountFill>);
+  return readOutcomes(rows).map(withCharges<AccountFill>);
 }
 
 /** Adds to each order the fees and the commission of its fills, if they have any. */

@@ -1,6 +1,7 @@
 import type { Amendment, EffectiveTrade } from '../../domain/amendment';
 import { decimal, decimalText, type Decimal } from '../../domain/decimal';
 import type { Execution } from '../../domain/execution';
+import type { Conversion, ProfitTerms } from '../../domain/fill-outcome';
 import type { OrderKey, Side } from '../../domain/order';
 import { allRows, firstRow, rfc3339, type PoolClient } from '../pool';
 
@@ -36,6 +37,8 @@ export interface FillPlace {
   readonly mayBeCopy: boolean;
   /** False if no bust or correction has its id or leads to it, so that `findAmendments` would find nothing. */
   readonly mayBeAmended: boolean;
+  /** With the conversion that is stored in its row, if any. */
+  readonly terms: ProfitTerms & { readonly conversion?: Conversion };
 }
 
 /** A key for maps and sets. */
@@ -72,7 +75,7 @@ const MAY_BE_AMENDED = `exists (
   where a.source = fills.source and a.event_type in ('BUST', 'CORRECT') and a.execution_id = fills.execution_id)`;
 
 /**
- * Inserts fills and numbers them from `lastSequence` + 1 in the given order. Returns the places of the new fills by
+ * Inserts fills of one position and numbers them from `lastSequence` + 1 in the given order. Returns the places of the new fills by
  * `fillIdentityText`. A fill that is missing there was booked before, and its dedup row has been deleted
  * since.
  */
@@ -87,15 +90,17 @@ export async function insertFills(
   >(connection, {
     name: 'insert-fills',
     text: `
+      with present as materialized (select profit_terms(($3::text[])[1], ($5::text[])[1], true) as terms)
       insert into fills
         (source, execution_id, account_id, client_order_id, symbol, side, quantity, price,
-         effective_quantity, effective_price, executed_at, position_sequence, counts_after)
+         effective_quantity, effective_price, executed_at, position_sequence, counts_after, conversion)
       select f.source, f.execution_id, f.account_id, f.client_order_id, f.symbol, f.side, f.quantity, f.price,
              f.quantity, f.price, f.executed_at, $10::bigint + f.number,
              (select s.position_sequence from position_adjustments s
               where s.account_id = f.account_id and s.symbol = f.symbol and s.new_units is not null
                 and s.effective_at > f.executed_at
-              order by s.effective_at, s.number limit 1)
+              order by s.effective_at, s.number limit 1),
+             (select terms -> 'conversion' from present)
       from unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[], $6::text[], $7::numeric[],
                   $8::numeric[], $9::timestamptz[]) with ordinality
         as f (source, execution_id, account_id, client_order_id, symbol, side, quantity, price, executed_at, number)
@@ -103,7 +108,8 @@ export async function insertFills(
       returning source as "source", execution_id as "executionId", position_sequence::text as "sequence",
                 coalesce(counts_after, position_sequence)::text as "place",
                 exists (select from next_renaming(account_id, client_order_id, symbol, null)) as "isRenamed",
-                ${sharesTime('<')} or ${sharesTime('>')} as "mayBeCopy", ${MAY_BE_AMENDED} as "mayBeAmended"`,
+                ${sharesTime('<')} or ${sharesTime('>')} as "mayBeCopy", ${MAY_BE_AMENDED} as "mayBeAmended",
+                (select terms from present) as "terms"`,
     values: [
       fills.map((fill) => fill.source),
       fills.map((fill) => fill.executionId),
@@ -126,6 +132,7 @@ export async function insertFills(
         isRenamed: row.isRenamed,
         mayBeCopy: row.mayBeCopy,
         mayBeAmended: row.mayBeAmended,
+        terms: row.terms,
       },
     ]),
   );

@@ -4,8 +4,11 @@ import type { OrderKey } from '../../domain/order';
 import { allRows, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 
+/** The members of a fill's event that describe its P&L, as SQL. */
+export const PROFIT_MEMBERS = `'{realisedProfit,profitCurrency,displayProfit}'::text[]`;
+
 export const executionOfEvent = (event: string, order: string): string => `
-  ${event}.detail - 'order' - 'position' || jsonb_build_object(
+  ${event}.detail - '{order,position,cause,groupId}'::text[] - ${PROFIT_MEMBERS} || jsonb_build_object(
     'type', ${event}.type, 'accountId', ${order}.account_id, 'clientOrderId', ${order}.client_order_id, 'symbol', ${order}.symbol, 'side', ${order}.side)`;
 
 /** Remembers events that were published after the backup. Safe to repeat. */

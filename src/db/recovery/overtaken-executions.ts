@@ -3,10 +3,12 @@ import type { Execution } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
 import { lockAcceptedOrder, updateOrder } from '../orders/order-updates';
 import { allRows, type Pool, type Queryable } from '../pool';
+import { findOutcomes } from '../positions/fill-outcomes';
+import type { FillIdentity } from '../positions/fills';
 import { correctPosition } from '../positions/moved-positions';
 import { lockPosition, type PositionKey } from '../positions/positions';
 import { inTransaction } from '../transaction';
-import { executionOfEvent } from './forgotten-events';
+import { executionOfEvent, PROFIT_MEMBERS } from './forgotten-events';
 
 /** Executions are booked between a restore and its recovery, so they overtake the lost ones. This undoes the consequences. */
 
@@ -72,6 +74,29 @@ export async function restoreFillSequence(pool: Pool, key: PositionKey): Promise
       values,
     });
     await correctPosition(connection, key, position, { id: 'recovery', sequence: BigInt(first.sequence) });
+    await restateProfits(connection, key);
+  });
+}
+
+/** Gives the unpublished events of a position's fills the P&L that these have in their right places. */
+async function restateProfits(connection: Queryable, { accountId, symbol }: PositionKey): Promise<void> {
+  const events = await allRows<FillIdentity & { clientOrderId: string; sequence: number }>(connection, {
+    text: `
+      select f.source as "source", f.execution_id as "executionId", e.client_order_id as "clientOrderId", e.sequence as "sequence"
+      from ${UNPUBLISHED_EVENTS} e join fills f on (f.source, f.execution_id) = (e.detail ->> 'source', e.detail ->> 'executionId')
+      where e.type = 'FILL' and e.account_id = $1::text and f.symbol = $2::text`,
+    values: [accountId, symbol],
+  });
+  const outcomes = await findOutcomes(connection, events);
+  await connection.query({
+    text: `
+      update order_events e set detail = e.detail - ${PROFIT_MEMBERS} || given.outcome
+      from jsonb_to_recordset($2::jsonb) as given ("clientOrderId" text, sequence integer, outcome jsonb)
+      where (e.account_id, e.client_order_id, e.sequence) = ($1::text, given."clientOrderId", given.sequence)`,
+    values: [
+      accountId,
+      JSON.stringify(events.map((event, index) => ({ ...event, outcome: outcomes[index] }))),
+    ],
   });
 }
 

@@ -22,7 +22,8 @@ const EXAMPLE_FILL = {
   amendedBy: 'B-20260314-17',
   executedAt: '2026-03-14T09:26:53.589793Z',
   bookedAt: '2026-03-14T09:26:53.612004Z',
-};
+  cause: 'order',
+} as const;
 
 export const FILL_OPERATIONS = {
   listFills: operation({

@@ -43,6 +43,8 @@ const FURTHER_COLUMNS = [
   ['runningBalance', 'description'],
   ['closingPrice', 'unrealisedProfit'],
   ['swapRate', 'swapUnit', 'swapDays'],
+  // In `realisedProfit`, a sum of that column would count each trade twice.
+  ['tradeProfit', 'cause', 'groupId'],
 ] as const;
 
 type Column = (typeof COLUMNS)[number] | (typeof FURTHER_COLUMNS)[number][number];
@@ -80,6 +82,7 @@ function entriesOf(
       ...{ entry: 'TRADE', day: trade.day, symbol, side: trade.side, currency, source: trade.source },
       ...{ quantity: trade.effectiveQuantity, price: trade.effectivePrice, id: trade.executionId },
       ...{ clientOrderId: trade.clientOrderId, at: trade.executedAt },
+      ...{ tradeProfit: trade.realisedProfit, cause: trade.cause, groupId: trade.groupId },
       ...chargesOf(trade),
     })),
     ...own(changes).map(({ type, id, ...change }) => ({
@@ -185,7 +188,7 @@ export function dayReportPage(
   const { firmName, displayName = null, tickSizeOf = () => undefined } = context;
   const { title, lines, tables } = printedReport(report, { tickSizeOf });
   return `<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+<html lang="en" data-tekil="statement"><head><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <meta name="viewport" content="width=device-width"><title>${escapeHtml(title)}</title><style>${STYLE}</style></head><body>
 ${firmName === undefined ? '' : `<header>${escapeHtml(firmName)}</header>`}<h1>${escapeHtml(title)}</h1>
 ${[...(displayName === null ? lines : [displayName, ...lines]).map((line) => `<p>${escapeHtml(line)}</p>`), ...tables.map(tableHtml)].join('\n')}
