@@ -12,6 +12,7 @@ import {
   measureSingleCancels,
 } from './support/busy-moments';
 import { CLIENTS, RATE, runRounds, steadyRound, type Case, type Round, type Work } from './support/cases';
+import { measureClosing } from './support/closing-days';
 import { parseCommandLine } from './support/command-line';
 import { startEmptyOrders } from './support/empty-lives';
 import { startFixRig } from './support/fix-rig';
@@ -128,6 +129,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
   retail: (bench) => compareRetail(bench.builds, bench),
   cost: (bench) => measureOrderCost(bench.tekil, bench),
   night: ({ tekil }) => measureNight(tekil),
+  'close-day': ({ tekil }) => measureClosing(tekil),
 };
 
 /** Parts that start their own servers. */
@@ -287,13 +289,13 @@ const command = parseCommandLine([
 const parts = (command.processedArgs as [string[]])[0].flatMap((part) => SETS[part] ?? [part]);
 const { profile, set = [] } = command.opts<Options>();
 if (process.platform !== 'linux') command.error('this benchmark reads /proc, so it needs Linux');
-for (const part of [...SEPARATE, 'price-streams'])
+for (const part of [...SEPARATE, 'price-streams', 'close-day'])
   if (parts.includes(part) && parts.length > 1) command.error(`run "${part}" without other parts`);
 if (parts.includes('aged')) useDefaults(AGED_DEFAULTS);
 if (parts.includes('checks')) useDefaults(CHECK_DEFAULTS);
 if (parts.includes('processes')) useDefaults(PROCESS_DEFAULTS);
 const feed = {
-  ...(parts.includes('night') && NIGHT_FEED),
+  ...(parts.some((part) => ['night', 'close-day'].includes(part)) && NIGHT_FEED),
   ...(parts.includes('price-streams') && STREAM_FEED),
 };
 const isBadDay = parts.some((part) => BAD_DAY.includes(part));

@@ -28,6 +28,7 @@ These parts run alone, and take none of these options, except that "floods" and 
 "tracing" compares filled orders with tracing off and with every order traced.
 "checks" fills orders beside resting ones, with and without checks. Its defaults are --orders 2000 --rounds 4 --warm-up 300.
 "prices" measures the sampler before and after an hour with an open snapshot. It needs 2 GB each of disk and memory.
+"close-day" closes a day of 20,000 accounts beside orders, and compares the speed and the reports with the previous release.
 "processes" measures an idle second with one and with many of each program. Its defaults are --rounds 2 --seconds 15 --warm-up 100.
 "recovery" probes stops and cancels during its --triggers. "overload" has only the lasting burst. These names stand for several:
 ${Object.entries(TRIGGER_SETS)

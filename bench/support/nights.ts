@@ -52,7 +52,7 @@ async function openFirm(pool: Pool, accounts: number): Promise<void> {
     where account_id in (select 'account-' || generate_series(1, ${CLOSED_ACCOUNTS}))`);
 }
 
-async function endDay(pool: Pool, day: string): Promise<void> {
+export async function endDay(pool: Pool, day: string): Promise<void> {
   await pool.query(`insert into day_prices select $1, symbol, price, 'feed', $1::date from margin_prices`, [
     day,
   ]);
@@ -61,7 +61,7 @@ async function endDay(pool: Pool, day: string): Promise<void> {
   await openNights(pool, calendar);
 }
 
-async function secondsOf(work: () => Promise<unknown>): Promise<number> {
+export async function secondsOf(work: () => Promise<unknown>): Promise<number> {
   const startMs = performance.now();
   await work();
   return (performance.now() - startMs) / 1_000;

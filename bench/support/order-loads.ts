@@ -28,19 +28,15 @@ interface SentOrder extends TimedOrder {
 /** Sends orders at a fixed rate, whatever becomes of the earlier ones, and waits until the accepted ones are filled. */
 async function sendAtRate(rig: Rig, perSecond: number, durationMs: number): Promise<SentOrder[]> {
   await filledOrders(rig);
-  const sent = await atRate(perSecond, durationMs, async (dueMs) => {
-    const order = anOrderBody();
-    const status = await statusOfOrder(`${rig.apiUrl}/v1/orders`, rig.apiKey, order);
-    return {
-      accountId: ACCOUNT_ID,
-      clientOrderId: order.clientOrderId,
-      status,
-      dueMs,
-      answeredMs: Date.now(),
-    };
-  });
+  const sent = await atRate(perSecond, durationMs, (dueMs) => sendOne(rig, dueMs));
   await waitForVenue(rig, acceptedIds(sent), 'FILLED');
   return sent;
+}
+
+async function sendOne(rig: Rig, dueMs: number): Promise<SentOrder> {
+  const order = anOrderBody();
+  const status = await statusOfOrder(`${rig.apiUrl}/v1/orders`, rig.apiKey, order);
+  return { accountId: ACCOUNT_ID, clientOrderId: order.clientOrderId, status, dueMs, answeredMs: Date.now() };
 }
 
 function acceptedIds(sent: readonly SentOrder[]): string[] {
@@ -49,6 +45,24 @@ function acceptedIds(sent: readonly SentOrder[]): string[] {
 
 export async function measureLatency(rig: Rig, perSecond: number, durationMs: number): Promise<Round> {
   return latenciesOf(rig, perSecond, await sendAtRate(rig, perSecond, durationMs));
+}
+
+/** Like `measureLatency`, for as long as some work takes. */
+export async function measureLatencyUntil(
+  rig: Rig,
+  perSecond: number,
+  work: Promise<unknown>,
+): Promise<Round> {
+  const ended = Promise.allSettled([work]).then(() => true);
+  const sending: Promise<SentOrder>[] = [];
+  let dueMs = Date.now();
+  do {
+    sending.push(sendOne(rig, dueMs));
+    dueMs += 1_000 / perSecond;
+  } while (!(await Promise.race([ended, pause(Math.max(0, dueMs - Date.now()), false)])));
+  const sent = await Promise.all(sending);
+  await waitForVenue(rig, acceptedIds(sent), 'FILLED');
+  return latenciesOf(rig, perSecond, sent);
 }
 
 /** The time from the request to the answer, and to the end of the transaction that books the fill, without its commit. */

@@ -1,18 +1,12 @@
 import { Option, type Command } from 'commander';
 import { loadSettings } from '../config/config';
-import type { DayReport, Report } from '../contracts/day-report';
+import type { Report } from '../contracts/day-report';
 import { dayField, monthField } from '../contracts/fields';
-import { IncompleteBooksError } from '../db/books';
-import { isDatabaseOutage } from '../db/errors';
-import { isolateInTurn } from '../db/isolation';
+import type { Author } from '../db/audit-log';
 import { refuseMisspeltNames } from '../db/known-names';
 import type { Pool } from '../db/pool';
-import {
-  closeDay,
-  DayNotClosableError,
-  findDayReport,
-  NightWaitsError,
-} from '../db/reconciliation/day-reports';
+import { closeAccounts, PAGE_ACCOUNTS } from '../db/reconciliation/close-accounts';
+import { closeDay, findDayReport } from '../db/reconciliation/day-reports';
 import { findMonthReport } from '../db/reconciliation/month-report';
 import { listOpenAccounts } from '../db/reconciliation/open-days';
 import { listUnresolved } from '../db/reconciliation/unresolved';
@@ -137,54 +131,48 @@ function close(
     );
     const end = await readDayEnd(pool);
     const day = await resolveDay(pool, given, end);
-    const closeFor = async (accountId: string): Promise<DayReport> => {
-      const { notes, ...report } = await closeDay(pool, { accountId, day }, end, { by, reason });
-      printNotes(notes);
-      return report;
-    };
-    if (account !== undefined) {
-      await printReport(pool, format, () => closeFor(account));
+    if (account === undefined) {
+      await closeAll(pool, { day, end, json }, { by, reason });
       return;
     }
-    const open = await listOpenAccounts(pool, day);
-    const closed: string[] = [];
-    await closeInTurn(pool, open, async (accountId) => {
-      await closeFor(accountId);
-      closed.push(accountId);
-      printProgress({ json }, `closed ${day} of ${accountId}`);
+    await printReport(pool, format, async () => {
+      const { notes, ...report } = await closeDay(pool, { accountId: account, day }, end, { by, reason });
+      printNotes(notes);
+      return report;
     });
-    if (closed.length < open.length) process.exitCode = 1;
-    printOne({ json }, { day, closed }, () =>
-      open.length === 0 ? `${day} is not open for any account` : [],
-    );
   });
 }
 
 /** Names each account that stays open. @throws if the cause concerns all accounts */
-async function closeInTurn(
+async function closeAll(
   pool: Pool,
-  accountIds: readonly string[],
-  closeOne: (accountId: string) => Promise<void>,
+  {
+    day,
+    end,
+    json,
+  }: { readonly day: string; readonly end: TradingDayEnd; readonly json: ReadOptions['json'] },
+  author: Author,
 ): Promise<void> {
-  let obstacle: Error | undefined;
-  await isolateInTurn(pool, 'close_day', accountIds, (accountId) =>
-    closeOne(accountId).catch((error: unknown) => {
-      if (concernsAll(error)) {
-        obstacle = error;
-        return 'stop';
-      }
-      // If the connection was lost at the commit, the day may be closed.
-      if (isDatabaseOutage(error)) throw error;
-      printNotes([`${accountId} is not closed: ${(error as Error).message}`]);
-      // The night reports its own waits.
-      if (error instanceof NightWaitsError) return undefined;
-      throw error;
-    }),
+  const all: string[] = [];
+  let staysOpen = false;
+  for (let after: string | undefined = ''; after !== undefined;) {
+    const accountIds: string[] = await listOpenAccounts(pool, day, { after, limit: PAGE_ACCOUNTS });
+    const { closed, waiting, failed } = await closeAccounts(pool, { accountIds, day }, end, author);
+    for (const { accountId, notes } of closed) {
+      printNotes(notes);
+      printProgress({ json }, `closed ${day} of ${accountId}`);
+      all.push(accountId);
+    }
+    const open = [
+      ...waiting,
+      ...failed.map(({ accountId, error }) => ({ accountId, reason: (error as Error).message })),
+    ];
+    printNotes(open.map(({ accountId, reason }) => `${accountId} is not closed: ${reason}`));
+    staysOpen ||= open.length > 0;
+    after = accountIds[PAGE_ACCOUNTS - 1];
+  }
+  if (staysOpen) process.exitCode = 1;
+  printOne({ json }, { day, closed: all }, () =>
+    all.length === 0 && !staysOpen ? `${day} is not open for any account` : [],
   );
-  if (obstacle !== undefined) throw obstacle;
-}
-
-function concernsAll(error: unknown): error is Error {
-  if (error instanceof NightWaitsError) return false;
-  return error instanceof DayNotClosableError || error instanceof IncompleteBooksError;
 }

@@ -34,15 +34,20 @@ export interface Action extends Author {
 }
 
 /** Writes an audit entry. Call it once in the transaction of the change, after the locks are taken. */
-export async function recordAction(
-  queryable: Queryable,
-  { id, action, subject, reason, by, before, after, input = {} }: Action,
-): Promise<void> {
+export function recordAction(queryable: Queryable, entry: Action): Promise<void> {
+  return recordActions(queryable, [entry]);
+}
+
+/** `recordAction` for several entries, which are numbered in their order. */
+export async function recordActions(queryable: Queryable, entries: readonly Action[]): Promise<void> {
+  const columns = ['action', 'subject', 'reason', 'by', 'before', 'after', 'input', 'id'] as const;
   await queryable.query({
     text: `
       insert into audit_log (action, subject, reason, done_by, old_value, new_value, input, id)
-      values ($1::text, $2::text, $3::text, $4::text, $5::jsonb, $6::jsonb, $7::jsonb, coalesce($8::uuid, gen_random_uuid()))`,
-    values: [action, subject, reason, by, before, after, input, id],
+      select action, subject, reason, done_by, old_value, new_value, coalesce(input, '{}'), coalesce(id, gen_random_uuid())
+      from unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::jsonb[], $6::jsonb[], $7::jsonb[], $8::uuid[])
+        e (action, subject, reason, done_by, old_value, new_value, input, id)`,
+    values: columns.map((column) => entries.map((entry) => entry[column])),
   });
 }
 

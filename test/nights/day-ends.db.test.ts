@@ -104,7 +104,8 @@ describe('a day has one end', () => {
       'statement close-day --all-accounts --day previous --reason timer',
     );
     await expect(closing).rejects.toThrow('lock_not_available');
-    expect((await api.pool.query('select last_value from tries')).rows).toEqual([{ last_value: '3' }]);
+    // The page is tried first, and then its accounts one by one.
+    expect((await api.pool.query('select last_value from tries')).rows).toEqual([{ last_value: '4' }]);
     const { err, exitCode } = await tekil(
       registerStatement,
       'statement close-day --all-accounts --day previous --reason timer',

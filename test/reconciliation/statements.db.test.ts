@@ -323,7 +323,8 @@ test('an order that is rejected after the end of a day was open at that end', as
     accountId,
   ]);
   const day = { fromMs: Date.parse('2020-03-02'), toMs: Date.parse('2020-03-03'), previous: undefined };
-  expect(await listDayOrders(database.pool, { accountId, ...day })).toMatchObject([
+  const span = { accountId, ...day };
+  expect((await listDayOrders(database.pool, [span]))(span)).toMatchObject([
     { clientOrderId, status: 'PENDING_NEW' },
   ]);
 });

@@ -2,7 +2,8 @@ import { assert } from '../../domain/assert';
 import { closingPrice, type Night, type Split } from '../../domain/nights/closing-prices';
 import { swapOfPosition } from '../../domain/nights/night';
 import { rateFinder, type Swap } from '../../domain/nights/swap';
-import { firstRow, type Queryable } from '../pool';
+import { rowsOfEach, type Lookup } from '../for-each-item';
+import type { Queryable } from '../pool';
 import { planAt, splitsOf } from './day-ends';
 import { listEnds, readNights } from './nights';
 import { listSwapRates } from './swap-rates';
@@ -13,26 +14,31 @@ export interface AccountNight extends Pick<Night, 'pairs'> {
   readonly swap: (symbol: string, quantity: string) => Swap | undefined;
 }
 
-/** Returns undefined if the day has no night. */
-export async function findAccountNight(
+/**
+ * Returns undefined if the day has no night.
+ * @param symbols those that will be asked for
+ */
+export async function findAccountNights(
   queryable: Queryable,
-  { accountId, day }: { readonly accountId: string; readonly day: string },
-): Promise<AccountNight | undefined> {
+  { accountIds, day }: { readonly accountIds: readonly string[]; readonly day: string },
+  symbols: readonly string[],
+): Promise<Lookup<string, AccountNight> | undefined> {
   const [end] = await listEnds(queryable, day, day);
   if (end === undefined) return undefined;
-  const account = await firstRow<{ plan: string | null; splits: Split[]; symbols: string[] }>(queryable, {
-    text: `
-      select ${planAt('$1::text', '$2::timestamptz')} as "plan", ${splitsOf('$1::text')} as "splits",
-             array(select symbol from positions where account_id = $1::text) as "symbols"`,
-    values: [accountId, end.endsAt],
+  const termsOf = await rowsOfEach<string, { plan: string | null; splits: Split[] }>(queryable, accountIds, {
+    columns: { 'account_id text': (id) => id, 'at timestamptz': () => end.endsAt },
+    text: `select ${planAt('s.account_id', 's.at')} as "plan", to_json(${splitsOf('s.account_id')}) as "splits"`,
   });
-  const [night] = await readNights(queryable, [end], account?.symbols);
-  assert(account !== undefined && night !== undefined, 'both return one row');
-  const rateOf = rateFinder(await listSwapRates(queryable, { from: day, to: day, symbols: account.symbols }));
-  return {
-    pairs: night.pairs,
-    closingPrice: (symbol) => closingPrice(night, symbol, account.splits),
-    swap: (symbol, quantity) =>
-      swapOfPosition({ night, plan: account.plan ?? undefined }, rateOf, { symbol, quantity }),
+  const [night] = await readNights(queryable, [end], symbols);
+  const rateOf = rateFinder(await listSwapRates(queryable, { from: day, to: day, symbols }));
+  return (accountId) => {
+    const [account] = termsOf(accountId);
+    assert(account !== undefined && night !== undefined, 'both return one row');
+    return {
+      pairs: night.pairs,
+      closingPrice: (symbol) => closingPrice(night, symbol, account.splits),
+      swap: (symbol, quantity) =>
+        swapOfPosition({ night, plan: account.plan ?? undefined }, rateOf, { symbol, quantity }),
+    };
   };
 }

@@ -79,13 +79,11 @@ export async function calculate(
   const symbols = [...new Set(accounts.flatMap(({ positions }) => positions.map(({ symbol }) => symbol)))];
   const nights = await readNights(connection, await listEnds(connection, from), symbols);
   const rateOf = rateFinder(await listSwapRates(connection, { from, symbols }));
+  const endsOf = await findDayEnds(connection, accounts, nights);
   for (const mark of marks) {
     const account = accounts.find(({ accountId }) => accountId === mark.accountId);
     if (account === undefined) continue;
-    const { revisions, waits, spentFrom } = reviseNights(
-      await findDayEnds(connection, account, nights),
-      rateOf,
-    );
+    const { revisions, waits, spentFrom } = reviseNights(endsOf(account), rateOf);
     const earlier = mark.waits.filter(({ day }) => day < account.from);
     bookings.set(mark.accountId, { mark: { ...mark, spentFrom, waits: [...earlier, ...waits] }, revisions });
   }

@@ -3,9 +3,10 @@ import { FIRM_SOURCE, TRADE_KINDS } from '../../domain/money';
 import type { Night, Split } from '../../domain/nights/closing-prices';
 import type { BookedAmount, Conversion, DayEnd } from '../../domain/nights/night';
 import { sumOf, type Amounts, type Settled } from '../../domain/settlement';
+import { lookupOf, type Lookup } from '../for-each-item';
 import { allRows, type Queryable } from '../pool';
-import { findPositionsByTrade } from '../positions/day-positions';
-import { findMoneySince } from '../positions/settle-position';
+import { isFillSince } from '../positions/fill-pages';
+import { findPositionEnds, type PositionEnd } from '../positions/position-ends';
 import { isPayout, listFlows } from './payouts';
 
 /** Reads accounts as they were at the ends of days, by the times of their trades. */
@@ -21,7 +22,7 @@ export const splitsOf = (account: string): string => `array(
   from position_adjustments where account_id = ${account} and new_units is not null order by effective_at)`;
 
 /** An account as it is now, and what has happened since the end of its first night. */
-export interface AccountSince {
+interface AccountSince {
   readonly accountId: string;
   readonly from: string;
   readonly balances: Amounts;
@@ -35,13 +36,10 @@ export interface AccountSince {
 
 // In these parts of `READ_ACCOUNTS`, `a` has an account's id and the day of its first night, and `first` is `FIRST_NIGHT`.
 
-/**
- * The end of the first night, and the symbols whose positions have moved since.
- * With `account_id = a.id`, one account that has most fills would make the planner read the recent fills of all, for each.
- */
+/** The end of the first night, and the symbols whose positions have moved since. */
 const FIRST_NIGHT = `
   select ends_at, array(
-    (select symbol from fills where (account_id, executed_at) >= (a.id, ends_at) and account_id <= a.id)
+    (select symbol from fills where ${isFillSince('a.id', 'ends_at')})
     union
     select symbol from position_adjustments where account_id = a.id and effective_at >= ends_at
   ) as moved
@@ -129,11 +127,31 @@ function currenciesPaidOut({ laterEntries, terms }: AccountSince): string[] {
     .map(({ currency }) => currency);
 }
 
-/** Takes back what came after each end. Only a position that has moved since needs further statements, which are those of a report. */
+type HeldPosition = AccountSince['positions'][number];
+
+/** Takes back what came after each end. Only the positions that have moved since need further statements, which are those of a report. */
 export async function findDayEnds(
+  queryable: Queryable,
+  accounts: readonly AccountSince[],
+  nights: readonly Night[],
+): Promise<Lookup<AccountSince, DayEnd[]>> {
+  const moved = accounts.flatMap(({ accountId, from, positions }) => {
+    const endsMs = nights.filter(({ day }) => day >= from).map(({ endMs }) => endMs);
+    return positions.filter(({ hasMoved }) => hasMoved).map((held) => ({ ...held, held, accountId, endsMs }));
+  });
+  const endsOf = await findPositionEnds(queryable, moved);
+  const earlier = new Map(moved.map((each) => [each.held, endsOf(each)]));
+  const pairs: [AccountSince, DayEnd[]][] = [];
+  for (const account of accounts)
+    pairs.push([account, await findOwnEnds(queryable, account, nights, earlier)]);
+  return lookupOf(pairs);
+}
+
+async function findOwnEnds(
   queryable: Queryable,
   account: AccountSince,
   nights: readonly Night[],
+  earlier: ReadonlyMap<HeldPosition, readonly PositionEnd[]>,
 ): Promise<DayEnd[]> {
   const ends = nights
     .filter(({ day }) => day >= account.from)
@@ -144,17 +162,14 @@ export async function findDayEnds(
         .filter(({ after }) => after >= night.day)
         .map(({ currency, amount }): Amounts => ({ [currency]: amount })),
     }));
-  const endsMs = ends.map(({ night }) => night.endMs);
-  for (const { symbol, settled, hasMoved, quantity: present } of account.positions) {
-    const key = { accountId: account.accountId, symbol };
+  for (const held of account.positions) {
+    const { symbol, settled, quantity: present } = held;
     const coin = settled.terms.settlement === 'spot' ? settled.terms.baseCurrency : undefined;
-    const earlier = hasMoved ? await findPositionsByTrade(queryable, key, endsMs) : [];
-    for (const [index, { night, positions, later }] of ends.entries()) {
-      const position = earlier[index];
-      const quantity = position === undefined ? present : fixedPointText(position.quantity);
+    for (const [index, { positions, later }] of ends.entries()) {
+      const end = earlier.get(held)?.[index];
+      const quantity = end === undefined ? present : fixedPointText(end.position.quantity);
       if (quantity !== '0') positions.push({ symbol, quantity, coin });
-      if (position !== undefined)
-        later.push(await findMoneySince(queryable, key, settled, { atMs: night.endMs, position }));
+      if (end !== undefined) later.push(end.laterMoney);
     }
   }
   const paidOut = currenciesPaidOut(account);

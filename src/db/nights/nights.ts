@@ -121,15 +121,19 @@ function listNewSymbols(queryable: Queryable, day: string): Promise<NightSymbol[
   });
 }
 
-/** Returns true if a day has its night, with all sampled prices that can concern an account. */
-export async function isNightReady(queryable: Queryable, accountId: string, day: string): Promise<boolean> {
+/** Returns true if a day has its night, with all sampled prices that can concern some accounts. */
+export async function isNightReady(
+  queryable: Queryable,
+  accountIds: readonly string[],
+  day: string,
+): Promise<boolean> {
   const row = await firstRow(queryable, {
     text: `
       select from nights where day = $2::date and not exists (
         select from ${SAMPLED_PRICES} p left join night_symbols n using (day, symbol)
         where day = $2::date and n.price is null
-          and symbol = any (array(select symbol from positions where account_id = $1::text union select symbol from currency_pairs)))`,
-    values: [accountId, day],
+          and symbol = any (array(select symbol from positions where account_id = any ($1::text[]) union select symbol from currency_pairs)))`,
+    values: [accountIds, day],
   });
   return row !== undefined;
 }

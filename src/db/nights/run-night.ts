@@ -127,40 +127,51 @@ export async function runNight(
   return { ...(await findNightState(pool, calendar, accountId)), entries };
 }
 
-type AccountDay = Readonly<Record<'accountId' | 'day', string>>;
+export interface AccountsDay {
+  readonly accountIds: readonly string[];
+  /** A trading day. */
+  readonly day: string;
+}
 
 /**
- * Books the nights of an account whose day is about to be closed. Returns false if no night is due for that day.
+ * Books the nights of accounts whose day is about to be closed. Returns false if no night is due for that day.
  * @param calendar at the end of that day
  */
 export async function bookBeforeClosing(
   database: Database,
-  { accountId, day }: AccountDay,
+  { accountIds, day }: AccountsDay,
   calendar: Required<Calendar>,
 ): Promise<boolean> {
   if (calendar.nowMs > Date.now()) return false;
-  if (!(await isNightReady(database, accountId, day))) {
+  if (!(await isNightReady(database, accountIds, day))) {
     const nights = [...(await listEnds(database, day, day)), ...(await listUnopenedDays(database, calendar))];
     if (nights.length === 0) return false;
     await openAll(database, calendar);
   }
-  const { heldEntries = 0 } = await bookAccounts(database, [accountId]);
-  if (heldEntries > 0 && (await passes(database))) await bookAccounts(database, [accountId]);
+  const { heldEntries = 0 } = await bookAccounts(database, accountIds);
+  if (heldEntries > 0 && (await passes(database))) await bookAccounts(database, accountIds);
   return true;
 }
 
-/** Returns why a swap or conversion up to a day is not booked, in the snapshot of that day's report. */
+/** Finds the accounts with a swap or conversion up to a day that is not booked, and why. Call it in the snapshot of their reports. */
 export async function findUnbooked(
   connection: PoolClient,
-  { accountId, day }: AccountDay,
-): Promise<string | undefined> {
-  if ((await listEnds(connection, day, day)).length === 0) return `the night waits: ${INCOMPLETE_BOOKS}`;
-  const { progress, bookings } = await calculate(connection, [accountId]);
-  if (bookings[0]?.revisions.some((each) => each.day <= day) === true)
-    return `the night waits: ${progress.obstacle ?? 'it has changed just now, so close the day again'}`;
-  const wait = bookings[0]?.mark.waits.find((each) => each.day <= day);
-  return (
-    wait &&
-    `a swap or conversion waits for the closing price of ${wait.symbol} on ${wait.day}; give it with "tekil night prices"`
-  );
+  { accountIds, day }: AccountsDay,
+): Promise<Map<string, string>> {
+  if ((await listEnds(connection, day, day)).length === 0)
+    return new Map(accountIds.map((accountId) => [accountId, `the night waits: ${INCOMPLETE_BOOKS}`]));
+  const { progress, bookings } = await calculate(connection, accountIds);
+  const obstacle = progress.obstacle ?? 'it has changed just now, so close the day again';
+  const reasons = new Map<string, string>();
+  for (const { mark, revisions } of bookings) {
+    const wait = mark.waits.find((each) => each.day <= day);
+    if (revisions.some((each) => each.day <= day))
+      reasons.set(mark.accountId, `the night waits: ${obstacle}`);
+    else if (wait !== undefined)
+      reasons.set(
+        mark.accountId,
+        `a swap or conversion waits for the closing price of ${wait.symbol} on ${wait.day}; give it with "tekil night prices"`,
+      );
+  }
+  return reasons;
 }

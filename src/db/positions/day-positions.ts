@@ -1,9 +1,16 @@
-import { fixedPoint } from '../../domain/decimal';
 import type { Position } from '../../domain/position';
-import { BEFORE_FIRST_FILL, type Step } from '../../domain/position-steps';
+import {
+  BEFORE_FIRST_FILL,
+  CHECKPOINT_INTERVAL,
+  type PositionAt,
+  type Step,
+} from '../../domain/position-steps';
 import { positionsAtEnds, type TimedStep } from '../../domain/trading-day';
-import { allRows, firstRow, type Queryable } from '../pool';
-import { findStepsBetweenFills } from './position-adjustments';
+import { lookupOf, type Lookup } from '../for-each-item';
+import { firstRow, type Queryable } from '../pool';
+import { together } from '../transaction';
+import { readFillPages } from './fill-pages';
+import { findAllStepsBetween } from './position-adjustments';
 import {
   listPositions,
   positionText,
@@ -13,48 +20,68 @@ import {
 } from './positions';
 import { findLastCheckpoint } from './recompute-position';
 
-const PAGE_FILLS = 10_000;
 const AFTER_ALL = 2n ** 63n - 1n;
 
+export interface PositionDays extends PositionKey {
+  /** In ascending order. */
+  readonly endsMs: readonly number[];
+  /** Changes or leaves out steps. No checkpoint is used then. */
+  readonly revise?: ((step: Step) => Step | undefined) | undefined;
+}
+
+interface Fold extends PositionDays {
+  /** The number of the first fill or adjustment that happened at the first end or later. */
+  readonly firstLater: string | undefined;
+}
+
 /**
- * Calculates a position at the end of several days, by the time of its trades and not of their booking. It begins at the last
- * checkpoint that contains nothing later than the first of these days, so recent days cost little.
+ * Calculates a position at the end of several days, by the time of its trades and not of their booking.
  * @param endsMs in ascending order
- * @param revise changes or leaves out steps. No checkpoint is used then.
  */
 export async function findPositionsByTrade(
   queryable: Queryable,
-  key: PositionKey,
+  { accountId, symbol }: PositionKey,
   endsMs: readonly number[],
-  revise?: (step: Step) => Step | undefined,
 ): Promise<Position[]> {
-  const [first = 0] = endsMs;
-  const last = endsMs.at(-1) ?? first;
-  const start = revise === undefined ? await findStart(queryable, key, first) : BEFORE_FIRST_FILL;
-  let positions = endsMs.map(() => start.position);
-  const between = await findStepsBetweenFills(queryable, key, { after: start.sequence, end: AFTER_ALL });
-  let after = start.sequence;
-  let page: TimedStep[];
-  do {
-    page = await findTimedTrades(queryable, key, { after, beforeMs: last });
-    const isLast = page.length < PAGE_FILLS;
-    after = page.at(-1)?.step.sequence ?? after;
-    const until = isLast ? AFTER_ALL : after - 1n;
+  const firstLater = await findFirstStepSince(queryable, { accountId, symbol }, endsMs[0] ?? 0);
+  const fold = { accountId, symbol, endsMs, firstLater };
+  return (await foldToEnds(queryable, [fold]))(fold);
+}
+
+/**
+ * Calculates several positions at their ends. Each begins at the last checkpoint that contains nothing later than its first end, so
+ * recent days cost little.
+ */
+export async function foldToEnds(
+  queryable: Queryable,
+  folds: readonly Fold[],
+): Promise<Lookup<Fold, Position[]>> {
+  const ranges = await together(
+    folds.map(async (fold) => {
+      const { accountId, symbol, endsMs } = fold;
+      const { position, sequence: after } = await findStart(queryable, fold);
+      const at = new Date(endsMs.at(-1) ?? 0);
+      return { fold, accountId, symbol, after, at, positions: endsMs.map(() => position) };
+    }),
+  );
+  const stepsOf = await findAllStepsBetween(queryable, ranges, AFTER_ALL);
+  const unusedOf = lookupOf(ranges.map((range) => [range, stepsOf(range)]));
+  const pages = readFillPages(queryable, ranges, 'executed_at < s.at and counts_after is null');
+  for await (const { range, page, isLast } of pages) {
+    const until = isLast ? AFTER_ALL : (page.at(-1)?.step.sequence ?? 0n) - 1n;
+    const between = unusedOf(range);
     const own = between.splice(0, between.findLastIndex(({ step }) => step.sequence <= until) + 1);
     // What counts between two fills follows the fill with the same number. The sort is stable.
     const steps = [...page, ...own].toSorted((a, b) => Number(a.step.sequence - b.step.sequence));
-    positions = positionsAtEnds(positions, counting(steps, revise), endsMs);
-  } while (page.length === PAGE_FILLS);
-  return positions;
+    range.positions = positionsAtEnds(range.positions, counting(steps, range.fold.revise), range.fold.endsMs);
+  }
+  return lookupOf(ranges.map(({ fold, positions }) => [fold, positions]));
 }
 
-async function findStart(
-  queryable: Queryable,
-  key: PositionKey,
-  beforeMs: number,
-): Promise<typeof BEFORE_FIRST_FILL> {
-  const firstLater = (await findFirstStepSince(queryable, key, beforeMs)) ?? AFTER_ALL;
-  return (await findLastCheckpoint(queryable, key, firstLater)) ?? BEFORE_FIRST_FILL;
+async function findStart(queryable: Queryable, fold: Fold): Promise<PositionAt> {
+  const before = BigInt(fold.firstLater ?? AFTER_ALL);
+  if (fold.revise !== undefined || before <= CHECKPOINT_INTERVAL) return BEFORE_FIRST_FILL;
+  return (await findLastCheckpoint(queryable, fold, before)) ?? BEFORE_FIRST_FILL;
 }
 
 /** A busted fill has no quantity. */
@@ -85,7 +112,7 @@ async function findFirstStepSince(
   queryable: Queryable,
   { accountId, symbol }: PositionKey,
   sinceMs: number,
-): Promise<bigint | undefined> {
+): Promise<string | undefined> {
   const row = await firstRow<{ sequence: string | null }>(queryable, {
     text: `
       select least(
@@ -95,26 +122,5 @@ async function findFirstStepSince(
          where account_id = $1::text and symbol = $2::text and effective_at >= $3::timestamptz))::text as "sequence"`,
     values: [accountId, symbol, new Date(sinceMs)],
   });
-  return row?.sequence == null ? undefined : BigInt(row.sequence);
-}
-
-async function findTimedTrades(
-  queryable: Queryable,
-  { accountId, symbol }: PositionKey,
-  { after, beforeMs }: { readonly after: bigint; readonly beforeMs: number },
-): Promise<TimedStep[]> {
-  const rows = await allRows<{ quantity: string; price: string; sequence: string; at: Date }>(queryable, {
-    text: `
-      select trim_scale(case side when 'sell' then -effective_quantity else effective_quantity end)::text as "quantity",
-             trim_scale(effective_price)::text as "price", position_sequence::text as "sequence", executed_at as "at"
-      from fills
-      where account_id = $1::text and symbol = $2::text and position_sequence > $3::bigint
-        and executed_at < $4::timestamptz and counts_after is null
-      order by position_sequence limit ${PAGE_FILLS}`,
-    values: [accountId, symbol, after.toString(), new Date(beforeMs)],
-  });
-  return rows.map(({ quantity, price, sequence, at }) => ({
-    step: { quantity: fixedPoint(quantity), price: fixedPoint(price), sequence: BigInt(sequence) },
-    atMs: at.getTime(),
-  }));
+  return row?.sequence ?? undefined;
 }

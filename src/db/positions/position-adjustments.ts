@@ -1,11 +1,12 @@
 import type { Adjustment } from '../../domain/adjustment';
 import { fixedPoint, fixedPointText, type FixedPoint } from '../../domain/decimal';
 import type { TimedStep } from '../../domain/trading-day';
+import { rowsOfEach, type Lookup } from '../for-each-item';
 import { allRows, type PoolClient, type Queryable } from '../pool';
 import type { PositionKey } from './positions';
 
 /** The columns that describe a step of an adjustment. */
-interface AdjustmentText {
+export interface AdjustmentText {
   readonly quantity: string | null;
   readonly price: string | null;
   readonly isTrade: boolean;
@@ -14,7 +15,7 @@ interface AdjustmentText {
   readonly lotSize: string | null;
 }
 
-function adjustmentOf(text: AdjustmentText): Adjustment {
+export function adjustmentOf(text: AdjustmentText): Adjustment {
   const { quantity, isTrade, newUnits, oldUnits, lotSize } = text;
   const price = text.price === null ? null : fixedPoint(text.price);
   if (newUnits !== null) return { newUnits: BigInt(newUnits), oldUnits: BigInt(oldUnits ?? '') };
@@ -41,6 +42,21 @@ function textOf(adjustment: Adjustment): AdjustmentText {
   return { ...nothing, price, quantity: fixedPointText(adjustment.quantity), isTrade: adjustment.isTrade };
 }
 
+type StepRow = AdjustmentText & {
+  readonly sequence: string;
+  readonly at: Date;
+  readonly number: string | null;
+};
+
+const STEP_COLUMNS = `
+  b.position_sequence::text as "sequence", b.effective_at as "at", trim_scale(b.quantity)::text as "quantity",
+  trim_scale(b.price)::text as "price", b.is_trade as "isTrade", trim_scale(b.new_units)::text as "newUnits",
+  trim_scale(b.old_units)::text as "oldUnits", trim_scale(b.lot_size)::text as "lotSize", b.step_number::text as "number"`;
+
+function timedStepOf({ sequence, at, number, ...text }: StepRow): TimedStep {
+  return { step: { adjustment: adjustmentOf(text), sequence: BigInt(sequence), number }, atMs: at.getTime() };
+}
+
 /**
  * Finds what counts between the fills with the numbers above `after`, up to `end`, in its order: adjustments, trades from before
  * a split that have arrived after it, and the fills of orders from before a symbol change.
@@ -50,22 +66,29 @@ export async function findStepsBetweenFills(
   { accountId, symbol }: PositionKey,
   { after, end }: { readonly after: bigint; readonly end: bigint },
 ): Promise<TimedStep[]> {
-  const rows = await allRows<
-    AdjustmentText & { readonly sequence: string; readonly at: Date; readonly number: string | null }
-  >(queryable, {
+  const rows = await allRows<StepRow>(queryable, {
     name: 'find-steps-between-fills',
-    text: `
-      select s.position_sequence::text as "sequence", s.effective_at as "at", trim_scale(s.quantity)::text as "quantity",
-             trim_scale(s.price)::text as "price", s.is_trade as "isTrade", trim_scale(s.new_units)::text as "newUnits",
-             trim_scale(s.old_units)::text as "oldUnits", trim_scale(s.lot_size)::text as "lotSize",
-             s.step_number::text as "number"
-      from steps_between_fills($1::text, $2::text, $3::bigint, $4::bigint) s`,
+    text: `select ${STEP_COLUMNS} from steps_between_fills($1::text, $2::text, $3::bigint, $4::bigint) b`,
     values: [accountId, symbol, after.toString(), end.toString()],
   });
-  return rows.map(({ sequence, at, number, ...text }) => ({
-    step: { adjustment: adjustmentOf(text), sequence: BigInt(sequence), number },
-    atMs: at.getTime(),
-  }));
+  return rows.map(timedStepOf);
+}
+
+/** `findStepsBetweenFills` for several positions. */
+export async function findAllStepsBetween<Range extends PositionKey & { readonly after: bigint }>(
+  queryable: Queryable,
+  ranges: readonly Range[],
+  end: bigint,
+): Promise<Lookup<Range, TimedStep[]>> {
+  const rowsOf = await rowsOfEach<Range, StepRow>(queryable, ranges, {
+    columns: {
+      'account_id text': ({ accountId }) => accountId,
+      'symbol text': ({ symbol }) => symbol,
+      'after bigint': ({ after }) => String(after),
+    },
+    text: `select ${STEP_COLUMNS} from steps_between_fills(s.account_id, s.symbol, s.after, ${end}) b`,
+  });
+  return (range) => rowsOf(range).map(timedStepOf);
 }
 
 export interface Place {

@@ -1,7 +1,7 @@
 import { fixedPoint } from '../../domain/decimal';
 import type { MoneyEntry } from '../../domain/money';
 import type { Position, Trade } from '../../domain/position';
-import { applyStep, BEFORE_FIRST_FILL, type NumberedTrade } from '../../domain/position-steps';
+import { applyStep, BEFORE_FIRST_FILL } from '../../domain/position-steps';
 import {
   isPaidInFull,
   moneyOfProfit,
@@ -12,13 +12,12 @@ import {
   type Settled,
 } from '../../domain/settlement';
 import { allRows, type PoolClient, type Queryable } from '../pool';
+import { readFillPages, type FillRange } from './fill-pages';
 import { lockPosition, type LockedPosition, type PositionKey } from './positions';
 import { findLastCheckpoint, readSteps } from './recompute-position';
 import { deferToCommit } from '../transaction';
 import { postEntries } from '../money/entries';
 
-/** Maximum fills in memory at a time. */
-const PAGE_FILLS = 10_000;
 const ALL_TIME = '-infinity';
 
 type Cause = Pick<MoneyEntry, 'kind' | 'source' | 'reference' | 'occurredAt'>;
@@ -104,66 +103,22 @@ export async function recomputeSettled(
   terms: MoneyTerms,
   position: Position,
 ): Promise<Settled> {
-  const fills = await findMoneyOfFills(queryable, key, terms, ALL_TIME);
+  const all = { accountId: key.accountId, symbol: key.symbol, terms, after: 0n, at: ALL_TIME } as const;
+  const fills = (await findMoneyOfFills(queryable, isPaidInFull(terms) ? [all] : [])).get(all) ?? {};
   return { terms, fills, history: await findMoneyOfHistory(queryable, key, terms, position) };
 }
 
-/**
- * Calculates the part of a position's money that its trades and adjustments from a time on have moved.
- * @param since that time, and the position that the earlier ones add up to
- */
-export async function findMoneySince(
+/** Adds up what the fills of each range have moved from its time on. */
+export async function findMoneyOfFills<Range extends FillRange & { readonly terms: MoneyTerms }>(
   queryable: Queryable,
-  key: PositionKey,
-  settled: Settled | null,
-  since: { readonly atMs: number; readonly position: Position },
-): Promise<Amounts> {
-  if (settled === null) return {};
-  const { terms, history } = settled;
-  if (terms.settlement === 'profit') return sumOf([history], moneyOfProfit(terms, since.position));
-  const at = new Date(since.atMs).toISOString();
-  return sumOf([
-    await findMoneyOfFills(queryable, key, terms, at),
-    await findMoneyOfAdjustments(queryable, key, terms, at),
-  ]);
-}
-
-async function findMoneyOfFills(
-  queryable: Queryable,
-  key: PositionKey,
-  terms: MoneyTerms,
-  since: string,
-): Promise<Amounts> {
-  if (!isPaidInFull(terms)) return {};
-  let money: Amounts = {};
-  let page: NumberedTrade[] = [];
-  do {
-    page = await findFillPage(queryable, key, since, page.at(-1)?.sequence ?? 0n);
-    money = sumOf([money, moneyOfTrades(terms, page)]);
-  } while (page.length === PAGE_FILLS);
+  ranges: readonly Range[],
+): Promise<Map<Range, Amounts>> {
+  const money = new Map<Range, Amounts>();
+  for await (const { range, page } of readFillPages(queryable, ranges, 'executed_at >= s.at')) {
+    const trades = page.map(({ step }) => step);
+    money.set(range, sumOf([money.get(range) ?? {}, moneyOfTrades(range.terms, trades)]));
+  }
   return money;
-}
-
-async function findFillPage(
-  queryable: Queryable,
-  key: PositionKey,
-  since: string,
-  after: bigint,
-): Promise<NumberedTrade[]> {
-  const rows = await allRows<Record<keyof NumberedTrade, string>>(queryable, {
-    text: `
-      select trim_scale(case side when 'sell' then -effective_quantity else effective_quantity end)::text as "quantity",
-             trim_scale(effective_price)::text as "price", position_sequence::text as "sequence"
-      from fills
-      where account_id = $1::text and symbol = $2::text and position_sequence > $3::bigint and executed_at >= $4::timestamptz
-      order by position_sequence limit ${PAGE_FILLS}`,
-    values: [key.accountId, key.symbol, String(after), since],
-  });
-  return rows.map(({ quantity, price, sequence }) => ({
-    quantity: fixedPoint(quantity),
-    price: fixedPoint(price),
-    sequence: BigInt(sequence),
-  }));
 }
 
 async function findMoneyOfHistory(
@@ -188,7 +143,7 @@ interface PricedStep {
  * Some adjustments count as trades: a FEE in kind, OTHER with a price, and the rest of a SPLIT with a price. What else a
  * split changes of a spot position counts as a trade at 0, so that the base currency follows.
  */
-async function findMoneyOfAdjustments(
+export async function findMoneyOfAdjustments(
   queryable: Queryable,
   key: PositionKey,
   terms: MoneyTerms,

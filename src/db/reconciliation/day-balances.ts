@@ -2,30 +2,49 @@ import type { DayBalance } from '../../contracts/balances';
 import { decimal, decimalText, ZERO, type Decimal } from '../../domain/decimal';
 import { COMMISSION_SOURCE, ENTRY_KINDS, INCOME_KINDS } from '../../domain/money';
 import type { Amounts } from '../../domain/settlement';
+import { rowsOfEach, type Lookup } from '../for-each-item';
 import { entryColumns } from '../money/entries';
-import { allRows, type Queryable } from '../pool';
-import { belongsAt } from '../positions/day-money';
+import type { Queryable } from '../pool';
+import { belongsAt, entriesAfter, entriesSince } from '../positions/day-money';
 import type { DayPositions, Span } from './day-entries';
 
 type DayEntry = DayBalance['entries'][number];
 
-/** Finds the balances at the beginning and the end of a span, with what has changed them. They begin where the report before has ended. */
+interface CurrentBalance {
+  readonly currency: string;
+  readonly balance: string;
+  readonly lastSequence: number;
+}
+
+/** A balance as far as a span knows it. */
+interface KnownBalance extends CurrentBalance {
+  readonly span: Span;
+}
+
+/** Finds the balances at the beginning and the end of spans, with what has changed them. They begin where the report before has ended. */
 export async function findDayBalances(
   queryable: Queryable,
-  span: Span,
-  { realisedProfits, laterMoney, restated }: DayPositions,
-): Promise<DayBalance[]> {
-  const balances: DayBalance[] = [];
-  const currencies = [laterMoney, ...restated.values()].flatMap((amounts) => Object.keys(amounts));
-  for (const { currency, balance, ...current } of await listCurrent(queryable, span, currencies)) {
-    const lastSequence = span.knownBy === undefined ? current.lastSequence : span.knownBy.entries[currency];
-    if (lastSequence === undefined) continue;
-    const posted = await listDayEntries(queryable, span, currency, lastSequence);
-    const entries = withRestatements(posted, restated, { currency, lastSequence, toMs: span.toMs });
-    const closing = decimalText(decimal(balance).minus(laterMoney[currency] ?? '0'));
-    balances.push(balanceOf({ currency, closing, entries, lastSequence }, realisedProfits));
-  }
-  return balances;
+  spans: readonly Span[],
+  heldOf: Lookup<Span, DayPositions>,
+): Promise<Lookup<Span, DayBalance[]>> {
+  const currentOf = await listCurrent(queryable, spans, heldOf);
+  const known = new Map(spans.map((span) => [span, currentOf(span).flatMap((each) => asKnown(span, each))]));
+  const postedOf = await listDayEntries(queryable, [...known.values()].flat());
+  return (span) => {
+    const { realisedProfits, laterMoney, restated } = heldOf(span);
+    return (known.get(span) ?? []).map((each) => {
+      const { currency, balance, lastSequence } = each;
+      const entries = withRestatements(postedOf(each), restated, { currency, lastSequence, toMs: span.toMs });
+      const closing = decimalText(decimal(balance).minus(laterMoney[currency] ?? '0'));
+      return balanceOf({ currency, closing, entries, lastSequence }, realisedProfits);
+    });
+  };
+}
+
+function asKnown(span: Span, current: CurrentBalance): KnownBalance[] {
+  const lastSequence =
+    span.knownBy === undefined ? current.lastSequence : span.knownBy.entries[current.currency];
+  return lastSequence === undefined ? [] : [{ ...current, lastSequence, span }];
 }
 
 /** Completes a balance from its end and its entries, so that it adds up. */
@@ -86,42 +105,47 @@ function withRestatements(
 /** A position can have money at the end of a day in a currency in which nothing was ever posted. */
 function listCurrent(
   queryable: Queryable,
-  { accountId }: Span,
-  further: readonly string[],
-): Promise<{ currency: string; balance: string; lastSequence: number }[]> {
-  return allRows(queryable, {
+  spans: readonly Span[],
+  heldOf: Lookup<Span, DayPositions>,
+): Promise<Lookup<Span, CurrentBalance[]>> {
+  const currenciesOf = ({ laterMoney, restated }: DayPositions): string[] =>
+    [laterMoney, ...restated.values()].flatMap((amounts) => Object.keys(amounts));
+  return rowsOfEach(queryable, spans, {
+    columns: {
+      'account_id text': ({ accountId }) => accountId,
+      'further jsonb': (span) => currenciesOf(heldOf(span)),
+    },
     text: `
-      select currency as "currency", coalesce(b.balance, 0)::text as "balance", coalesce(b.entry_count, 0)::float8 as "lastSequence"
-      from (select currency, balance, entry_count from balances where account_id = $1::text) b
-      full join (select distinct unnest($2::text[]) as currency) further using (currency)
-      order by currency`,
-    values: [accountId, further],
+      select currency as "currency", sum(balance)::text as "balance", sum(entry_count)::float8 as "lastSequence"
+      from (select currency, balance, entry_count from balances where account_id = s.account_id
+            union all select jsonb_array_elements_text(s.further), 0, 0) b
+      group by currency order by currency`,
   });
 }
 
 /** Lists the entries that belong to the span, and those of closed days that no report has. */
 function listDayEntries(
   queryable: Queryable,
-  { accountId, fromMs, toMs, previous }: Span,
-  currency: string,
-  lastSequence: number,
-): Promise<DayEntry[]> {
-  const lateAfter = previous === undefined ? lastSequence : (previous.entries[currency] ?? 0);
-  return allRows(queryable, {
+  balances: readonly KnownBalance[],
+): Promise<Lookup<KnownBalance, DayEntry[]>> {
+  return rowsOfEach(queryable, balances, {
+    columns: {
+      'account_id text': ({ span }) => span.accountId,
+      'currency text': ({ currency }) => currency,
+      'starts_at timestamptz': ({ span }) => new Date(span.fromMs),
+      'ends_at timestamptz': ({ span }) => new Date(span.toMs),
+      'late_after bigint': ({ span: { previous }, currency, lastSequence }) =>
+        previous === undefined ? lastSequence : (previous.entries[currency] ?? 0),
+      'follows_trades boolean': ({ span }) => span.previous?.followsTrades ?? true,
+      'last_sequence bigint': ({ lastSequence }) => lastSequence,
+    },
     text: `
-      select ${entryColumns('e')} from money_entries e
-      where e.account_id = $1::text and e.currency = $2::text and ${belongsAt('e')} < $4::timestamptz and e.sequence <= $7::bigint
-        and (e.sequence > $5::bigint
-             or e.occurred_at >= $3::timestamptz and (not $6::boolean or ${belongsAt('e')} >= $3::timestamptz))
+      select ${entryColumns('e')} from (
+        (${entriesAfter('s', 's.late_after')})
+        union all
+        select * from (${entriesSince('s', 's.starts_at')}) e
+        where e.sequence <= s.late_after and (not s.follows_trades or ${belongsAt('e')} >= s.starts_at)) e
+      where ${belongsAt('e')} < s.ends_at and e.sequence <= s.last_sequence
       order by e.occurred_at, e.sequence`,
-    values: [
-      accountId,
-      currency,
-      new Date(fromMs),
-      new Date(toMs),
-      lateAfter,
-      previous?.followsTrades ?? true,
-      lastSequence,
-    ],
   });
 }

@@ -5,8 +5,9 @@ import { decimal, decimalText } from '../../domain/decimal';
 import { FIRM_SOURCE } from '../../domain/money';
 import { pairOf } from '../../domain/nights/closing-prices';
 import { closingValue, type ValuedPart } from '../../domain/nights/closing-value';
-import { findAccountNight, type AccountNight } from '../nights/account-night';
-import { firstRow, type Queryable } from '../pool';
+import { rowsOfEach, type Lookup } from '../for-each-item';
+import { findAccountNights, type AccountNight } from '../nights/account-night';
+import type { Queryable } from '../pool';
 
 type DayPosition = DayReport['positions'][number];
 
@@ -22,17 +23,34 @@ interface ValuedAccount {
   readonly positions: readonly ValuedPosition[];
 }
 
-/** Adds the closing prices and the valuation to the report of a day that has a night. */
-export async function withValuation(queryable: Queryable, report: DayReport): Promise<DayReport> {
-  const night = await findAccountNight(queryable, report);
-  if (night === undefined) return report;
-  const held = report.positions.filter(({ closing }) => closing.quantity !== '0');
-  const account = await valuePositions(queryable, report.accountId, held, night);
+/** Adds the closing prices and the valuation to reports of a day, if that has a night. */
+export async function findValuations(
+  queryable: Queryable,
+  day: string,
+  reports: readonly DayReport[],
+): Promise<Lookup<DayReport, DayReport>> {
+  const accountIds = reports.map(({ accountId }) => accountId);
+  const symbols = new Set(reports.flatMap(heldIn).map(({ symbol }) => symbol));
+  const nightOf = await findAccountNights(queryable, { accountIds, day }, [...symbols]);
+  if (nightOf === undefined) return (report) => report;
+  const valuedOf = await valuePositions(queryable, reports, nightOf);
+  return (report) => {
+    const [account] = valuedOf(report);
+    assert(account !== undefined, 'every account has a value');
+    return withValuation(report, account, nightOf(report.accountId));
+  };
+}
+
+function heldIn({ positions }: DayReport): DayPosition[] {
+  return positions.filter(({ closing }) => closing.quantity !== '0');
+}
+
+function withValuation(report: DayReport, account: ValuedAccount, night: AccountNight): DayReport {
   const positions = report.positions.map((each) =>
     each.closing.quantity === '0' ? each : withNight(each, account, night),
   );
   const { currency } = account;
-  const others = new Set([...(report.balances ?? []), ...held].map((each) => each.currency));
+  const others = new Set([...(report.balances ?? []), ...heldIn(report)].map((each) => each.currency));
   const exchangeRates = [...others].flatMap((other) => {
     const pair = pairOf(night, other ?? '', currency ?? '');
     return pair?.price == null ? [] : { symbol: pair.symbol, price: pair.price };
@@ -99,37 +117,34 @@ function valuationOf(
 }
 
 /** Like `valued_positions`, with today's terms and rates. It leaves out spot positions, whose coins are a balance. */
-async function valuePositions(
+function valuePositions(
   queryable: Queryable,
-  accountId: string,
-  held: readonly DayPosition[],
-  night: AccountNight,
-): Promise<ValuedAccount> {
-  const priced = held.map(({ symbol, closing }) => ({
-    symbol,
-    ...closing,
-    price: night.closingPrice(symbol),
-  }));
-  const row = await firstRow<ValuedAccount>(queryable, {
+  reports: readonly DayReport[],
+  nightOf: Lookup<string, AccountNight>,
+): Promise<Lookup<DayReport, ValuedAccount[]>> {
+  const priced = (report: DayReport): object[] => {
+    const { closingPrice } = nightOf(report.accountId);
+    return heldIn(report).map(({ symbol, closing }) => ({ symbol, ...closing, price: closingPrice(symbol) }));
+  };
+  return rowsOfEach(queryable, reports, {
+    columns: { 'account_id text': ({ accountId }) => accountId, 'held jsonb': priced },
     text: `
       select r.margin_currency is not null as "hasMargin", coalesce(r.margin_currency, (
-               select b.currency from balances b join money_entries e on (e.account_id, e.currency, e.sequence) = ($1::text, b.currency, 1)
-               where b.account_id = $1::text order by e.recorded_at, e.amount, b.currency limit 1)) as "currency",
-             array(
+               select b.currency from balances b, lateral (
+                 select * from money_entries where (account_id, currency, sequence) = (b.account_id, b.currency, 1) offset 0) e
+               where b.account_id = s.account_id order by e.recorded_at, e.amount, b.currency limit 1)) as "currency",
+             to_json(array(
                select json_strip_nulls(json_build_object(
                  'symbol', p.symbol, 'currency', t.currency, 'margin', margin::text,
                  'profit', trim_scale((price - "averagePrice") * quantity * multiplier)::text,
                  'cost', case settlement when 'full' then ("averagePrice" * quantity * multiplier)::text end,
                  'missing', case when settlement is null then 'the settlement of ' when price is null then 'the closing price of '
                                  when margin = 'NaN' then 'the margin rate of ' end || p.symbol))
-               from json_to_recordset($2::json) p (symbol text, quantity numeric, "averagePrice" numeric, price numeric)
-               left join lateral margin_rates($1::text, p.symbol) t on true,
+               from jsonb_to_recordset(s.held) p (symbol text, quantity numeric, "averagePrice" numeric, price numeric)
+               left join lateral margin_rates(s.account_id, p.symbol) t on true,
                lateral (select case when settlement = 'profit' and r.margin_currency is not null then abs(quantity) * unit_margin(
                  price, case when r.margin_price is not null then abs("averagePrice") end, initial, min_initial) end as margin) m
-               where settlement is distinct from 'spot' order by p.symbol) as "positions"
-      from (select) always left join trading_rules r on r.account_id = $1::text and r.symbol = ''`,
-    values: [accountId, JSON.stringify(priced)],
+               where settlement is distinct from 'spot' order by p.symbol)) as "positions"
+      from (select) always left join trading_rules r on r.account_id = s.account_id and r.symbol = ''`,
   });
-  assert(row !== undefined, 'every account has a value');
-  return row;
 }

@@ -8,17 +8,10 @@ import type { Pool, PoolClient } from '../pool';
 import { findTradingDays } from '../trading-days';
 import { balanceOf, commissionsOf } from './day-balances';
 import { profitsByCurrency, type ClosedDay, type Place, type Span } from './day-entries';
-import {
-  findCover,
-  findLastClosed,
-  inSnapshot,
-  listStored,
-  makeReport,
-  readDay,
-  type MadeReport,
-} from './day-reports';
+import { findCover, findLastClosed, inSnapshot, listStored, readDay } from './day-reports';
 import { itemised } from './day-valuation';
 import { findLateArrivals } from './late-arrivals';
+import { makeReport, type MadeReport } from './make-reports';
 
 export interface MonthKey {
   readonly accountId: string;

@@ -38,13 +38,20 @@ export async function listOpenDays(queryable: Queryable, end: TradingDayEnd): Pr
   });
 }
 
-/** Lists the accounts that have ever traded or had money, and for which a day is still to be closed. */
-export async function listOpenAccounts(queryable: Queryable, day: string): Promise<string[]> {
+/** Lists a page of the accounts that have ever traded or had money, and for which a day is still to be closed. */
+export async function listOpenAccounts(
+  queryable: Queryable,
+  day: string,
+  { after, limit }: { readonly after: string; readonly limit: number },
+): Promise<string[]> {
+  const next = (table: string): string =>
+    `(select account_id from ${table} where account_id > f.account_id order by account_id limit 1)`;
   const rows = await allRows<{ accountId: string }>(queryable, {
     text: `
-      select account_id as "accountId" from (select account_id from positions union select account_id from balances offset 0) a
-      where ${CLOSED_UNTIL} < $1::date order by account_id`,
-    values: [day],
+      with recursive found (account_id) as (
+        select $2::text union all select least(${next('positions')}, ${next('balances')}) from found f where account_id is not null)
+      select account_id as "accountId" from found a where account_id <> $2::text and ${CLOSED_UNTIL} < $1::date limit $3::integer`,
+    values: [day, after, limit],
   });
   return rows.map(({ accountId }) => accountId);
 }

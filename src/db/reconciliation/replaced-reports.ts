@@ -34,24 +34,25 @@ export function subjectOfDay({ accountId, day }: Pick<DayReport, 'accountId' | '
 }
 
 /**
- * Names in a report the lost ones of its day that differ, whether their closing was applied, was dismissed or still waits.
+ * Returns a function that names in a report the lost ones of its day that differ, whether their closing was applied, was dismissed or still waits.
  * Releases up to 0.7.0 have published no digest, so theirs count as different.
  */
-export async function withReplaced(
+export async function findReplaced(
   queryable: Queryable,
-  report: DayReport,
-  digest: string,
-): Promise<DayReport> {
-  const subject = subjectOfDay(report);
+  reports: readonly DayReport[],
+): Promise<(report: DayReport, digest: string) => DayReport> {
   // No day is closed before it has begun, so the index of `done_at` skips earlier restores.
   const lost = await allRows<{ entry: PublishedAction; closedAt: string }>(queryable, {
     text: `
       select entry as "entry", ${rfc3339('done_at')} as "closedAt" from lost_actions
-      where done_at >= $1::timestamptz and action = 'close day' and strpos(entry::text, $2::text) > 0 order by done_at`,
-    values: [report.from, subject],
+      where done_at >= $1::timestamptz and case action when 'close day' then entry ->> 'subject' end = any ($2::text[])
+      order by done_at`,
+    values: [reports.map(({ from }) => from).toSorted()[0], reports.map(subjectOfDay)],
   });
-  const replaces = lost
-    .filter(({ entry }) => entry.subject === subject && entry.input?.['digest'] !== digest)
-    .map(({ closedAt }) => ({ day: report.day, closedAt }));
-  return replaces.length === 0 ? report : { ...report, replaces };
+  return (report, digest) => {
+    const replaces = lost
+      .filter(({ entry }) => entry.subject === subjectOfDay(report) && entry.input?.['digest'] !== digest)
+      .map(({ closedAt }) => ({ day: report.day, closedAt }));
+    return replaces.length === 0 ? report : { ...report, replaces };
+  };
 }

@@ -5,7 +5,7 @@ import { FieldRefusedError } from '../known-names';
 import { findPublicationState } from '../books';
 import type { Pool, PoolClient } from '../pool';
 import { AdjustmentRefusedError } from '../positions/book-adjustment';
-import { DayNotClosableError } from '../reconciliation/day-reports';
+import { DayNotClosableError } from '../reconciliation/store-reports';
 import { DifferenceRefusedError } from '../reconciliation/difference-refused';
 import { inTransaction } from '../transaction';
 import {

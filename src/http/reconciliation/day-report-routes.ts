@@ -15,9 +15,10 @@ import {
 } from '../../contracts/day-report';
 import { accountIdField, dayField, monthField } from '../../contracts/fields';
 import { refuseMisspeltNames } from '../../db/known-names';
-import { closeDay, DayNotClosableError, findDayReport, listDays } from '../../db/reconciliation/day-reports';
+import { closeDay, findDayReport, listDays } from '../../db/reconciliation/day-reports';
 import { findMonthReport } from '../../db/reconciliation/month-report';
 import { listOpenDays } from '../../db/reconciliation/open-days';
+import { DayNotClosableError } from '../../db/reconciliation/store-reports';
 import { listUnresolved } from '../../db/reconciliation/unresolved';
 import { ACCOUNT_ID } from '../../domain/order';
 import { accountOf, authorOf } from '../authentication';
