@@ -10,6 +10,7 @@ import { loadReportsOf } from '../../test/cluster/released-reports';
 import { buildRelease, PREVIOUS_RELEASE } from '../../test/cluster/versions';
 import { tradingDayEnd } from '../../test/nights/broker';
 import { TESTER } from '../../test/support/author';
+import { benchPool } from './bench-postgres';
 import { printRounds, type Round } from './cases';
 import { openTradedAccounts } from './closing-books';
 import { endDay, secondsOf } from './nights';
@@ -29,7 +30,7 @@ const WAIT = { timeoutMs: 600_000, intervalMs: 250 };
 export async function measureClosing(rig: Rig): Promise<void> {
   const { pool } = rig;
   const { version } = PREVIOUS_RELEASE;
-  const released = loadReportsOf(await buildRelease());
+  const released = await loadReportsOf(await buildRelease(), pool);
   const ids = Array.from({ length: ACCOUNTS }, (_, index) => `account-${index + 1}`);
   // The offset gives the sample all kinds of account.
   const sample = ids.filter(
@@ -45,9 +46,11 @@ export async function measureClosing(rig: Rig): Promise<void> {
   await bookNight(pool, ids, day);
   const usual = await measureLatency(rig, ORDERS_PER_SECOND, USUAL_MS);
 
+  const own = benchPool(rig.databaseUrl, 1);
   const before = await besideOrders(rig, sample.length, async () => {
-    for (const accountId of sample) await released.closeDay(pool, { accountId, day }, tradingDayEnd, TESTER);
+    for (const accountId of sample) await released.closeDay(own, { accountId, day }, tradingDayEnd, TESTER);
   });
+  await own.end();
   const expected = await listStored(pool, sample, day);
   await pool.query('delete from day_reports where day = $1', [day]);
   const now = await besideOrders(rig, ACCOUNTS, () => closeAll(day));

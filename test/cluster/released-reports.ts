@@ -1,13 +1,21 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import type { Queryable } from '../../src/db/pool';
 import type * as DayReports from '../../src/db/reconciliation/day-reports';
 import type * as MonthReports from '../../src/db/reconciliation/month-report';
 
 export type ReleasedReports = Pick<typeof DayReports, 'closeDay' | 'findDayReport'> &
   Pick<typeof MonthReports, 'findMonthReport'>;
 
-/** Loads the code with which a built release makes reports. It runs on today's schema, so both read the very same books. */
-export function loadReportsOf(root: string): ReleasedReports {
+/** 0.10.0 reads the column `orders.attention`. PostgreSQL takes a function of that name instead. */
+const DROPPED_COLUMN = 'create function attention(orders) returns text language sql immutable return null';
+
+/**
+ * Loads the code with which a built release makes reports. It runs on today's schema, so both read the very same books. Give it a
+ * pool of its own, because its prepared statements have today's names.
+ */
+export async function loadReportsOf(root: string, queryable: Queryable): Promise<ReleasedReports> {
+  await queryable.query({ text: DROPPED_COLUMN });
   const load = createRequire(join(root, 'dist', 'src', 'db', 'reconciliation', 'index.js'));
   return {
     ...(load('./day-reports.js') as typeof DayReports),

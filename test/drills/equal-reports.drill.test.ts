@@ -1,4 +1,5 @@
-import type { Pool, Queryable } from '../../src/db/pool';
+import { Pool } from 'pg';
+import type { Queryable } from '../../src/db/pool';
 import { UTC_DAYS } from '../../src/db/positions/profits';
 import { closeAccounts } from '../../src/db/reconciliation/close-accounts';
 import { findDayReport } from '../../src/db/reconciliation/day-reports';
@@ -21,14 +22,17 @@ const TIMEOUT_MS = 600_000;
 let released: ReleasedReports;
 let database: TestDatabase;
 let pool: Pool;
-beforeAll(async () => {
-  released = loadReportsOf(await buildRelease());
-}, TIMEOUT_MS);
+let releasedPool: Pool;
 beforeEach(async () => {
   database = await createTestDatabase();
   ({ pool } = database);
+  releasedPool = new Pool({ connectionString: database.url, max: 1 });
+  released = await loadReportsOf(await buildRelease(), pool);
+}, TIMEOUT_MS);
+afterEach(async () => {
+  await releasedPool.end();
+  await database.drop();
 });
-afterEach(() => database.drop());
 
 async function listStored(queryable: Queryable, day: string): Promise<unknown[]> {
   const { rows } = await queryable.query({
@@ -42,7 +46,7 @@ async function listStored(queryable: Queryable, day: string): Promise<unknown[]>
 
 /** Returns what the release would store. */
 async function closeAsReleased(accountIds: readonly string[], day: string): Promise<unknown[]> {
-  const connection = await pool.connect();
+  const connection = await releasedPool.connect();
   try {
     await connection.query('begin isolation level repeatable read');
     for (const accountId of accountIds)
@@ -56,9 +60,9 @@ async function closeAsReleased(accountIds: readonly string[], day: string): Prom
 
 async function compareShown(accountId: string, days: readonly string[], end: TradingDayEnd): Promise<void> {
   for (const key of days.map((day) => ({ accountId, day })))
-    expect(await findDayReport(pool, key, end)).toEqual(await released.findDayReport(pool, key, end));
+    expect(await findDayReport(pool, key, end)).toEqual(await released.findDayReport(releasedPool, key, end));
   for (const key of ['2026-02', '2026-03'].map((month) => ({ accountId, month })))
-    expect(await findMonthReport(pool, key, end)).toEqual(await released.findMonthReport(pool, key, end));
+    expect(await findMonthReport(pool, key, end)).toEqual(await released.findMonthReport(releasedPool, key, end));
 }
 
 test.each([1, 2, 3, 4])(

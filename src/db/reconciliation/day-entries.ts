@@ -1,4 +1,5 @@
 import type { DayReport } from '../../contracts/day-report';
+import { assert } from '../../domain/assert';
 import { decimal, decimalText, ZERO, type Decimal } from '../../domain/decimal';
 import { EMPTY_POSITION, type Position } from '../../domain/position';
 import { profitText, sumOf, type Amounts, type Settled } from '../../domain/settlement';
@@ -55,9 +56,9 @@ export interface Span {
 
 /** The columns of a span, for `rowsOfEach`. */
 export const SPAN_COLUMNS = {
-  'account_id text': ({ accountId }: Span) => accountId,
-  'starts_at timestamptz': ({ fromMs }: Span) => new Date(fromMs),
-  'ends_at timestamptz': ({ toMs }: Span) => new Date(toMs),
+  'account_id text': ({ accountId }: Span): string => accountId,
+  'starts_at timestamptz': ({ fromMs }: Span): Date => new Date(fromMs),
+  'ends_at timestamptz': ({ toMs }: Span): Date => new Date(toMs),
 };
 
 export interface DayPositions extends Pick<DayReport, 'positions' | 'realisedProfits'> {
@@ -184,11 +185,12 @@ function carriedAt(
   { symbol, settled }: Pick<Booked, 'symbol' | 'settled'>,
   laterMoney: Amounts,
 ): Amounts {
+  assert(boundary !== undefined, 'each end has its boundary');
   // Today's terms say nothing about the money that the closed report knows.
   if (knownBy?.restatedSymbols.includes(symbol) === true) return knownBy.places[symbol]?.carried ?? {};
   // Profit is counted from the position as it was known, other money from the time.
-  const entries = settled?.terms.settlement === 'profit' ? boundary?.asKnown : boundary?.byTime;
-  return sumOf([entries?.get(symbol) ?? {}], laterMoney);
+  const entries = settled?.terms.settlement === 'profit' ? boundary.asKnown : boundary.byTime;
+  return sumOf([entries.get(symbol) ?? {}], laterMoney);
 }
 
 type Profit = Pick<DayReport['positions'][number], 'currency' | 'realisedProfit'>;

@@ -85,10 +85,11 @@ async function keepOpen(queryable: Queryable, { accountIds, day }: AccountsDay):
 
 async function storePage(
   connection: PoolClient,
-  { accountIds, day, hasNight, skipsIdle, needsEquity }: Closing & { readonly hasNight: boolean },
+  page: Closing & { readonly hasNight: boolean },
   days: TradingDays,
   author: Author,
 ): Promise<StoredReports> {
+  const { accountIds, day, hasNight } = page;
   const limit = accountIds.length > 1 ? PAGE_LOCK_LIMIT : '';
   await connection.query(`${REPORT_SNAPSHOT}; ${limit}`);
   await requireCompleteBooks(connection);
@@ -102,20 +103,29 @@ async function storePage(
     : new Map<string, string>();
   const accounts = open.filter((id) => !waits.has(id)).map((id) => ({ accountId: id, previous: lastOf(id) }));
   const madeOf = await makeReports(connection, accounts, { firstDay: day, day }, days);
+  const made = accounts.map((account) => ({ ...madeOf(account), lastClosedDay: account.previous?.day ?? null }));
+  const { drafts, waiting } = chooseReady(made, page);
+  return {
+    closed: drafts.length === 0 ? [] : await insertReports(connection, drafts, author),
+    waiting: [...waits].map(([accountId, reason]) => ({ accountId, reason })).concat(waiting),
+  };
+}
+
+function chooseReady(
+  made: readonly Omit<Draft, 'digest'>[],
+  { day, skipsIdle = false, needsEquity = false }: Closing,
+): Pick<StoredReports, 'waiting'> & { readonly drafts: Draft[] } {
   const drafts: Draft[] = [];
-  for (const account of accounts) {
-    const { report, places } = madeOf(account);
-    const { accountId, previous } = account;
-    if (skipsIdle === true && isIdleDay(report, previous !== undefined)) continue;
-    if (needsEquity === true && lacksClosingPrice(report))
-      waits.set(
-        accountId,
-        `the equity waits for ${report.valuation?.missing} on ${day}; give it with "tekil night prices"`,
-      );
-    else drafts.push({ report, places, digest: digestOf(report), lastClosedDay: previous?.day ?? null });
+  const waiting: StoredReports['waiting'] = [];
+  for (const each of made) {
+    const { report, lastClosedDay } = each;
+    if (skipsIdle && isIdleDay(report, lastClosedDay !== null)) continue;
+    if (needsEquity && lacksClosingPrice(report)) {
+      const reason = `the equity waits for ${report.valuation?.missing} on ${day}; give it with "tekil night prices"`;
+      waiting.push({ accountId: report.accountId, reason });
+    } else drafts.push({ ...each, digest: digestOf(report) });
   }
-  const waiting = [...waits].map(([accountId, reason]) => ({ accountId, reason }));
-  return { closed: drafts.length === 0 ? [] : await insertReports(connection, drafts, author), waiting };
+  return { drafts, waiting };
 }
 
 async function insertReports(
