@@ -62,7 +62,9 @@ async function compareShown(accountId: string, days: readonly string[], end: Tra
   for (const key of days.map((day) => ({ accountId, day })))
     expect(await findDayReport(pool, key, end)).toEqual(await released.findDayReport(releasedPool, key, end));
   for (const key of ['2026-02', '2026-03'].map((month) => ({ accountId, month })))
-    expect(await findMonthReport(pool, key, end)).toEqual(await released.findMonthReport(releasedPool, key, end));
+    expect(await findMonthReport(pool, key, end)).toEqual(
+      await released.findMonthReport(releasedPool, key, end),
+    );
 }
 
 test.each([1, 2, 3, 4])(

@@ -103,7 +103,10 @@ async function storePage(
     : new Map<string, string>();
   const accounts = open.filter((id) => !waits.has(id)).map((id) => ({ accountId: id, previous: lastOf(id) }));
   const madeOf = await makeReports(connection, accounts, { firstDay: day, day }, days);
-  const made = accounts.map((account) => ({ ...madeOf(account), lastClosedDay: account.previous?.day ?? null }));
+  const made = accounts.map((account) => ({
+    ...madeOf(account),
+    lastClosedDay: account.previous?.day ?? null,
+  }));
   const { drafts, waiting } = chooseReady(made, page);
   return {
     closed: drafts.length === 0 ? [] : await insertReports(connection, drafts, author),
