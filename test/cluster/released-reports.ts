@@ -3,12 +3,15 @@ import { join } from 'node:path';
 import type { Queryable } from '../../src/db/pool';
 import type * as DayReports from '../../src/db/reconciliation/day-reports';
 import type * as MonthReports from '../../src/db/reconciliation/month-report';
+import { REASONS } from '../../src/domain/attention';
 
 export type ReleasedReports = Pick<typeof DayReports, 'closeDay' | 'findDayReport'> &
   Pick<typeof MonthReports, 'findMonthReport'>;
 
 /** 0.10.0 reads the column `orders.attention`. PostgreSQL takes a function of that name instead. */
-const DROPPED_COLUMN = 'create function attention(orders) returns text language sql immutable return null';
+const DROPPED_COLUMN = `
+  create function attention(o orders) returns text language sql immutable
+  return $json$${JSON.stringify(REASONS)}$json$::jsonb ->> o.reasons[1]`;
 
 /**
  * Loads the code with which a built release makes reports. It runs on today's schema, so both read the very same books. Give it a
