@@ -1,6 +1,7 @@
 import { countOpenDifferences } from '../src/db/reconciliation/differences';
 import { importStatementFile } from '../src/db/reconciliation/import-statement-file';
 import type { Pool } from '../src/db/pool';
+import { DEFAULT_ID_FORMAT, orderId } from '../src/venues/kit/order-ids';
 import { benchPool, migrateBench, withPostgres } from './support/bench-postgres';
 import { heading, runBenchmark, table } from './support/measurements';
 import { workbookOfCsv } from './support/workbook';
@@ -9,6 +10,8 @@ import { workbookOfCsv } from './support/workbook';
 const SIZES = (process.env['BENCH_ROWS'] ?? '10000,100000,1000000').split(',').map(Number);
 /** BENCH_FORM=xlsx measures workbooks instead of CSV. */
 const IS_WORKBOOK = process.env['BENCH_FORM'] === 'xlsx';
+/** BENCH_FORM=fix measures a FIX venue's own file: ExecIDs, ClOrdIDs and the omnibus account. */
+const IS_FIX = process.env['BENCH_FORM'] === 'fix';
 const WARMUP_ROWS = 10_000;
 /** One trade in a hundred has another price. */
 const DIFFERING = 100;
@@ -25,20 +28,22 @@ async function bookFills(pool: Pool, source: string, size: number): Promise<void
     values ('bench', '${source}', sha256('x'), '${source}', 'buy', 'market', ${size}, 'day', 'FILLED', 2, now());
     insert into fills (source, execution_id, account_id, client_order_id, symbol, side, quantity, price,
                        effective_quantity, effective_price, executed_at, position_sequence)
-    select '${source}', 'e' || n, 'bench', '${source}', '${source}', 'buy', 1, 1.1, 1, 1.1,
+    select '${source}', ${IS_FIX ? `'20260314:e'` : `'e'`} || n, 'bench', '${source}', '${source}', 'buy', 1, 1.1, 1, 1.1,
            to_timestamp(${FIRST_MS / 1_000}) + n * interval '${INTERVAL_MS} ms', n + 1
     from generate_series(0, ${size - 1}) n`);
   await pool.query('vacuum analyze');
 }
 
 function* statementOf(source: string, size: number): Generator<Buffer> {
+  const clOrdId = orderId({ accountId: 'bench', clientOrderId: source }, DEFAULT_ID_FORMAT);
+  const order = IS_FIX ? `FIRM1,${clOrdId}` : `bench,${source}`;
   yield Buffer.from(HEADER);
   for (let start = 0; start < size; start += ROWS_PER_PART) {
     const rows = Array.from({ length: Math.min(ROWS_PER_PART, size - start) }, (_, index) => {
       const trade = start + index;
       const price = trade % DIFFERING === 0 ? '1.2' : '1.1';
       const executedAt = new Date(FIRST_MS + trade * INTERVAL_MS).toISOString();
-      return `e${trade},bench,${source},${source},buy,1,${price},${executedAt}\n`;
+      return `e${trade},${order},${source},buy,1,${price},${executedAt}\n`;
     });
     yield Buffer.from(rows.join(''));
   }
@@ -48,8 +53,15 @@ async function measure(pool: Pool, source: string, size: number): Promise<string
   await bookFills(pool, source, size);
   const workbook = IS_WORKBOOK ? workbookOfCsv(statementOf(source, size)) : undefined;
   const file = (): Iterable<Uint8Array> => workbook ?? statementOf(source, size);
+  const answers = IS_FIX ? { omnibus: 'FIRM1' } : {};
   const startedAt = performance.now();
-  const { trades } = await importStatementFile(pool, { source, name: source, file, importedBy: 'bench' });
+  const { trades } = await importStatementFile(pool, {
+    source,
+    name: source,
+    file,
+    answers,
+    importedBy: 'bench',
+  });
   const tookMs = performance.now() - startedAt;
   const differences = await countOpenDifferences(pool, source);
   if (trades !== size || differences !== size / DIFFERING)

@@ -11,6 +11,7 @@ import type { Once } from '../db/once';
 import { decideOnce } from '../db/reconciliation/decide-once';
 import { listDifferences, type DifferenceCommand } from '../db/reconciliation/differences';
 import { recheckDifferences } from '../db/reconciliation/compare-statements';
+import { shownIdOf } from '../domain/content-matching';
 import { FIELD_NOUNS, listDifferingFields } from '../domain/trade-differences';
 import { createLogger } from '../platform/logger';
 import { guardCommand } from '../services/shared/installation-pin';
@@ -159,8 +160,8 @@ function cellsOfDifference(difference: DifferenceBody) {
           : `open since ${difference.foundAt}`;
   const subject = {
     source,
-    subject: executionId ?? describeMoney(money),
-    account: accountId,
+    subject: executionId === null ? describeMoney(money) : shownIdOf(executionId),
+    account: accountId ?? (kind === 'POSITION' ? 'all clients' : null),
     order: clientOrderId,
     symbol,
   };

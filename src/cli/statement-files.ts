@@ -2,7 +2,7 @@ import { createReadStream, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Command } from 'commander';
 import { fieldFaults } from '../contracts/fields';
-import { findMisspelt } from '../db/known-names';
+import { findMisspelt, isClient } from '../db/known-names';
 import type { Once } from '../db/once';
 import { formatOfAnswers } from '../files/statements/statement-answers';
 import { describeQuestion } from '../files/statements/statement-file';
@@ -169,7 +169,11 @@ async function importFile(path: string, options: ImportOptions, once: Once): Pro
         format: readFormat(options.format),
         answers: formatOfAnswers(answer),
       };
-      const background = { source: await findSourceFormat(pool, source), format: given.format };
+      const background = {
+        source: await findSourceFormat(pool, source),
+        format: given.format,
+        isClient: (id: string) => isClient(pool, id),
+      };
       const agreed = await checkReading(options, given.file, given.answers, background);
       const { notes = [], ...imported } = await importStatementFile(
         pool,
@@ -213,6 +217,17 @@ function readFormat(path: string | undefined): StatementFormat {
   throw new Error(`${path}: ${faults.join('; ')}`);
 }
 
+/** A file can be previewed while the database is down. */
+async function mayBeClient(databaseUrl: string, accountId: string): Promise<boolean> {
+  let isKnown = true;
+  await withPool('reconcile', databaseUrl, async (pool) => {
+    isKnown = await isClient(pool, accountId);
+  }).catch(() => {
+    printNotes([`the database does not answer, so it is unknown if ${accountId} is a client`]);
+  });
+  return isKnown;
+}
+
 async function previewFile(path: string, { databaseUrl, source, ...options }: PreviewOptions): Promise<void> {
   let known: SourceFormat = { answers: {}, learned: {} };
   if (source !== undefined) {
@@ -221,7 +236,11 @@ async function previewFile(path: string, { databaseUrl, source, ...options }: Pr
       known = await findSourceFormat(pool, source);
     });
   }
-  const background = { source: known, format: readFormat(options.format) };
+  const background = {
+    source: known,
+    format: readFormat(options.format),
+    ...(databaseUrl !== undefined && { isClient: (id: string) => mayBeClient(databaseUrl, id) }),
+  };
   const preview = await previewStatement(
     () => createReadStream(path),
     formatOfAnswers(options.answer ?? []),

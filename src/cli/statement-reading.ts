@@ -114,8 +114,8 @@ function suggestionsOf(tables: StatementPreview['tables']): string[] {
 }
 
 function settingsOf(format: StatementFormat): string[] {
-  const { decimalSign, dateOrder, timeZone, accounts } = format;
-  return Object.entries({ decimalSign, dateOrder, timeZone, accounts }).flatMap(([setting, value]) =>
+  const { decimalSign, dateOrder, timeZone, accounts, omnibus } = format;
+  return Object.entries({ decimalSign, dateOrder, timeZone, accounts, omnibus }).flatMap(([setting, value]) =>
     value === undefined ? [] : [`${setting}=${String(value)}`],
   );
 }

@@ -98,7 +98,9 @@ export const differenceBody = z
         '`MISSING_HERE`: Tekil has no such fill. `MISSING_THERE`: the statement lacks it. `POSITION`: the quantity of a position differs.',
     }),
     executionId: z.string().nullable(),
-    accountId: z.string().nullable(),
+    accountId: z.string().nullable().meta({
+      description: 'Null for a position of the omnibus account, and for a trade whose client is unknown.',
+    }),
     clientOrderId: z.string().nullable(),
     symbol: z.string(),
     money: moneySubject.nullish().meta({

@@ -83,6 +83,9 @@ const MAX_SKIPPED_LINES = 1_000;
 
 export const ALL_ACCOUNTS = 'all';
 
+/** The answer that no account of a file is the firm's. */
+export const NO_OMNIBUS = 'none';
+
 /** The answer that amounts are in the second currency of their row's pair. */
 export const QUOTE_CURRENCY = 'QUOTE';
 
@@ -118,6 +121,17 @@ export const statementFormat = z
       })
       .exactOptional()
       .meta({ description: 'The accounts that the statement covers.' }),
+    omnibus: accountIdField.exactOptional().meta({
+      description:
+        "The firm's account at the venue, or `none`. Its trades are those of any client, and its positions are compared with the sum of all clients'.",
+    }),
+    orderIdAlphabet: z
+      .string()
+      .min(10, 'must have at least 10 characters, as `orderIds.alphabet` of the FIX session')
+      .exactOptional()
+      .meta({
+        description: '`orderIds.alphabet` of the FIX session, unless that is the default or `0123456789`.',
+      }),
     ...moneySettings,
     feeSign: choiceField(['negative', 'positive'])
       .exactOptional()

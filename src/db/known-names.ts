@@ -124,6 +124,10 @@ export async function listSpellings(queryable: Queryable, accountId: string): Pr
   return rows.map(({ name }) => name);
 }
 
+export function isClient(queryable: Queryable, accountId: string): Promise<boolean> {
+  return isKnown(queryable, 'accountId', accountId);
+}
+
 /** Checks the account of a booking or an order. @throws {UnknownNameError} */
 export async function requireAccount(queryable: Queryable, accountId: string): Promise<void> {
   const [unknown] = await findUnknownAccount(queryable, accountId);

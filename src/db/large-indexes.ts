@@ -21,6 +21,7 @@ export const LARGE_INDEXES: Indexes = {
   orders_symbol: 'orders (symbol collate "C", id)',
   order_groups_symbol: 'order_groups (symbol collate "C", id)',
   fills_symbol: 'fills (symbol collate "C", executed_at)',
+  content_trades_exec_id: 'content_trades (exec_id) where exec_id is not null',
   transfers_reference: 'transfers (transfer_id collate "C")',
   audit_log_action: 'audit_log (action collate "C", done_at)',
 };

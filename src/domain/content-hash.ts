@@ -1,8 +1,10 @@
 import { hash } from 'node:crypto';
 import type { Execution } from './execution';
-import type { OrderRequest } from './order';
+import type { OrderKey, OrderRequest } from './order';
 import type { Linked } from './order-groups/group';
 import { hashedValuesOf } from './request-fields';
+import type { CommandName } from './venue-command';
+import type { IdFormat } from './venue-ids';
 
 /**
  * The hashes that tell a retry from a different request with the same idempotency key, and a duplicate from a conflict.
@@ -66,6 +68,29 @@ export function executionContentHash(execution: Execution): string {
     if (value !== undefined) values.push(value);
   }
   return sha256Hex(JSON.stringify(values));
+}
+
+interface CommandIdentity extends OrderKey {
+  readonly command: CommandName;
+  readonly attempt: number;
+}
+
+/** The id of a command at the venue. The same command always gets the same id, so that the venue can recognise it, too. */
+export function commandId(
+  { accountId, clientOrderId, command, attempt }: CommandIdentity,
+  { length, alphabet }: IdFormat,
+): string {
+  const text = JSON.stringify([accountId, clientOrderId, command, attempt]);
+  let rest = BigInt(`0x${sha256Hex(text)}`);
+  let id = '';
+  while (id.length < length) {
+    // The first character is never the alphabet's first one: a venue that reads ids as numbers would drop a leading zero.
+    const choices = id === '' ? alphabet.slice(1) : alphabet;
+    const base = BigInt(choices.length);
+    id += choices[Number(rest % base)];
+    rest /= base;
+  }
+  return id;
 }
 
 function sha256Hex(text: string): string {

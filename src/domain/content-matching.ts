@@ -34,19 +34,36 @@ const TOLERANCE_MS = 2_000;
 /** A cancellation may have its own time instead of that of its trade. */
 const CANCELLATION_MS = 7 * PRECISION_MS.day;
 
+/** How far a trade date, or a time in a wrong zone, can be from the time of its trade. */
+const NEAR_MS = 14 * HOUR_MS;
+/** An ExecID becomes a part of longer ids, which have at most 256 characters. */
+export const MAX_EXEC_ID_LENGTH = 128;
+
 /** The id that a trade has until it is matched. `ordinal` tells equal trades of one statement apart. */
 export function contentIdOf({
   contentKey,
   ordinal,
+  execId,
 }: {
   readonly contentKey: string;
   readonly ordinal: number;
+  readonly execId?: string | null;
 }): string {
-  return `content-${contentKey}-${ordinal}`;
+  return `content-${contentKey}-${ordinal}${execId == null ? '' : `-${execId}`}`;
 }
 
 export function isContentId(id: string | null): id is string {
-  return /^content-[\da-f]{16}-\d+$/.test(id ?? '');
+  return /^content-[\da-f]{16}-\d+(?:-.+)?$/.test(id ?? '');
+}
+
+/** The ExecID in the id of a trade that isn't matched, or in that of its provisional fill. */
+export function statedExecIdOf(id: string): string | undefined {
+  return /^content-[\da-f]{16}-\d+-(.+)$/.exec(parseProvisionalId(id)?.contentId ?? id)?.[1];
+}
+
+/** The id under which a person finds a trade in its statement. */
+export function shownIdOf(id: string): string {
+  return statedExecIdOf(id) ?? id;
 }
 
 /** The execution id of an adopted trade that has none. Its fill is provisional: the venue's report replaces it. */
@@ -80,6 +97,7 @@ interface WrittenTime {
 export interface ContentTrade extends Traded, WrittenTime {
   readonly contentKey: string;
   readonly ordinal: number;
+  readonly execId?: string | null;
 }
 
 export interface CandidateFill extends Traded {
@@ -87,6 +105,18 @@ export interface CandidateFill extends Traded {
   readonly venueOrderId: string | null;
   /** True if a statement about another time has it. Only a cancellation can mean it then. */
   readonly isElsewhere: boolean;
+  /** The ExecIDs under which other statements have it. */
+  readonly statedExecIds?: readonly string[] | null;
+}
+
+/** True if another statement has a fill as another trade than this one. */
+export function isOtherTrade(
+  { execId }: ContentTrade,
+  { statedExecIds }: Pick<CandidateFill, 'statedExecIds'>,
+): boolean {
+  return (
+    execId != null && statedExecIds != null && statedExecIds.length > 0 && !statedExecIds.includes(execId)
+  );
 }
 
 type Window = readonly [fromMs: number, beforeMs: number];
@@ -106,6 +136,12 @@ export function isInWindow(atMs: number, time: WrittenTime, [fromMs, beforeMs] =
   const isBetween =
     time.precision.startsWith('repeated') && atMs >= beforeMs - HOUR_MS && atMs < fromMs + HOUR_MS;
   return atMs >= fromMs && atMs < beforeMs && !isBetween;
+}
+
+/** True if a fill with the ExecID of a trade can be that trade, and not one of another day. */
+export function isNear(atMs: number, time: WrittenTime): boolean {
+  const [fromMs, beforeMs] = exactWindow(time);
+  return atMs >= fromMs - NEAR_MS && atMs < beforeMs + NEAR_MS;
 }
 
 type Key<T> = (each: T) => string | null | undefined;
@@ -169,7 +205,9 @@ function takeEarliest<F extends CandidateFill>(
   window: Window,
 ): F | undefined {
   const [, beforeMs] = window;
-  for (const [index, { atMs, accountId, isElsewhere }] of free.entries()) {
+  for (const [index, fill] of free.entries()) {
+    const { atMs, accountId } = fill;
+    const isElsewhere = fill.isElsewhere || isOtherTrade(trade, fill);
     if (atMs >= beforeMs) break;
     const isPossible =
       (trade.accountId ?? accountId) === accountId && (!isElsewhere || trade.isCancellation === true);

@@ -1,6 +1,7 @@
-import { isInWindow, parseProvisionalId } from './content-matching';
+import { isInWindow, isNear, parseProvisionalId, statedExecIdOf } from './content-matching';
 import { decimal, decimalText, ZERO, type Decimal } from './decimal';
 import type { Execution } from './execution';
+import { execIdOf } from './venue-ids';
 
 /** A fill with the quantity and price that count. */
 export interface OrderFill extends Pick<Execution, 'source' | 'executionId' | 'executedAt'> {
@@ -22,6 +23,13 @@ export function isAtTimeOf(
 ): boolean {
   const { precision = 'second' } = parseProvisionalId(provisional.executionId) ?? {};
   return isInWindow(Date.parse(executedAt), { atMs: Date.parse(provisional.executedAt), precision });
+}
+
+/** True if a fill has the ExecID that the statement gives for a provisional one. Their clocks needn't agree then. */
+function hasExecIdOf(provisional: OrderFill, { executionId, executedAt }: OrderFill): boolean {
+  const { precision = 'second' } = parseProvisionalId(provisional.executionId) ?? {};
+  const isSameDay = isNear(Date.parse(executedAt), { atMs: Date.parse(provisional.executedAt), precision });
+  return isSameDay && statedExecIdOf(provisional.executionId) === (execIdOf(executionId) ?? executionId);
 }
 
 /**
@@ -48,7 +56,8 @@ export function replaceProvisional(
     const equal = near.filter(
       ({ fill, left }) => left.eq(late.quantity) && decimal(fill.price).eq(late.price),
     );
-    take(decimal(late.quantity), [...equal, ...near]);
+    const named = rests.filter(({ fill }) => hasExecIdOf(fill, late));
+    take(decimal(late.quantity), named.length > 0 ? named : [...equal, ...near]);
   }
   if (excess.gt(ZERO)) take(excess, rests);
   return rests

@@ -1,5 +1,8 @@
 /** What differs between a trade of a statement and its fill. Decimals are canonical text. */
 
+/** Stands for the account of an omnibus position, also in `compare_positions`. No account can have this name. */
+export const ALL_CLIENTS = '*';
+
 /** A correction changes these. */
 export const CORRECTABLE_FIELDS = ['quantity', 'price'] as const;
 
@@ -12,6 +15,7 @@ type Compared = Readonly<Partial<Record<TradeField | 'venueOrderId', string | un
 
 interface Break {
   readonly kind: string;
+  readonly accountId?: string | null;
   readonly theirs: Compared | null;
   readonly ours: Compared | null;
 }
@@ -36,6 +40,8 @@ export function listDifferingFields({ kind, theirs, ours }: Break): TradeField[]
 
 /** Says why no correction can end a break; undefined if one would change the books. */
 export function findUncorrectable(found: Break): string | undefined {
+  if (found.kind === 'POSITION' && found.accountId === null)
+    return "the omnibus account's position is that of all clients. Adopt the missing trades, adjust the position of the client concerned, or accept the break";
   const fields = listDifferingFields(found);
   if (fields.length === 0 || CORRECTABLE_FIELDS.some((field) => fields.includes(field))) return undefined;
   const differences = fields.map(

@@ -20,6 +20,7 @@ describe('a statement with columns and times of its own', () => {
   beforeAll(async () => {
     api = await startHttpApi();
     operator = await api.client('ops', 'operator');
+    await api.client('acme');
   });
   afterAll(async () => {
     await api.stop();
@@ -74,6 +75,22 @@ describe('a statement with columns and times of its own', () => {
     expect(await tekil('import', SECOND_DAY, '--source', 'DESK')).toContain(
       '1 trades and 0 positions compared',
     );
+  });
+
+  test("suggests the omnibus account if its one account is no client's", async () => {
+    const contentOf = (account: string) => `${OPTIONS}\nO-1,${account},EURUSD,Buy,1,1.1,2026-05-04 10:00\n`;
+    const warningsOf = async (body: object) => (await post('/preview', body)).json['warnings'];
+    const content = contentOf('FIRM1');
+    expect(await warningsOf({ content })).toMatchObject([{ setting: 'omnibus', answers: ['FIRM1', 'none'] }]);
+    expect(JSON.parse(await tekil('preview', content, '--json'))).toMatchObject({
+      warnings: [{ setting: 'omnibus' }],
+    });
+    expect(await warningsOf({ content: contentOf('acme') })).toEqual([]);
+    expect(await warningsOf({ content, answers: { omnibus: 'none' } })).toEqual([]);
+
+    const statement = { source: 'BANK', name: 'may.csv', content, answers: { omnibus: 'FIRM1' } };
+    expect(await post('', statement)).toMatchObject({ status: 200, json: { accounts: null } });
+    expect(await warningsOf({ source: 'BANK', content })).toEqual([]);
   });
 
   test('says what became of its rows, and keeps proved columns but no skipped lines', async () => {

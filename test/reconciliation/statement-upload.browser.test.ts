@@ -7,6 +7,7 @@ import { testWithBrowser } from '../support/browser';
 import { anAcceptedOrder, anExecutionOf, applyTo, dateBack } from '../support/orders';
 import { freeTestPort } from '../support/ports';
 import { startSystem, type TestSystem } from '../support/system';
+import { anIdentifiedCommand } from '../venues/venue-commands';
 import { importStatement } from './import-statement';
 
 const FILE = `Deal,Account,Time,Symbol,Action,Share count,Cena,Exchange rate,Note
@@ -26,6 +27,7 @@ let desk: OpenConsole | undefined;
 beforeAll(async () => {
   system = await startSystem({ services: [], env: { CONSOLE_PORT: String(await freeTestPort()) } });
   await system.start('console');
+  await system.client('west');
 });
 afterAll(async () => {
   await desk?.close();
@@ -113,6 +115,35 @@ testWithBrowser(
     ]);
   },
 );
+
+testWithBrowser("a venue's own file is compared with all clients after one answer", async () => {
+  desk ??= await openConsole(system);
+  const { page, open, see } = desk;
+  const click = (name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
+  const order = await anAcceptedOrder(system.database.pool, { accountId: 'east' });
+  const name = anIdentifiedCommand(order.request).id;
+  const file = `ExecID,ClOrdID,Account,Symbol,Side,LastQty,LastPx,TransactTime
+e0fb71-52,${name},FIRM1,EURUSD,Buy,10,1.1,${new Date().toISOString()}
+
+Account,Symbol,Position
+FIRM1,EURUSD,10
+`;
+  await open('/reconciliation?source=FIX');
+  await page.getByLabel('Source', { exact: true }).first().fill('FIX');
+  await page
+    .getByLabel('Statement (')
+    .setInputFiles({ name: 'v.csv', mimeType: 'text/csv', buffer: Buffer.from(file) });
+  await click('Read');
+  await page.getByLabel('No client has the account FIRM1').fill('FIRM1');
+  await click('Apply answers');
+  await click('Confirm and compare');
+  await see('FIX has 2 open breaks');
+  const rowWith = (text: string) => page.getByRole('row').filter({ hasText: text });
+  await rowWith('FIX e0fb71-52').filter({ hasText: 'east' }).getByRole('button', { name: 'Adopt' }).waitFor();
+  const position = rowWith('all clients');
+  await position.getByRole('button', { name: 'Accept' }).waitFor();
+  expect(await position.getByRole('button', { name: 'Adopt' }).count()).toBe(0);
+});
 
 const DAY = '2026-03-13';
 const executedAt = `${DAY}T09:26:53Z`;

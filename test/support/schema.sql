@@ -221,16 +221,19 @@ create table content_trades (
   time_precision text not null,
   is_cancellation boolean not null,
   fees jsonb,
+  exec_id text,
   constraint content_trades_pkey PRIMARY KEY (id),
   constraint content_trades_once UNIQUE (content_key, statement_id, ordinal),
   constraint content_trades_time_precision_check CHECK ((time_precision = ANY (ARRAY['second'::text, 'minute'::text, 'day'::text, 'repeated_second'::text, 'repeated_minute'::text, 'short_day'::text, 'long_day'::text]))) NOT VALID
 );
+CREATE INDEX content_trades_exec_id ON public.content_trades USING btree (exec_id) WHERE (exec_id IS NOT NULL);
 CREATE INDEX content_trades_execution ON public.content_trades USING btree (execution_id) WHERE (execution_id IS NOT NULL);
 CREATE INDEX content_trades_provisional ON public.content_trades USING btree (source) WHERE (execution_id ~~ 'adopted-%'::text);
 CREATE INDEX content_trades_time ON public.content_trades USING btree (statement_id, executed_at);
 comment on table content_trades is 'The trades of statements that have no execution id';
 comment on column content_trades.ordinal is 'Counts the equal trades of one statement';
 comment on column content_trades.execution_id is 'Its id in statement_trades: that of its fill, or one made of content_key and ordinal';
+comment on column content_trades.exec_id is 'The ExecID in the file of a FIX venue. It can repeat on another day';
 
 create table corrected_accounts (
   id bigint not null generated always as identity,
@@ -1646,6 +1649,7 @@ create table statement_positions (
 );
 CREATE INDEX statement_positions_account ON public.statement_positions USING btree (account_id, at);
 comment on table statement_positions is 'The positions of each statement. The statement that was imported last decides what counts';
+comment on column statement_positions.account_id is '"*" for the omnibus account, which holds the positions of all clients';
 
 create table statement_sources (
   source text not null,

@@ -1,7 +1,13 @@
+import { decideDifference, listDifferences } from '../../src/db/reconciliation/differences';
+import { recheckDifferences } from '../../src/db/reconciliation/compare-statements';
+import { importStatementFile } from '../../src/db/reconciliation/import-statement-file';
+import { tradeFileOf } from './executor-file';
 import { startFixHarness, type FixHarness } from './fix-harness';
 import { CTRADER, LMAX, MARKET_PRICE, STANDARD, startMarket, TIME, type Market } from './fix-market';
 import { fixEngine, startExecutor } from './fix-venues';
 import { aCommand } from './venue-commands';
+import { anAcceptedOrder, applyTo, dateBack, keyOf } from '../support/orders';
+import { createTestDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 
 const stops: (() => Promise<unknown>)[] = [];
@@ -33,6 +39,57 @@ test('the example executor of QuickFIX/J: every duty, and a fill after the engin
   await tekil.send(order);
   await tekil.waitForType(order, 'FILL');
   expect(tekil.adapter.line.state.logons).toBe(2);
+});
+
+test("a file from the executor's own log shows only the lost fill, which is adopted without its order", async () => {
+  const database = await createTestDatabase();
+  stops.push(() => database.drop());
+  const { pool } = database;
+  const clients = ['ann', 'bob', 'cem'];
+  /** Each day has a new executor, whose ids begin at 1. It has no clock to set, so the times of its reports and log are moved back. */
+  const tradeDay = async (earlierMs: number, losingClient?: string) => {
+    const executor = await startExecutor();
+    stops.push(executor.stop);
+    const tekil = await startFixHarness(executor.port, executor.session);
+    stops.push(tekil.stop);
+    const trades = [];
+    for (const accountId of [...clients, 'ann']) {
+      const order = await anAcceptedOrder(pool, { accountId, side: accountId === 'cem' ? 'sell' : 'buy' });
+      await dateBack(pool, order, new Date(Date.now() - earlierMs).toISOString());
+      const command = aCommand({ ...order.request, limitPrice: undefined });
+      await tekil.send(command);
+      const fill = await tekil.waitForType(command, 'FILL');
+      const executedAt = new Date(Date.parse(fill.executedAt) - earlierMs).toISOString();
+      const arrive = () => applyTo(pool, order, { ...fill, executedAt });
+      if (accountId !== losingClient) await arrive();
+      trades.push({ key: keyOf(order), arrive });
+    }
+    const file = () => [Buffer.from(tradeFileOf(executor.logFile, earlierMs))];
+    const statement = { source: 'FIX', name: 'log.csv', file, importedBy: 'test' };
+    expect(await importStatementFile(pool, { ...statement, answers: { omnibus: 'FIRM1' } })).toMatchObject({
+      trades: 4,
+    });
+    return trades;
+  };
+  const breaks = async () => {
+    await recheckDifferences(pool);
+    return listDifferences(pool, { closed: false, limit: 10 });
+  };
+  const held = async () =>
+    (
+      await pool.query<{ n: string }>('select trim_scale(quantity) as n from positions order by account_id')
+    ).rows.map(({ n }) => n);
+
+  await tradeDay(86_400_000);
+  expect(await breaks()).toEqual([]);
+  const [, lost] = await tradeDay(0, 'bob');
+  const found = await breaks();
+  expect(found).toMatchObject([{ kind: 'MISSING_HERE', ...lost!.key }]);
+  for (const by of ['olga', 'omar'])
+    await decideDifference(pool, { id: found[0]!.id, decision: 'adopt', reason: 'in the log', by });
+  expect([await breaks(), await held()]).toEqual([[], ['40', '20', '-20']]);
+  await lost!.arrive();
+  expect([await breaks(), await held()]).toEqual([[], ['40', '20', '-20']]);
 });
 
 test('a cTrader account: every duty, and a fill whose report was lost with the line', async () => {

@@ -1,13 +1,15 @@
 import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { filesOf } from '../../src/dev/data-directory';
 import { readRunningSystem } from '../../src/dev/running-system';
 import { createEmptyDatabase } from '../support/test-database';
 import { waitFor } from '../support/wait-for';
 import { testWith } from '../support/outside';
+import { tradeFileOf } from './executor-file';
 import { withLocalSystem } from './local-system';
 
 const run = promisify(execFile);
@@ -42,6 +44,13 @@ testWith('curl')('npm start -- --venue fix: an order by curl is filled over FIX'
       expect(await tekil('order', 'show', clientOrderId)).toMatch(
         / FROM THE VENUE {2}8=FIX\.4\.4\|.*\|32=10\|/,
       );
+
+      const file = join(folder, 'trades.csv');
+      const trades = tradeFileOf(filesOf(`${env.TEKIL_DATA}-fix`, 'fix-venue').log);
+      writeFileSync(file, `${trades}\nAccount,Symbol,Position\nFIRM1,EURUSD,10\n`);
+      expect(
+        await tekil('reconcile', 'import', file, '--source', 'FIX', '--answer', 'omnibus=FIRM1'),
+      ).toContain('1 trades and 1 positions compared, 0 open differences');
     });
   } finally {
     await database.drop();

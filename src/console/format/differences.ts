@@ -1,3 +1,4 @@
+import { shownIdOf } from '../../domain/content-matching';
 import { FIELD_NOUNS, findUncorrectable, listDifferingFields } from '../../domain/trade-differences';
 import { priceText, quantityText } from './figures';
 import type { Schemas } from '../api/schemas';
@@ -63,7 +64,11 @@ export function kindText(difference: Difference): string {
 
 /** The source, and the id of the trade or movement. */
 export function referenceText({ source, executionId, money }: Difference): string {
-  return `${source} ${executionId ?? money?.executionId ?? money?.movementId ?? ''}`;
+  return `${source} ${shownIdOf(executionId ?? money?.executionId ?? money?.movementId ?? '')}`;
+}
+
+export function accountText({ kind, accountId }: Difference): string {
+  return accountId ?? (kind === 'POSITION' ? 'all clients' : '');
 }
 
 function tradeText(trade: Difference['ours']): string {
@@ -91,10 +96,10 @@ export function versionText(difference: Difference, side: 'theirs' | 'ours'): st
 
 /** Everything that a decision about a break concerns, as names and texts. */
 export function factsOf(difference: Difference, nameOf: NameOf): (readonly [string, string])[] {
-  const { id, accountId, symbol, theirs, ours, proposal } = difference;
+  const { id, symbol, theirs, ours, proposal } = difference;
   const facts = {
     [`Break ${id}`]: kindText(difference),
-    Account: accountId ?? '',
+    Account: accountText(difference),
     [difference.money == null ? 'Symbol' : 'Currency']: symbol,
     From: [referenceText(difference).trim(), minuteText(theirs?.executedAt ?? ours?.executedAt ?? '')]
       .filter((part) => part !== '')
@@ -135,12 +140,17 @@ function termsText({ kind, price }: Partial<Proposal>): string {
   return ` (${plainWords(kind).toLowerCase()} at ${price === undefined ? 'the average price' : priceText(price)})`;
 }
 
+const UNADOPTABLE: Partial<Record<DifferenceGroup['kind'], string>> = {
+  POSITION: 'that of the omnibus account',
+  DIFFERENT: 'only its account, order, symbol or side',
+};
+
 /** Why the differences of a group exist, as far as Tekil knows. */
 export function causeText({ kind, bookedAs, isAdoptable, moneyKind, proposal }: DifferenceGroup): string {
   const text = breakText(kind, moneyKind);
   if (proposal?.superseded === true) return `${text}: its statement was withdrawn or replaced`;
   if (moneyKind != null) return text;
-  if (kind === 'DIFFERENT' && !isAdoptable) return `${text}: only its account, order, symbol or side`;
+  if (!isAdoptable && kind in UNADOPTABLE) return `${text}: ${UNADOPTABLE[kind]}`;
   if (bookedAs !== null) return `${text}: it is booked under ${bookedAs}`;
   return isAdoptable || kind === 'MISSING_THERE' ? text : `${text}: the statement names no order for it`;
 }

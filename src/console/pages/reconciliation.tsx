@@ -2,7 +2,14 @@ import type { ReactElement } from 'react';
 import { orderPath, useFilter } from '../frame/address';
 import { api, useMayAct, usePages } from '../api/api';
 import { usePeople, useSources } from '../api/books';
-import { decisionText, kindText, referenceText, versionText, type Difference } from '../format/differences';
+import {
+  accountText,
+  decisionText,
+  kindText,
+  referenceText,
+  versionText,
+  type Difference,
+} from '../format/differences';
 import { AccountChoice, Check, Choice } from '../tables/filters';
 import { Age, Card, Data, Id, Title } from '../frame/parts';
 import type { Column } from '../tables/rows';
@@ -99,7 +106,7 @@ function columnsOf(nameOf: (by: string) => string): readonly Column<Difference>[
       text: (difference) => decisionText(difference, nameOf),
       cell: (difference) => <DifferenceDecision difference={difference} />,
     },
-    { name: 'Account', text: (difference) => difference.accountId ?? '' },
+    { name: 'Account', text: accountText },
     {
       name: 'Trade',
       text: referenceText,

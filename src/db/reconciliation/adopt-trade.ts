@@ -1,7 +1,13 @@
 import type { DifferenceBody } from '../../contracts/differences';
 import { BROKERS_TRADE_ADVICE } from '../../domain/adjustment';
 import { assert } from '../../domain/assert';
-import { isContentId, PRECISIONS, provisionalIdOf, type Precision } from '../../domain/content-matching';
+import {
+  isContentId,
+  PRECISIONS,
+  provisionalIdOf,
+  statedExecIdOf,
+  type Precision,
+} from '../../domain/content-matching';
 import { decimal } from '../../domain/decimal';
 import type { Execution, ExecutionBatch } from '../../domain/execution';
 import type { OrderKey } from '../../domain/order';
@@ -127,7 +133,10 @@ function fillOf({ executions: [fill] }: ExecutionBatch) {
   return { ...fill, quantity: fill.quantity, price: fill.price };
 }
 
-/** A fill that no statement has may be this trade with another price or time, or a part of it. */
+/**
+ * A fill that no statement has may be this trade with another price or time, or a part of it. One with another ExecID is another
+ * trade, once other rows have shown that the file's ids are ExecIDs.
+ */
 async function refuseUnmatchedFill(connection: PoolClient, trade: Execution & OrderFill): Promise<void> {
   const { source, accountId, clientOrderId, executedAt } = trade;
   const fill = await firstRow<UnmatchedFill>(connection, {
@@ -139,8 +148,20 @@ async function refuseUnmatchedFill(connection: PoolClient, trade: Execution & Or
       where f.account_id = $2::text and f.client_order_id = $3::text and f.effective_quantity > 0
         and f.executed_at between $4::timestamptz - $5::interval and $4::timestamptz + $5::interval
         and (f.source <> $1::text or (select theirs is null from compare_statements(f.source, array[f.execution_id], '{}', '{}')))
+        and not (f.source = $1::text and coalesce(substring(f.execution_id from '^\\d{8}:(.*)$') <> $6::text, false) and exists (
+          select from statement_trades t
+          where t.source = $1::text and t.executed_at between $4::timestamptz - $5::interval and $4::timestamptz + $5::interval
+            and t.execution_id ~ '^\\d{8}:'
+            and not exists (select from content_trades where source = t.source and execution_id = t.execution_id)))
       order by abs(extract(epoch from f.executed_at - $4::timestamptz)), f.execution_id limit 1`,
-    values: [source, accountId, clientOrderId, executedAt, OTHER_TIME_ZONE],
+    values: [
+      source,
+      accountId,
+      clientOrderId,
+      executedAt,
+      OTHER_TIME_ZONE,
+      statedExecIdOf(trade.executionId),
+    ],
   });
   if (fill !== undefined)
     refuse(`the order's fill ${fill.source} ${fill.executionId} ${whyUnmatched(fill, trade)}`);

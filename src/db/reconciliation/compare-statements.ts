@@ -1,5 +1,6 @@
 import type { DifferenceBody } from '../../contracts/differences';
 import type { StatementBody } from '../../contracts/statements';
+import { ALL_CLIENTS } from '../../domain/trade-differences';
 import { exclusive, LOCKS } from '../locks';
 import { allRows, type Pool, type PoolClient, type Queryable, type Statement } from '../pool';
 import type { PositionKey } from '../positions/positions';
@@ -129,7 +130,7 @@ export async function compareDifference(
 ): Promise<void> {
   if (money != null) await compareMoney(connection, source, [{ accountId, symbol, money }]);
   else if (executionId !== null) await compareAgain(connection, source, [executionId]);
-  else if (accountId !== null) await compareSubjects(connection, source, [], [{ accountId, symbol }]);
+  else await compareSubjects(connection, source, [], [{ accountId: accountId ?? ALL_CLIENTS, symbol }]);
 }
 
 /** Compares the open differences of a source again, because fills may have been booked or busted since. */
@@ -143,7 +144,7 @@ export async function compareOpenDifferences(connection: PoolClient, source: str
   });
   const positions = await allRows<PositionKey>(connection, {
     text: `
-      select account_id as "accountId", symbol as "symbol" from statement_differences
+      select coalesce(account_id, '${ALL_CLIENTS}') as "accountId", symbol as "symbol" from statement_differences
       where source = $1::text and settled_at is null and kind = 'POSITION'`,
     values: [source],
   });

@@ -6,34 +6,39 @@ import {
   PRECISION_MS,
   windowOf,
   type CandidateFill,
-  type ContentTrade,
   type Precision,
 } from '../../domain/content-matching';
+import { matchByExecId, matchByOrder, type KnownTrade, type VenueTrade } from '../../domain/exec-id-matching';
 import { allRows, type PoolClient } from '../pool';
+import {
+  contentOf,
+  findByExecId,
+  findByOrder,
+  statedExecIds,
+  unixMs,
+  type StatementKey,
+} from './known-trades';
 import { pagesOf } from './pages';
 
 /**
- * Trades without an execution id. Each gets the id of its fill, or else one made of its content, and is then compared like any
+ * Trades without an execution id, or with an ExecID whose fill is uncertain. Each gets the id of its fill, or else one made of its content, and is then compared like any
  * other. PostgreSQL has no statistics of a statement during its import, so `offset 0` and `limit 1` keep lookups on their indexes.
  */
 
-interface StatementKey {
-  readonly id: string;
-  readonly source: string;
-}
-
 interface UnidentifiedTrade extends StatementTrade {
+  readonly execId: string | undefined;
   readonly precision: Precision;
   readonly isCancellation: boolean;
   readonly fees: object | undefined;
 }
 
-interface StoredTrade extends ContentTrade {
+interface StoredTrade extends VenueTrade {
   readonly id: string;
-  readonly executionId: string | null;
 }
 
 type Fill = CandidateFill & { readonly symbol: string };
+
+type Match = Pick<KnownTrade, 'executionId' | 'symbol' | 'atMs'>;
 
 /** Maximum number of fills for one page of trades. */
 const MAX_CANDIDATES = 100_000;
@@ -44,30 +49,38 @@ export const REPLACED_FILLS = `
   where t.execution_id like 'adopted-%'
     and (select f.amended_by from fills f where f.source = t.source and f.execution_id = t.execution_id) is not null`;
 
+/** Returns an ExecID that occurs twice, if there is one. */
 export async function storeContentTrades(
   connection: PoolClient,
   { id, source }: StatementKey,
   trades: readonly UnidentifiedTrade[],
-): Promise<void> {
-  if (trades.length === 0) return;
+): Promise<string | undefined> {
+  if (trades.length === 0) return undefined;
   const rows = trades.map((trade, number) => {
-    const { accountId, clientOrderId, symbol, side, quantity, price, executedAt } = trade;
-    const content = JSON.stringify([accountId, clientOrderId, symbol, side, quantity, price, executedAt]);
+    const { accountId, clientOrderId, symbol, side, quantity, price, executedAt, execId } = trade;
+    const content = JSON.stringify(
+      execId === undefined
+        ? [accountId, clientOrderId, symbol, side, quantity, price, executedAt]
+        : [execId, executedAt, trade.isCancellation],
+    );
     return { ...trade, number, key: hash('sha256', content).slice(0, 16) };
   });
-  await connection.query({
+  const repeated = await allRows<{ execId: string }>(connection, {
     text: `
-      insert into content_trades
+      with stored as (insert into content_trades
         (source, statement_id, content_key, ordinal, account_id, client_order_id, symbol, side, quantity, price, busted,
-         executed_at, time_precision, is_cancellation, fees)
+         executed_at, time_precision, is_cancellation, fees, exec_id)
       select $1::text, $2::bigint, key, row_number() over (partition by key order by number) + earlier.trades,
-             "accountId", "clientOrderId", symbol, side, quantity, price, busted, "executedAt", "precision", "isCancellation", fees
+             "accountId", "clientOrderId", symbol, side, quantity, price, busted, "executedAt", "precision", "isCancellation", fees, "execId"
       from json_to_recordset($3::json) as t (
         key text, number integer, "accountId" text, "clientOrderId" text, symbol text, side text, quantity numeric, price numeric,
-        busted boolean, "executedAt" timestamptz, "precision" text, "isCancellation" boolean, fees jsonb),
-      lateral (select count(*) filter (where statement_id = $2::bigint) as trades from content_trades where content_key = t.key) earlier`,
+        busted boolean, "executedAt" timestamptz, "precision" text, "isCancellation" boolean, fees jsonb, "execId" text),
+      lateral (select count(*) filter (where statement_id = $2::bigint) as trades from content_trades where content_key = t.key) earlier
+      returning exec_id, ordinal)
+      select exec_id as "execId" from stored where exec_id is not null and ordinal > 1 limit 1`,
     values: [source, id, JSON.stringify(rows)],
   });
+  return repeated[0]?.execId;
 }
 
 /** Matches the trades that have these ids again, together with their equals. Returns the ids that must be compared again. */
@@ -101,7 +114,7 @@ export async function* matchTrades(
       select t.id::text as "id", execution_id as "executionId", content_key as "contentKey", ordinal as "ordinal",
              ${contentOf('quantity', 'price')} as "content", account_id as "accountId", client_order_id as "clientOrderId",
              busted as "busted", ${unixMs('executed_at')} as "atMs", time_precision as "precision",
-             is_cancellation as "isCancellation"
+             is_cancellation as "isCancellation", exec_id as "execId"
       from (select * from content_trades where statement_id = $1::bigint and $2::text[] is null
             union all
             select k.* from unnest($2::text[]) wanted, lateral (select * from content_trades where content_key = wanted offset 0) k
@@ -110,11 +123,19 @@ export async function* matchTrades(
     values: [statement.id, contentKeys],
   });
   for await (const trades of pages) {
-    const fills = matchByContent(trades, await findCandidates(connection, statement, trades));
+    const fills = await matchPage(connection, statement, trades);
     const changes = trades
       .map((trade) => {
-        const { executionId = contentIdOf(trade), symbol } = fills.get(trade) ?? {};
-        return { id: trade.id, before: trade.executionId, executionId, symbol };
+        const { executionId = contentIdOf(trade), symbol, atMs } = fills.get(trade) ?? {};
+        // The correction of an earlier trade has a time of its own, which the next statement may cover.
+        const isCorrection = trade.isCancellation === true && !trade.busted;
+        return {
+          id: trade.id,
+          before: trade.executionId,
+          executionId,
+          symbol,
+          atMs: isCorrection ? atMs : undefined,
+        };
       })
       .filter(({ before, executionId }) => before !== executionId);
     if (changes.length === 0) continue;
@@ -125,13 +146,35 @@ export async function* matchTrades(
   }
 }
 
-/** The fills of an order from before a renaming have the old symbol. */
-function contentOf(quantity: string, price: string): string {
-  return `concat_ws(' ', own_symbol(source, symbol), side, trim_scale(${quantity}), trim_scale(${price}))`;
-}
-
-function unixMs(column: string): string {
-  return `floor(extract(epoch from ${column}) * 1000)::float8`;
+/** Gives trades their fills: by ExecID, then by content, and then by order. */
+async function matchPage(
+  connection: PoolClient,
+  statement: StatementKey,
+  trades: readonly StoredTrade[],
+): Promise<Map<object, Match>> {
+  const matches = new Map<object, Match>();
+  const pass = async <F extends Match>(
+    wanted: readonly StoredTrade[],
+    find: (connection: PoolClient, statement: StatementKey, open: StoredTrade[]) => Promise<F[]>,
+    match: (open: StoredTrade[], free: F[]) => ReadonlyMap<object, Match>,
+  ): Promise<void> => {
+    const open = wanted.filter((trade) => !matches.has(trade));
+    if (open.length === 0) return;
+    const taken = new Set([...matches.values()].map(({ executionId }) => executionId));
+    const free = (await find(connection, statement, open)).filter(
+      ({ executionId }) => !taken.has(executionId),
+    );
+    for (const [trade, fill] of match(open, free)) matches.set(trade, fill);
+  };
+  const withExecId = trades.filter(({ execId }) => execId !== null);
+  await pass(withExecId, findByExecId, matchByExecId);
+  await pass(trades, findCandidates, matchByContent);
+  await pass(
+    withExecId.filter(({ isCancellation }) => isCancellation !== true),
+    findByOrder,
+    matchByOrder,
+  );
+  return matches;
 }
 
 /** Finds the fills that these trades may mean and that no other trade of their statement has. `is true` makes `in` use a hash table. */
@@ -158,6 +201,7 @@ function findCandidates(
              f.client_order_id as "clientOrderId", f.effective_quantity = 0 as "busted", ${unixMs('f.executed_at')} as "atMs",
              (select venue_order_id from orders o
               where o.account_id = f.account_id and o.client_order_id = f.client_order_id) as "venueOrderId",
+             case when $8::boolean then ${statedExecIds('f')} end as "statedExecIds",
              exists (select from (select * from content_trades where execution_id = f.execution_id offset 0) other
                      where other.source = $1::text and not other.is_cancellation
                        and (select withdrawal is null from statements where id = other.statement_id)
@@ -177,6 +221,7 @@ function findCandidates(
         trades.map(({ content }) => content),
         trades.flatMap(({ executionId }) => executionId ?? []),
         PRECISION_MS,
+        trades.some(({ execId }) => execId !== null),
       ],
     ],
   });
@@ -187,6 +232,7 @@ interface Change {
   readonly before: string | null;
   readonly executionId: string;
   readonly symbol: string | undefined;
+  readonly atMs: number | undefined;
 }
 
 async function assignIds(
@@ -204,9 +250,9 @@ async function assignIds(
     text: `
       with assigned as (
         update content_trades t set execution_id = c."executionId"
-        from json_to_recordset($1::json) as c (id bigint, "executionId" text, symbol text) where t.id = c.id
+        from json_to_recordset($1::json) as c (id bigint, "executionId" text, symbol text, "atMs" float8) where t.id = c.id
         returning source, statement_id, execution_id, account_id, client_order_id, coalesce(c.symbol, t.symbol), side, quantity,
-                  price, busted, executed_at, fees
+                  price, busted, coalesce(to_timestamp(c."atMs" / 1000), executed_at), fees
       )
       insert into statement_trades
         (source, statement_id, execution_id, account_id, client_order_id, symbol, side, quantity, price, busted, executed_at, fees)

@@ -21,8 +21,9 @@ export async function groupDifferences(
              proposal as "proposal", ${rfc3339('min(found_at)')} as "foundAt", array_agg(id::text order by id desc) as "ids"
       from (
         select d.id, d.source, d.kind, d.found_at, d.ours ->> 'source' as booked_as, d.money ->> 'kind' as money_kind,
-               (d.proposal ? 'superseded') is not true and (d.kind = 'POSITION' or d.kind <> 'MISSING_THERE' and d.ours ->> 'source' is null
-                 and d.account_id is not null and coalesce(d.money ->> 'kind' <> 'BALANCE', d.client_order_id is not null)
+               (d.proposal ? 'superseded') is not true and d.account_id is not null
+                 and (d.kind = 'POSITION' or d.kind <> 'MISSING_THERE' and d.ours ->> 'source' is null
+                 and coalesce(d.money ->> 'kind' <> 'BALANCE', d.client_order_id is not null)
                  and (d.kind <> 'DIFFERENT' or ${IS_CORRECTABLE})) as is_adoptable,
                case when d.proposal is not null then jsonb_strip_nulls(jsonb_build_object(
                  'decision', d.proposal -> 'decision', 'by', d.proposal -> 'by', 'superseded', d.proposal -> 'superseded')) end as proposal

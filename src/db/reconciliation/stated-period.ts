@@ -1,3 +1,5 @@
+import { ALL_CLIENTS } from '../../domain/trade-differences';
+
 /** Which statements and differences are about a period, such as a trading day. `from` and `to` are SQL parameters, and may be null. */
 
 export interface StatedPeriod {
@@ -19,7 +21,7 @@ export const isStatementIn = (statement: string, from: string, to: string): stri
 export const isDifferenceIn = (difference: string, from: string, to: string): string => `
   case ${difference}.kind when 'POSITION' then exists (
     select from statement_positions p
-    where (p.source, p.account_id, p.symbol) = (${difference}.source, ${difference}.account_id, ${difference}.symbol)
+    where (p.source, p.account_id, p.symbol) = (${difference}.source, coalesce(${difference}.account_id, '${ALL_CLIENTS}'), ${difference}.symbol)
       and p.quantity = (${difference}.theirs ->> 'quantity')::numeric and ${isPositionIn(from, to)})
   else coalesce(${difference}.theirs ->> 'executedAt', ${difference}.ours ->> 'executedAt')::timestamptz
          <@ tstzrange(${from}::timestamptz, ${to}::timestamptz) end`;

@@ -1,15 +1,17 @@
-import { repeatedTrade, StatementError, type ReadLine } from '../../files/statements/statement-file';
-import type { StatementPosition, StatementTrade } from '../../contracts/statement-lines';
+import { repeatedTrade, StatementError } from '../../files/statements/statement-file';
+import type { StatementPosition } from '../../contracts/statement-lines';
 import type { StatementBody } from '../../contracts/statements';
-import { precisionOf, type Precision } from '../../domain/content-matching';
+import { PRECISION_MS, precisionOf, type Precision } from '../../domain/content-matching';
 import { SYMBOL } from '../../domain/order';
 import { decimal, decimalText } from '../../domain/decimal';
+import { ALL_CLIENTS } from '../../domain/trade-differences';
 import { allRows, type PoolClient } from '../pool';
 import type { PositionKey } from '../positions/positions';
 import type { NamedInstrument } from '../trading/instrument-names';
 import { storeContentTrades } from './content-trades';
 import { pagesOf } from './pages';
 import { onlyAccountOf, type StatementAmounts } from './statement-amounts';
+import type { TradeLine } from './venue-lines';
 
 /** A statement whose trades and positions are stored. */
 interface StoredStatement extends Pick<StatementBody, 'id' | 'source' | 'accounts' | 'coversTo'> {
@@ -18,8 +20,6 @@ interface StoredStatement extends Pick<StatementBody, 'id' | 'source' | 'account
   /** Undefined unless its money is compared. */
   readonly amounts: StatementAmounts | undefined;
 }
-
-type TradeLine = Extract<ReadLine, { readonly trade: StatementTrade }>;
 
 /** The instruments that a source may mean, by the names that it uses instead of Tekil's symbols. */
 type NamedInstruments = ReadonlyMap<string, NamedInstrument>;
@@ -55,8 +55,13 @@ export async function storeTrades(
       ...ownTrade(statement, line),
       precision: precisionOf(line.isDateOnly === true ? 'day' : statement.precision, line.clockChange),
       isCancellation: line.isCancellation === true,
+      execId: line.execId,
     }));
-  await storeContentTrades(connection, statement, unidentified);
+  const executionId = await storeContentTrades(connection, statement, unidentified);
+  const repeated =
+    executionId === undefined ? undefined : lines.findLast(({ execId }) => execId === executionId);
+  if (repeated?.execId !== undefined)
+    throw repeatedTrade(repeated.place, { ...repeated.trade, executionId: repeated.execId });
   const identified = lines.filter(({ trade }) => trade.executionId !== undefined);
   return unidentified.length + (await storeIdentified(connection, statement, identified));
 }
@@ -120,7 +125,12 @@ export async function forgetLines(
   connection: PoolClient,
   { source, id }: Pick<StatementBody, 'id' | 'source'>,
 ): Promise<void> {
-  const tables = { content_trades: [id], statement_amounts: [id], statement_trades: [id, source] };
+  const tables = {
+    content_trades: [id],
+    statement_amounts: [id],
+    statement_trades: [id, source],
+    statement_positions: [id, source],
+  };
   for (const [table, values] of Object.entries(tables)) {
     const ofSource = values.length > 1 ? 'and source = $2::text' : '';
     const text = `select ctid::text as "place" from ${table} where statement_id = $1::bigint ${ofSource}`;
@@ -133,11 +143,16 @@ export async function forgetLines(
   }
 }
 
-/** A position is that after the last trade of the statement, or of now if it has none. */
+/**
+ * A position is that after the last trade of the statement, or of now if it has none. That of an omnibus account includes the fill of
+ * this trade, whose time can be more exact.
+ * @param to the end of the statement, if it was given
+ */
 export async function storePositions(
   connection: PoolClient,
-  { source, id, coversTo, names }: StoredStatement,
+  { source, id, coversTo, names, precision }: StoredStatement,
   positions: readonly StatementPosition[],
+  to: string | undefined,
 ): Promise<PositionKey[]> {
   const named = positions.map((each) => {
     const { symbol, unit } = instrumentOf(names, each.symbol);
@@ -146,8 +161,12 @@ export async function storePositions(
   await connection.query({
     text: `
       insert into statement_positions (source, statement_id, at, account_id, symbol, quantity)
-      select $1::text, $2::bigint, coalesce($3::timestamptz, now()), *
-      from unnest($4::text[], $5::text[], $6::numeric[])
+      select $1::text, $2::bigint, coalesce(case when account = '${ALL_CLIENTS}' and $7::float8 is not null then (
+        select greatest(max(f.executed_at), $3::timestamptz + $7::float8 * interval '1 millisecond')
+        from statement_trades t, lateral (select executed_at from fills where source = t.source and execution_id = t.execution_id offset 0) f
+        where t.statement_id = $2::bigint and t.executed_at between $3::timestamptz - interval '1 minute' and $3::timestamptz
+      ) else $3::timestamptz end, now()), *
+      from unnest($4::text[], $5::text[], $6::numeric[]) as p (account, symbol, quantity)
       on conflict on constraint statement_positions_pkey do update
       set at = excluded.at, quantity = excluded.quantity`,
     values: [
@@ -157,9 +176,17 @@ export async function storePositions(
       named.map(({ accountId }) => accountId),
       named.map(({ symbol }) => symbol),
       named.map(({ position }) => position),
+      to === undefined && coversTo !== null ? restOfUnitMs(coversTo, precision) : null,
     ],
   });
   return named;
+}
+
+/** A time that is cut to its second or minute stands for the whole of it. A trade date may end before its day. */
+function restOfUnitMs(time: string, precision: Precision): number {
+  return precision === 'day' || Date.parse(time) % PRECISION_MS[precision] !== 0
+    ? 0
+    : PRECISION_MS[precision] - 1;
 }
 
 function instrumentOf(names: NamedInstruments, name: string): NamedInstrument {

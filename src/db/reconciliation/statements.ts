@@ -1,4 +1,5 @@
-import { StatementError, type ReadLine } from '../../files/statements/statement-file';
+import { asClientsLine, omnibusOf, suggestOmnibus } from '../../files/statements/omnibus-account';
+import { describeQuestion, StatementError, type ReadLine } from '../../files/statements/statement-file';
 import { RESERVED_SOURCE, RESERVED_SOURCES } from '../../contracts/fields';
 import {
   ALL_ACCOUNTS,
@@ -9,7 +10,7 @@ import {
 import { assert } from '../../domain/assert';
 import { NO_REASON, recordAction, type Action, type Author } from '../audit-log';
 import { isOperatorOfKey } from '../four-eyes';
-import { findMisspelt } from '../known-names';
+import { findMisspelt, isClient } from '../known-names';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import {
@@ -29,6 +30,7 @@ import { findSourceFormat, keepSourceFormat, type SourceFormat } from './stateme
 import { findNamedInstruments } from '../trading/instrument-names';
 import { forgetLines, storePositions, storeTrades } from './statement-trades';
 import { noteAdopted, watchDifferences } from './superseded-differences';
+import { VenueLines } from './venue-lines';
 
 export interface ImportedStatement extends StatementPeriod {
   readonly source: string;
@@ -66,7 +68,7 @@ export async function prepareImport(
   if (RESERVED_SOURCES.includes(source)) throw new StatementError(`source ${RESERVED_SOURCE}`);
   const digest = new StatementDigest(statement.format?.compareMoney === true);
   for await (const line of statement.lines()) digest.add(line);
-  await refuseMisspeltAccounts(pool, [...digest.accounts], statement.accounts);
+  const { covered, isOmnibus, suggestions } = await checkAccounts(pool, digest, statement);
   return async (connection) => {
     await lockSource(connection, source);
     // A file from the folder or the command line is the broker's word. Whoever can put one there can also write to the database.
@@ -79,15 +81,19 @@ export async function prepareImport(
     const learned = { ...known.learned, ...(digest.accounts.size > 1 ? { severalAccounts: true } : {}) };
     await keepSourceFormat(connection, source, { ...known, learned, by: importedBy });
     const { learned: all } = await findSourceFormat(connection, source);
-    const accounts = coveredAccounts(digest, statement.accounts, all.severalAccounts === true);
+    const accounts = coveredAccounts(digest, covered, all.severalAccounts === true);
     const { name, from, to } = statement;
     const hash = digest.hash([accounts, from, to ?? name]);
-    const { isNew, ...stored } = await storeStatement(connection, statement, digest, { accounts, hash });
+    const { isNew, ...stored } = await storeStatement(connection, statement, digest, {
+      accounts,
+      hash,
+      isOmnibus,
+    });
     if (!isNew) await forgetLines(connection, stored);
     const { trades, notes } = await compareLines(connection, stored, statement, digest);
     await compareMissingFills(connection, stored);
     await compareOpenDifferences(connection, source);
-    notes.push(...((await keepOpen?.()) ?? []));
+    notes.push(...suggestions, ...((await keepOpen?.()) ?? []));
     const imported = await countTrades(connection, stored, trades);
     const entry = { ...about({ ...imported, contentHash: hash }), after: coverageOf(imported) };
     await recordAction(connection, { action: 'import statement', by: importedBy, reason, ...entry });
@@ -104,13 +110,16 @@ async function compareLines(
   connection: PoolClient,
   stored: StatementBody,
   { source, lines, format = {}, to }: ImportedStatement,
-  { positions, precision = 'second' }: StatementDigest,
+  { positions, precision = 'second', firstAt, lastAt }: StatementDigest,
 ): Promise<{ readonly trades: number; readonly notes: string[] }> {
   const amounts = format.compareMoney === true ? new StatementAmounts(connection, stored, format) : undefined;
   const statement = { ...stored, precision, amounts, names: await findNamedInstruments(connection, source) };
+  const venue = await VenueLines.open(connection, { ...stored, precision, firstAt, lastAt }, format);
+  const omnibus = omnibusOf(format);
   let trades = 0;
-  for await (const batch of batchesOf(lines())) {
-    const tradeLines = batch.filter((line) => 'trade' in line);
+  for await (const read of batchesOf(lines())) {
+    const batch = read.flatMap((line) => asClientsLine(line, omnibus));
+    const tradeLines = await venue.translate(batch.filter((line) => 'trade' in line));
     trades += await storeTrades(connection, statement, tradeLines);
     await amounts?.add(batch);
     await compareSubjects(
@@ -121,16 +130,37 @@ async function compareLines(
     );
   }
   for await (const ids of matchTrades(connection, stored)) await compareSubjects(connection, source, ids, []);
-  await compareSubjects(connection, source, [], await storePositions(connection, statement, positions));
+  const held = positions
+    .flatMap((position) => asClientsLine({ position }, omnibus))
+    .map(({ position }) => position);
+  await compareSubjects(connection, source, [], await storePositions(connection, statement, held, to));
   if (amounts === undefined) return { trades, notes: [] };
   const shared = await amounts.close(precision, to);
   await compareAmounts(connection, stored);
-  return {
-    trades,
-    notes: shared.map(
-      (account) => `the balances of ${account} are not compared, because it has other sources, too`,
-    ),
-  };
+  return { trades, notes: noteUncompared(shared, omnibus) };
+}
+
+function noteUncompared(shared: readonly string[], omnibus: string | undefined): string[] {
+  const notes = shared.map(
+    (account) => `the balances of ${account} are not compared, because it has other sources, too`,
+  );
+  if (omnibus === undefined) return notes;
+  return [
+    ...notes,
+    `the cash rows and balances of ${omnibus} are not compared, because they are no client's`,
+  ];
+}
+
+/** A statement of the omnibus account covers all clients. @throws {StatementError} */
+async function checkAccounts(pool: Pool, { accounts }: StatementDigest, statement: ImportedStatement) {
+  const { format = {} } = statement;
+  const omnibus = omnibusOf(format);
+  const clients = [...accounts].filter((account) => account !== omnibus);
+  const isOmnibus = omnibus !== undefined && (accounts.has(omnibus) || clients.length === 0);
+  const covered: StatementFormat['accounts'] = isOmnibus ? ALL_ACCOUNTS : statement.accounts;
+  await refuseMisspeltAccounts(pool, clients, covered);
+  const suggested = await suggestOmnibus(accounts, format, (id) => isClient(pool, id));
+  return { covered, isOmnibus, suggestions: suggested.map(describeQuestion) };
 }
 
 /** Other unknown accounts show as differences. @throws {StatementError} */
@@ -189,7 +219,11 @@ async function storeStatement(
   connection: PoolClient,
   { source, name, importedBy, from, to, format }: ImportedStatement,
   { positions, firstAt, lastAt, isQuiet }: StatementDigest,
-  { accounts, hash }: { readonly accounts: readonly string[] | null; readonly hash: string },
+  {
+    accounts,
+    hash,
+    isOmnibus,
+  }: { readonly accounts: readonly string[] | null; readonly hash: string; readonly isOmnibus: boolean },
 ): Promise<StoredStatement> {
   const row = await firstRow<StoredStatement>(connection, {
     text: `
@@ -205,13 +239,14 @@ async function storeStatement(
       from previous, (select coalesce($10::timestamptz, $7::timestamptz, $9::timestamptz) as ends_at) period
       on conflict on constraint statements_content_unique do update
       set name = excluded.name, imported_by = excluded.imported_by, imported_at = excluded.imported_at, withdrawal = null,
+          accounts = case when not $12::boolean then statements.accounts end,
           covers_from = least(coalesce($9::timestamptz, statements.covers_from, excluded.covers_from),
                               coalesce($10::timestamptz, statements.covers_to, excluded.covers_to)),
           covers_to = coalesce($10::timestamptz, statements.covers_to, excluded.covers_to)
       returning ${COLUMNS}, xmax = 0 as "isNew"`,
     values: [
       ...[source, name, hash, positions.length, accounts, firstAt, isQuiet ? to : lastAt],
-      ...[importedBy, from, to, format?.compareMoney === true],
+      ...[importedBy, from, to, format?.compareMoney === true, isOmnibus],
     ],
   });
   assert(row !== undefined, 'the statement always returns one row');

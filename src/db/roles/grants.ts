@@ -39,6 +39,7 @@ const DELETABLE: readonly string[] = [
   'publications',
   'quote_minutes',
   'statement_amounts',
+  'statement_positions',
   'statement_trades',
   'task_failures',
   'venue_backlogs',

@@ -28,6 +28,8 @@ export interface Background {
   readonly source?: SourceFormat | undefined;
   /** The content of a format file. */
   readonly format?: StatementFormat | undefined;
+  /** Absent without a database. */
+  readonly isClient?: (accountId: string) => Promise<boolean>;
 }
 
 export interface Knowledge extends SourceFormat {

@@ -3,6 +3,7 @@ import type { StatementField, StatementFormat, StatementPreview } from '../../co
 import { placeOf, type FileBytes } from '../tables/table-rows';
 import { haveClocks } from './column-rules';
 import { isConfirmed } from './confirmed-layouts';
+import { accountOfLine, suggestOmnibus } from './omnibus-account';
 import { formatOfAnswers, mergeFormats, type Background } from './statement-answers';
 import { openStatement, StatementError, type OpenStatement, type ReadLine } from './statement-file';
 import type { StatementTable } from './statement-tables';
@@ -32,7 +33,10 @@ export async function previewStatement(
       ? asked
       : await openStatement(file, mergeFormats(answers, assumed), background);
   const tally = new RowTally();
-  const lines = await readFirstLines(statement, tally);
+  const accounts = new Set<string>();
+  const lines = await readFirstLines(statement, tally, accounts);
+  const { isClient } = background;
+  const suggested = isClient === undefined ? [] : await suggestOmnibus(accounts, asked.format, isClient);
   const usage = tally.usage(statement);
   const { tables, format } = statement;
   return {
@@ -41,7 +45,7 @@ export async function previewStatement(
     tables: tables.slice(0, MAX_SHOWN_TABLES).map((table) => shownTable(table, format)),
     format: asked.format,
     questions: [...asked.questions],
-    warnings: [...asked.warnings],
+    warnings: [...asked.warnings, ...suggested],
     notes: [...asked.notes],
     isConfirmed: isConfirmed(statement, background.source?.learned),
     assumed,
@@ -112,7 +116,12 @@ function addLine(read: FirstLines, line: ReadLine, { currency: usual }: Statemen
   }
 }
 
-async function readFirstLines(statement: OpenStatement, tally: RowTally): Promise<FirstLines> {
+/** @param accounts gets those that the lines name */
+async function readFirstLines(
+  statement: OpenStatement,
+  tally: RowTally,
+  accounts: Set<string>,
+): Promise<FirstLines> {
   const read: FirstLines = {
     trades: 0,
     positions: 0,
@@ -123,7 +132,11 @@ async function readFirstLines(statement: OpenStatement, tally: RowTally): Promis
     mistakes: [],
   };
   try {
-    for await (const line of statement.lines(tally)) addLine(read, line, statement.format);
+    for await (const line of statement.lines(tally)) {
+      addLine(read, line, statement.format);
+      const account = accountOfLine(line);
+      if (account !== undefined) accounts.add(account);
+    }
   } catch (error) {
     if (!(error instanceof StatementError)) throw error;
     read.mistakes.push(...error.message.split('\n'));

@@ -8,6 +8,7 @@ import {
 import type { WritingChoice } from '../tables/writing-choice';
 import { columnQuestions } from './column-questions';
 import { columnWarnings } from './column-warnings';
+import { omnibusOf } from './omnibus-account';
 import { shown } from './row-mistakes';
 import { mergeFormats, type Knowledge, type LearnedStyle } from './statement-answers';
 import type { StatementSurvey, UnclearWord } from './statement-survey';
@@ -215,12 +216,18 @@ function accountOfAll(
 ): Setting {
   const { constants = {}, accounts } = format;
   if (constants['accountId'] !== undefined || !lacksAccount(survey, learned)) return known({});
-  const named = Array.isArray(accounts) ? accounts : [...survey.titleAccounts];
+  const named = namedAccounts(survey, format);
   const [accountId] = named;
   if (accountId !== undefined && named.length === 1) return known({ constants: { accountId } });
   const needsOne = [...survey.namesAccount].some(([{ kind }, isNamed]) => kind === 'positions' && !isNamed);
   if (accounts !== undefined || (isDocumented && !needsOne)) return known({});
   return open('accounts', 'Which account is the statement about? No line says so.', [...named, ALL_ACCOUNTS]);
+}
+
+function namedAccounts({ titleAccounts }: StatementSurvey, format: StatementFormat): string[] {
+  const omnibus = omnibusOf(format);
+  if (omnibus !== undefined) return [omnibus];
+  return Array.isArray(format.accounts) ? format.accounts : [...titleAccounts];
 }
 
 function lacksAccount({ namesAccount }: StatementSurvey, { severalAccounts }: LearnedStyle): boolean {

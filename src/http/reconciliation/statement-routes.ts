@@ -9,6 +9,7 @@ import {
   statementPreviewBody,
   withdrawStatementBody,
 } from '../../contracts/statements';
+import { isClient } from '../../db/known-names';
 import { findSourcesOf } from '../../db/positions/fill-list';
 import { countOpenDifferences } from '../../db/reconciliation/differences';
 import { importStatementFile } from '../../db/reconciliation/import-statement-file';
@@ -174,7 +175,8 @@ export const STATEMENT_OPERATIONS = {
     async handle({ pool }, { body: { source, content, contentEncoding, format = {}, answers = {} } }) {
       const known = source === undefined ? undefined : await findSourceFormat(pool, source);
       const file = bytesOf(content, contentEncoding);
-      const read = await refusing(() => previewStatement(file, answers, { source: known, format }));
+      const background = { source: known, format, isClient: (id: string) => isClient(pool, id) };
+      const read = await refusing(() => previewStatement(file, answers, background));
       const ids = read.firstTrades.map(({ executionId }) => executionId);
       return { ...read, bookedAs: await findSourcesOf(pool, ids) };
     },

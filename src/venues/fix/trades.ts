@@ -1,5 +1,6 @@
 import type { ExecutionEvent } from '../../contracts/execution-event';
 import { decimal, decimalText, ZERO, type Decimal } from '../../domain/decimal';
+import { datedId, derivedId, execIdOf } from '../../domain/venue-ids';
 import { orderStateOf, type OrderHistory, type VenueReport } from '../kit';
 import type { Dialect } from './dialect';
 import { fixDecimal, type FixMessage } from '../../fix/fix-message';
@@ -84,7 +85,7 @@ export function missedTrades(
   const filled = total.minus(own.quantity);
   const missing = filled.minus(known.quantity);
   const average = decimal(fixDecimal(message.get(6)) ?? '0');
-  const executionId = derivedId(orderId, filled);
+  const executionId = derivedId(orderId, decimalText(filled));
   const isTaken = history.executions.some((execution) => execution.executionId === executionId);
   if (missing.lte(ZERO) || average.eq(ZERO) || isTaken || !mayDerive(message, context, dialect))
     return { trades: [], filled: known.quantity };
@@ -112,7 +113,9 @@ function ownTrade(message: FixMessage, context: TradeContext, dialect: Dialect):
   const total = inUnits(message.get(14), unit);
   const price = dialect.tradePrices === '31' ? fixDecimal(message.get(31)) : undefined;
   const executionId =
-    dialect.tradeIds === '17' ? dayId(message, message.get(17)) : total && derivedId(orderId, total);
+    dialect.tradeIds === '17'
+      ? dayId(message, message.get(17))
+      : total && derivedId(orderId, decimalText(total));
   if (quantity.lte(ZERO) || price === undefined || executionId === undefined) return undefined;
   return { executionId, quantity: decimalText(quantity), price };
 }
@@ -217,16 +220,12 @@ function placesOf(prices: readonly (string | undefined)[]): number {
 
 /** The venue counts some ids from 1 on each day, so the day belongs to them. */
 export function dayId(message: FixMessage, id: string | undefined): string | undefined {
-  return id === undefined ? undefined : `${message.day}:${id}`;
+  return id === undefined ? undefined : datedId(message.day, id);
 }
 
 /** True if the venue has called an execution by this ExecID, on any day. */
 export function hasExecId({ executionId }: ExecutionEvent, id: string | undefined): boolean {
-  return id !== undefined && /^\d{0,8}:(.*)$/.exec(executionId)?.[1] === id;
-}
-
-function derivedId(orderId: string, total: Decimal): string {
-  return `${orderId}:${decimalText(total)}`;
+  return id !== undefined && execIdOf(executionId) === id;
 }
 
 export function inUnits(text: string | undefined, unit: string): Decimal | undefined {
