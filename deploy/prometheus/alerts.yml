@@ -313,7 +313,7 @@ groups:
           runbook: docs/operations.md#an-order-needs-attention
 
       - alert: GroupsNeedAttention
-        expr: max by (installation, reason) (tekil_attention_orders{reason=~"exit_missing|stop_missing|stop_unworkable|stop_stuck|stop_unfunded|overclosed|total_unknown|group_outdated|group_incomplete"}) > 0
+        expr: max by (installation, reason) (tekil_attention_orders{reason=~"exit_missing|stop_missing|stop_unworkable|stop_stuck|exit_unmoved|stop_unfunded|overclosed|total_unknown|group_outdated|group_incomplete"}) > 0
         labels: { severity: page }
         annotations:
           summary: '{{ $value }} order groups need attention ({{ $labels.reason }})'

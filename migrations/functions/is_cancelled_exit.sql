@@ -1,5 +1,5 @@
 -- True if an exit of a group has ended because a client or an operator has asked for that. A request doesn't count any more once the
--- venue has refused it, or the group has begun a cancel of its own.
+-- venue has refused it, the group has begun a cancel of its own, or the exit was set again.
 create or replace function is_cancelled_exit(o orders) returns boolean language plpgsql stable as $body$
 declare
   is_known boolean := o.venue_reports ? 'isKnown';
@@ -24,6 +24,7 @@ begin
     end if;
     is_refused := case e.type when 'CANCELLED' then is_refused else e.type = 'CANCEL_REJECTED' and is_known end;
   end loop;
-  return is_requested and not is_refused;
+  return is_requested and not is_refused and not exists (
+    select from order_groups g where (g.account_id, g.group_id) = (o.account_id, o.group_id) and is_superseded_exit(o, g.progress) offset 0);
 end
 $body$;

@@ -26,8 +26,9 @@ begin
              is not distinct from max(o.id) filter (where o.group_role = 'takeProfit' and goes_on) as has_profit
     from orders o, lateral (select o.status in ('PENDING_NEW', 'NEW', 'UNACKNOWLEDGED', 'PARTIALLY_FILLED') as is_open) state,
     lateral (select greatest(live_quantity(o) - coalesce(o.missing_quantity, 0), 0) as working) untraded,
-    -- The order works, or gets a successor: it was filled, the group has cancelled it, or it didn't reach the venue.
-    lateral (select case when is_open or o.status = 'FILLED' then true when is_cancelled_exit(o) then false else
+    -- The order works, or gets a successor: it was filled, the exit was set again, the group has cancelled it, or it didn't reach the venue.
+    lateral (select case when is_open or o.status = 'FILLED' or is_superseded_exit(o, g.progress) then true
+                         when is_cancelled_exit(o) then false else
                o.venue_reports -> 'answers' ? 'FILLED' or g.progress #> '{state,cancelled}' ? o.client_order_id
                or not o.venue_reports ? 'isKnown' and o.status <> 'CANCELLED' and o.venue_reports #> '{ends,REJECTED}' is null
              end as goes_on) future

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { SETTLEMENTS } from '../domain/settlement';
 import { balanceBody } from './balances';
+import { POSITION_EXIT_FIELDS } from './exit-changes';
 import { accountIdField, amountField, symbolField, utcField } from './fields';
 import { marginBody } from './margin';
 
@@ -36,6 +37,7 @@ const snapshotPosition = z
     unrealisedProfit: amountField
       .nullable()
       .meta({ description: 'At `price`, in `currency`, before fees. Null without a price.' }),
+    ...POSITION_EXIT_FIELDS,
   })
   .meta({ id: 'SnapshotPosition' });
 

@@ -23,6 +23,7 @@ export type AuditAction =
   | 'import holidays'
   | `${'send' | 'cancel' | 'replace' | 'end' | 'repair'} order`
   | `${'send' | 'cancel'} order group`
+  | 'change exits'
   | 'ask venue'
   | 'mark order as seen'
   | `${OperatorDecision} execution`

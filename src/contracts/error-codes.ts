@@ -210,6 +210,7 @@ export const problemBody = z
       .meta({ description: 'VENUE_REQUIRED: what an order can close at each venue.' }),
     replaceId: clientOrderIdField.optional().meta({ description: 'An error of a replacement: its id.' }),
     groupId: groupIdField.optional().meta({ description: 'An error of an order group: its id.' }),
+    changeId: z.string().optional().meta({ description: 'An error of a change of exits: its id.' }),
     closeId: z
       .string()
       .optional()

@@ -24,7 +24,7 @@ import {
 import { commissionField, feesField, fillBody } from './fill-api';
 import { marginWarningBody } from './margin';
 import { orderBody, orderEventBody, orderRequestBody, replaceRequestBody } from './order-api';
-import { positionBody, positionChangeBody } from './position-api';
+import { positionWithExitsBody, positionChangeBody } from './position-api';
 import { venueQuantity } from './venues';
 import { orderCheckBody } from './venues';
 
@@ -316,7 +316,7 @@ export const instrumentListBody = z
 
 export const positionLifeBody = z
   .strictObject({
-    position: positionBody,
+    position: positionWithExitsBody,
     venues: z.array(venueQuantity).optional().meta({ description: 'Left out if there is only one venue.' }),
     changes: z.array(positionChangeBody).meta({ description: 'The latest 200 changes, newest first.' }),
     fills: z.array(fillBody).meta({ description: 'The latest 200 fills.' }),
@@ -383,7 +383,7 @@ export const operatorLogQuery = pageQuery.extend({
 });
 
 export const allPositionsBody = z
-  .strictObject({ positions: z.array(positionBody), nextCursor: nextCursorField })
+  .strictObject({ positions: z.array(positionWithExitsBody), nextCursor: nextCursorField })
   .meta({ id: 'AllPositionsPage', description: 'Positions of all accounts, ordered by account and symbol.' });
 
 export const orderSeenBody = operatorActionBody

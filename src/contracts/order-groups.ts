@@ -1,7 +1,15 @@
 import { z } from 'zod';
 import { sentenceOf, type Reason } from '../domain/attention';
 import { ORDER_TYPES, SIDES, TIMES_IN_FORCE } from '../domain/order';
-import { GROUP_STATUSES, ROLES, type GroupProgress, type GroupRequest } from '../domain/order-groups/group';
+import {
+  EXIT_CHANGE_STATUSES,
+  GROUP_STATUSES,
+  ROLES,
+  type ExitChange,
+  type ExitChanges,
+  type GroupProgress,
+  type GroupRequest,
+} from '../domain/order-groups/group';
 import { HEADER_FIELDS, type HeaderField } from '../domain/request-fields';
 import {
   accountIdField,
@@ -34,7 +42,7 @@ function wholeNumber(least: number, most: number): z.ZodInt {
   return z.int({ error: message }).min(least, message).max(most, message);
 }
 
-const stopLossField = z
+export const stopLossField = z
   .strictObject({
     stopPrice: decimalField,
     limitPrice: decimalField
@@ -56,6 +64,8 @@ const stopLossField = z
     error: 'is required if there is a trailingStep',
   });
 
+export const takeProfitField = z.strictObject({ limitPrice: decimalField });
+
 const twapField = z.strictObject({
   slices: wholeNumber(2, 1_000),
   intervalSeconds: wholeNumber(1, 86_400),
@@ -76,7 +86,7 @@ const GROUP_FIELDS = {
     .exactOptional()
     .meta({ description: 'Left out: the exits are for a position that the account holds.' }),
   stopLoss: stopLossField.exactOptional(),
-  takeProfit: z.strictObject({ limitPrice: decimalField }).exactOptional(),
+  takeProfit: takeProfitField.exactOptional(),
   twap: twapField.exactOptional(),
   venue: venueField.exactOptional().meta({ description: 'As for an order.' }),
 };
@@ -102,6 +112,37 @@ export const operatorGroupBody = groupRequestBody
   .safeExtend({ accountId: accountIdField, reason: reasonField })
   .meta({ id: 'OperatorOrderGroupRequest' });
 
+export const stopLossBody = z.strictObject({
+  stopPrice: amountField,
+  limitPrice: amountField.optional(),
+  trailingDistance: amountField.optional(),
+  trailingStep: amountField.optional(),
+});
+
+export const takeProfitBody = z.strictObject({ limitPrice: amountField });
+
+const changeProgress = z
+  .strictObject({
+    changeId: z.string(),
+    status: z.enum(EXIT_CHANGE_STATUSES).meta({
+      description:
+        '`DONE`: the venue has confirmed it, or there is no order to change yet. `REFUSED`: the venue has refused it, or the exit has ended first.',
+    }),
+  })
+  .meta({ id: 'ExitChangeProgress' });
+
+export const exitChangesBody = z
+  .strictObject({ stopLoss: changeProgress.optional(), takeProfit: changeProgress.optional() })
+  .meta({ id: 'ExitChanges', description: 'The latest change of each exit. Left out if there was none.' });
+
+export function exitChangesOf(
+  changes: ExitChanges | undefined,
+): z.output<typeof exitChangesBody> | undefined {
+  const shown = (change: ExitChange | undefined) =>
+    change && { changeId: change.changeId, status: change.status };
+  return changes && { stopLoss: shown(changes.stopLoss), takeProfit: shown(changes.takeProfit) };
+}
+
 /** Members that don't apply to a group are left out. */
 const groupOutlineBody = z
   .strictObject({
@@ -119,16 +160,9 @@ const groupOutlineBody = z
         expireAt: utcField.optional(),
       })
       .optional(),
-    stopLoss: z
-      .strictObject({
-        stopPrice: amountField,
-        limitPrice: amountField.optional(),
-        trailingDistance: amountField.optional(),
-        trailingStep: amountField.optional(),
-      })
-      .optional()
-      .meta({ description: 'As it was requested; see `currentPrices`.' }),
-    takeProfit: z.strictObject({ limitPrice: amountField }).optional(),
+    stopLoss: stopLossBody.optional().meta({ description: 'As it was last requested; see `currentPrices`.' }),
+    takeProfit: takeProfitBody.optional(),
+    exitChanges: exitChangesBody.optional(),
     twap: z
       .strictObject({
         slices: z.int(),
@@ -224,6 +258,7 @@ export function groupOutline(group: StoredGroup): GroupOutline {
     ...{ status, filledQuantity, openQuantity, protectedQuantity },
     unprotectedQuantity: group.unprotectedQuantity ?? undefined,
     attention: reason && sentenceOf(reason),
+    exitChanges: exitChangesOf(group.progress.state.changes),
     currentPrices: group.currentPrices ?? undefined,
     nextStep: group.nextStep ?? undefined,
     cancelRequestedAt: group.cancelRequestedAt ?? undefined,

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { ADJUSTMENT_KINDS } from '../domain/adjustment';
+import { POSITION_EXIT_FIELDS } from './exit-changes';
 import {
   accountIdField,
   amountField,
@@ -16,25 +17,25 @@ import {
 
 /** The queries and answers of `/v1/positions` and `/v1/profits`. The tests validate every answer against these schemas. */
 
-export const positionBody = z
-  .strictObject({
-    accountId: accountIdField,
-    symbol: symbolField,
-    quantity: amountField.meta({ description: 'Positive if long, negative if short.' }),
-    averagePrice: amountField.nullable().meta({
-      description:
-        'The average price of the open quantity, rounded to 18 decimal places (half to even). Null if the position is flat.',
-    }),
-    realisedProfit: amountField.meta({
-      description: 'In the quote currency, with the multiplier and before fees.',
-    }),
-    multiplier: amountField.optional().meta({ description: 'The contract multiplier. Left out if it is 1.' }),
-    updatedAt: utcField,
-  })
-  .meta({ id: 'Position' });
+export const positionBody = z.strictObject({
+  accountId: accountIdField,
+  symbol: symbolField,
+  quantity: amountField.meta({ description: 'Positive if long, negative if short.' }),
+  averagePrice: amountField.nullable().meta({
+    description:
+      'The average price of the open quantity, rounded to 18 decimal places (half to even). Null if the position is flat.',
+  }),
+  realisedProfit: amountField.meta({
+    description: 'In the quote currency, with the multiplier and before fees.',
+  }),
+  multiplier: amountField.optional().meta({ description: 'The contract multiplier. Left out if it is 1.' }),
+  updatedAt: utcField,
+});
+
+export const positionWithExitsBody = positionBody.extend(POSITION_EXIT_FIELDS).meta({ id: 'Position' });
 
 export const positionPageBody = z
-  .strictObject({ positions: z.array(positionBody), nextCursor: nextCursorField })
+  .strictObject({ positions: z.array(positionWithExitsBody), nextCursor: nextCursorField })
   .meta({ id: 'PositionPage', description: 'Positions, ordered by symbol.' });
 
 /** The query of `GET /v1/positions`. */

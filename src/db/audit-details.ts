@@ -17,6 +17,9 @@ export const detailOf = (entry: string): string => `nullif(case
     select 'key of ' || account_id from api_keys where key_id = ${entry}.subject)
   when ${entry}.action = 'send order' then ${outcomeOf(entry, 'orders', 'client_order_id', `'refused with ' || refusal_code`)}
   when ${entry}.action = 'send order group' then ${outcomeOf(entry, 'order_groups', 'group_id', `'refused'`)}
+  when ${entry}.action = 'change exits' then (
+    select 'refused with ' || (decision #>> '{refusal,code}') from exit_changes
+    where (account_id, group_id, change_id) = (${entry}.input ->> 'accountId', ${entry}.input ->> 'groupId', ${entry}.input ->> 'changeId'))
   when ${entry}.action = 'replace order' then (
     select 'refused' from order_replacements
     where (account_id, client_order_id, replace_id, status) = (

@@ -17,7 +17,7 @@ export interface AuditedRequest {
   readonly action: string;
   readonly by: string;
   readonly reason: string;
-  /** Only for a change. */
+  /** Only for a change: its `replaceId` or `changeId`. */
   readonly replaceId: string | null;
   /** Only for a cancel of this order alone. */
   readonly attempt: number | null;
@@ -39,11 +39,13 @@ export interface Requests {
 
 type RecordedEvent = TimelineEvent & { readonly recordedAt: string };
 
-const REQUESTS: Readonly<Record<string, 'order' | 'change' | 'cancel'>> = {
+const REQUESTS: Readonly<Record<string, 'order' | 'change' | 'exits' | 'cancel'>> = {
   ACCEPTED: 'order',
   REFUSED: 'order',
   REPLACE_REQUESTED: 'change',
   REPLACE_REFUSED: 'change',
+  EXITS_CHANGED: 'exits',
+  EXITS_REFUSED: 'exits',
   CANCEL_REQUESTED: 'cancel',
 };
 
@@ -102,6 +104,8 @@ function entryOf(
   if (REQUESTS[type] === 'order') return wider ?? of('send order', 'close out').at(-1);
   if (REQUESTS[type] === 'change')
     return of('replace order').findLast(({ replaceId }) => replaceId === detail['replaceId']);
+  if (REQUESTS[type] === 'exits')
+    return of('change exits').find(({ replaceId }) => replaceId === detail['changeId']);
   // A later request only joins the cancel of the first.
   const single = of('cancel order').find(({ attempt }) => attempt === detail['attempt']);
   return wider ?? single ?? of('cancel order group')[0];
@@ -113,6 +117,7 @@ export function askerText({ role, name, action, reason }: Asker): string {
   if (role === 'close-out') return 'by Tekil, to close out the account';
   if (role === 'group') return 'by its group';
   if (role === 'workflow') return `by the workflow ${name}`;
-  const scope = action === undefined || action.endsWith(' order') ? '' : ` (${action})`;
+  const scope =
+    action === undefined || action.endsWith(' order') || action === 'change exits' ? '' : ` (${action})`;
   return `by ${name}${scope}${reason === undefined ? '' : `: ${reason}`}`;
 }

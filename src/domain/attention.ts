@@ -28,6 +28,7 @@ export const REASONS = {
   stop_missing: 'the stop loss of the order group does not work at the venue',
   stop_unworkable: 'the stop loss of the order group cannot protect its position at these prices',
   stop_stuck: 'the trailing stop of the order group does not follow the market',
+  exit_unmoved: 'the venue has refused to move an exit of the order group, which keeps its old price',
   stop_unfunded: 'the account cannot pay for the stop loss of the order group',
   unprotected: 'the stops that the venue has confirmed do not cover the position of the order group',
   overclosed: 'the exits of the order group have closed more than its position',

@@ -16,6 +16,7 @@ import { RISK_OPERATIONS } from './operators/risk-routes';
 import { SYSTEM_OPERATIONS } from './operators/system-routes';
 import { BATCH_OPERATIONS } from './orders/batch-routes';
 import { EVENT_OPERATIONS, OPERATOR_EVENT_OPERATIONS } from './orders/event-routes';
+import { EXIT_OPERATIONS, OPERATOR_EXIT_OPERATIONS } from './orders/exit-routes';
 import { GROUP_OPERATIONS, OPERATOR_GROUP_OPERATIONS } from './orders/group-routes';
 import { MASS_CANCEL_OPERATIONS, OPERATOR_MASS_CANCEL_OPERATIONS } from './orders/mass-cancel-routes';
 import { OPERATOR_ORDER_OPERATIONS } from './orders/operator-order-routes';
@@ -38,7 +39,14 @@ import { VENUE_OPERATIONS } from './trading/venue-routes';
 
 /** All operations of the public API, by their tag in the OpenAPI document. */
 export const API = {
-  Orders: [ORDER_OPERATIONS, BATCH_OPERATIONS, GROUP_OPERATIONS, MASS_CANCEL_OPERATIONS, EVENT_OPERATIONS],
+  Orders: [
+    ORDER_OPERATIONS,
+    BATCH_OPERATIONS,
+    GROUP_OPERATIONS,
+    EXIT_OPERATIONS,
+    MASS_CANCEL_OPERATIONS,
+    EVENT_OPERATIONS,
+  ],
   Positions: [POSITION_OPERATIONS, CLOSE_OPERATIONS, FILL_OPERATIONS],
   Money: [BALANCE_OPERATIONS, MARGIN_OPERATIONS, CLIENT_REPORT_OPERATIONS],
   Market: [MARKET_OPERATIONS],
@@ -65,6 +73,7 @@ export const API = {
     DAY_REPORT_OPERATIONS,
     OPERATOR_ORDER_OPERATIONS,
     OPERATOR_GROUP_OPERATIONS,
+    OPERATOR_EXIT_OPERATIONS,
     OPERATOR_POSITION_OPERATIONS,
     OPERATOR_CLOSE_OPERATIONS,
     OPERATOR_VIEW_OPERATIONS,

@@ -60,6 +60,8 @@ export interface OperatorDeps extends OrderDeps {
   /** Returns true if a new group would have to wait for the work of earlier ones. Rejects if Temporal is down. */
   readonly areGroupsBehind: (key: GroupKey) => Promise<boolean>;
   readonly closeQueue: CloseQueue;
+  /** How long the answer to a change of exits waits for its publication. Default: 2 s. */
+  readonly publicationWaitMs?: number;
   /** Publishes the stored commands of groups now. A process without an order worker leaves them to the others. */
   readonly publishGroupCommands?: () => Promise<void>;
   /** Starts the workflow of a group. */

@@ -56,6 +56,7 @@ export const CHANGES_BY_NEED: Readonly<Record<FundsNeed, readonly string[]>> = {
     'replaceOrderAsOperator',
     'cancelOrderAsOperator',
     'submitOrderGroupAsOperator',
+    'changeExitsAsOperator',
     'cancelOrderGroupAsOperator',
     'closePositionAsOperator',
     // They change no balance, position or reservation on an operator's word.

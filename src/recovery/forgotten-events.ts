@@ -5,7 +5,12 @@ import { listMissingTrades, rememberEvents } from '../db/recovery/forgotten-even
 import { orderWorkflowId, type OrderKey } from '../domain/order';
 import { withAdmin } from '../kafka/connections';
 import { countDeleted } from '../kafka/topic-reader';
-import { rememberGroupChanges, type GroupChanges } from './lost-groups';
+import {
+  rememberExitDecisions,
+  rememberGroupChanges,
+  type ExitDecisions,
+  type GroupChanges,
+} from './lost-groups';
 import { readValues, type Recovery } from './recovery-parts';
 
 /** What the topic of all events says about requests that the database has forgotten. */
@@ -18,6 +23,7 @@ export interface Memories {
     { readonly event: PublishedEvent; readonly request: RequestedReplacement }
   >;
   readonly groupChanges: GroupChanges;
+  readonly exitDecisions: ExitDecisions;
   /** The accepted orders of groups. */
   readonly children: OrderKey[];
 }
@@ -35,6 +41,7 @@ export async function readEvents(
     decidedAt: new Map(),
     replacements: new Map(),
     groupChanges: new Map(),
+    exitDecisions: new Map(),
     children: [],
   };
   const numbers = new Set<number>();
@@ -43,6 +50,7 @@ export async function readEvents(
     for (const { number } of forgotten) numbers.add(number);
     if (!isDryRun) await rememberEvents(pool, forgotten);
     rememberGroupChanges(memories.groupChanges, events);
+    rememberExitDecisions(memories.exitDecisions, events);
     const decisions = events.filter(({ type }) => type === 'ACCEPTED' || type === 'REFUSED');
     for (const event of await findMissingOrders(pool, decisions)) {
       requireVenue(recovery, event.detail['venue']);

@@ -56,7 +56,7 @@ export async function restoreOrders(recovery: Recovery): Promise<readonly string
   }
   if (!isDryRun) {
     await restoreUnsentReplacements(search);
-    search.left.push(...(await restoreGroups(recovery, memories.groupChanges)));
+    search.left.push(...(await restoreGroups(recovery, memories.groupChanges, memories.exitDecisions)));
   }
   const lost = await findMissingOrders(recovery.pool, memories.children);
   if (gaps.length + lost.length > 0) search.left.push(...(await cancelOpenTwaps(recovery)));

@@ -199,6 +199,7 @@ const NEED_NOTHING: ReadonlySet<string> = new Set([
     'cancel order',
     'replace order',
     'send order group',
+    'change exits',
     'cancel order group',
     'cancel all orders',
     'ask venue',

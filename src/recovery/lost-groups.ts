@@ -1,7 +1,8 @@
+import { EXITS_CHANGED, EXITS_REFUSED, type DecidedChange } from '../contracts/exit-changes';
 import { GROUP_CHANGED, type GroupChange } from '../contracts/order-groups';
 import type { PublishedEvent } from '../contracts/published';
 import { findGroup } from '../db/order-groups/groups';
-import { interruptTwaps, restoreGroupChange } from '../db/recovery/lost-groups';
+import { interruptTwaps, restoreExitChange, restoreGroupChange } from '../db/recovery/lost-groups';
 import { groupWorkflowId, parseGroupWorkflowId } from '../domain/order-groups/group';
 import { forEachLimited } from '../platform/limiter';
 import { listStarted } from '../temporal/recorded-orders';
@@ -18,15 +19,31 @@ export function rememberGroupChanges(changes: GroupChanges, events: readonly Pub
   }
 }
 
+/** The published decisions about changes of exits, in the sequence of each group's events. */
+export type ExitDecisions = Map<string, { readonly accountId: string; readonly change: DecidedChange }>;
+
+export function rememberExitDecisions(decisions: ExitDecisions, events: readonly PublishedEvent[]): void {
+  for (const { accountId, type, detail } of events) {
+    const change = detail as unknown as DecidedChange;
+    if (type === EXITS_CHANGED || type === EXITS_REFUSED)
+      decisions.set(JSON.stringify([accountId, change.groupId, change.changeId]), { accountId, change });
+  }
+}
+
 /**
  * Restores the state of the groups whose orders are back.
  * @returns the groups that had started, and of which no order is left anywhere
  */
-export async function restoreGroups(recovery: Recovery, changes: GroupChanges): Promise<string[]> {
+export async function restoreGroups(
+  recovery: Recovery,
+  changes: GroupChanges,
+  decisions: ExitDecisions,
+): Promise<string[]> {
   const { pool, temporal } = recovery;
   await forEachLimited(changes.values(), PARALLEL, ({ accountId, change }) =>
     restoreGroupChange(pool, accountId, change),
   );
+  for (const { accountId, change } of decisions.values()) await restoreExitChange(pool, accountId, change);
   const started = new Set(changes.keys());
   for await (const workflowId of listStarted(temporal, 'orderGroupWorkflow', recovery))
     started.add(workflowId);

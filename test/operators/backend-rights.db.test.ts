@@ -28,6 +28,7 @@ const ALLOWED: Record<BackendRight, string[]> = {
       POST /v1/orders, POST /v1/orders/batch, GET /v1/orders, GET /v1/orders/{clientOrderId}, GET /v1/orders/{clientOrderId}/events,
       POST /v1/orders/{clientOrderId}/cancel, POST /v1/orders/{clientOrderId}/replace, POST /v1/cancel-all,
       POST /v1/order-groups, GET /v1/order-groups, GET /v1/order-groups/{groupId}, POST /v1/order-groups/{groupId}/cancel,
+      POST /v1/order-groups/{groupId}/exits,
       GET /v1/positions, GET /v1/positions/{symbol}, GET /v1/positions/{symbol}/venues, GET /v1/positions/{symbol}/history,
       POST /v1/positions/{symbol}/close, GET /v1/fills, GET /v1/profits, GET /v1/unrealised-profits,
       GET /v1/account, GET /v1/balances, GET /v1/balances/{currency}/entries, GET /v1/margin, GET /v1/margin/history,

@@ -29,6 +29,8 @@ export interface VenueOrder {
   readonly side: string;
   readonly venue?: string;
   readonly firstStopPrice?: number | null;
+  /** The stop price, or else the limit price. */
+  price?: number;
   quantity: number;
   filled: number;
   status: 'LIVE' | 'FILLED' | 'CANCELLED' | 'EXPIRED' | 'REJECTED';
@@ -49,7 +51,11 @@ export const signedOf = ({ order, quantity }: Booking): number =>
 
 interface Command extends Omit<VenueOrder, 'filled' | 'status'> {
   readonly cancel: number | null;
-  readonly replacement: { readonly attempt: number; readonly quantity: number } | null;
+  readonly replacement: {
+    readonly attempt: number;
+    readonly quantity: number;
+    readonly price: number;
+  } | null;
 }
 
 export const unfilled = ({ status, quantity, filled }: VenueOrder): number =>
@@ -240,10 +246,10 @@ export class Desk {
   async serve(): Promise<boolean> {
     const { rows } = await this.tekil.pool.query<Command>(
       `select client_order_id as "id", group_id as "groupId", group_role as "role", side, quantity::float8,
-              venue, stop_price::float8 as "firstStopPrice",
+              venue, stop_price::float8 as "firstStopPrice", coalesce(stop_price, limit_price)::float8 as "price",
               case when cancel_requested_at is not null then cancel_attempt end as "cancel",
-              (select json_build_object('attempt', attempt, 'quantity', sent_quantity) from order_replacements r
-               where (r.account_id, r.client_order_id, r.status) = (o.account_id, o.client_order_id, 'PENDING')) as "replacement"
+              (select json_build_object('attempt', attempt, 'quantity', sent_quantity, 'price', coalesce(sent_stop_price, sent_limit_price))
+               from order_replacements r where (r.account_id, r.client_order_id, r.status) = (o.account_id, o.client_order_id, 'PENDING')) as "replacement"
        from orders o where account_id = $1 and status in ('PENDING_NEW', 'NEW', 'PARTIALLY_FILLED') order by o.id`,
       [this.tekil.accountId],
     );
@@ -281,14 +287,14 @@ export class Desk {
 
   async #replace(
     order: VenueOrder,
-    { attempt, quantity }: NonNullable<Command['replacement']>,
+    { attempt, quantity, price }: NonNullable<Command['replacement']>,
   ): Promise<void> {
     const isRejected =
       order.status !== 'LIVE' ||
       quantity <= order.filled ||
       (this.refusesGrowth && quantity > order.quantity) ||
       this.#fails('rejectsReplace');
-    if (!isRejected) order.quantity = quantity;
+    if (!isRejected) Object.assign(order, { quantity, price });
     await this.#report(order.id, isRejected ? 'REPLACE_REJECTED' : 'REPLACED', { attempt });
   }
 

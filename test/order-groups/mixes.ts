@@ -15,6 +15,7 @@ export type Action =
   | 'quote'
   | 'spike'
   | 'fallBehind'
+  | 'changeExits'
   | 'cancelSells';
 
 export interface Mix {
@@ -99,6 +100,19 @@ export const MIXES: Readonly<Record<string, Mix>> = {
       'closePosition',
       'closePosition',
     ],
+  },
+  'changes of exits': {
+    actions: [...TRADING, 'changeExits', 'changeExits', 'changeExits', 'changeExits', 'closePosition'],
+    isSmooth: true,
+  },
+  'changes of exits in trouble': {
+    symbol: 'COIN',
+    cash: CASH,
+    actions: [
+      ...['enter', 'enter', 'exit', 'bracket', 'offer', 'closePosition', 'outage'],
+      ...['reject', 'rejectReplace', 'lose', 'wait'],
+      ...['changeExits', 'changeExits', 'changeExits', 'changeExits'],
+    ] as const,
   },
   everything: { symbol: 'LOTS', actions: [...TRADING, ...FAULTS, ...CANCELS, 'amend', 'buyLate', 'offer'] },
   'everything in cash': {

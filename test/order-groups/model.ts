@@ -1,21 +1,22 @@
-import { decimal, decimalText, largest, ZERO } from '../../src/domain/decimal';
-import type { Execution, ExecutionType, ReportedStatus } from '../../src/domain/execution';
-import { missingQuantity } from '../../src/domain/missing-fills';
+import { decimal, decimalText, ZERO } from '../../src/domain/decimal';
+import type { Execution } from '../../src/domain/execution';
 import { isTerminal } from '../../src/domain/order';
-import { inSequence, OWN_REPLACEMENT, type Child } from '../../src/domain/order-groups/children';
+import { inSequence, OWN_REPLACEMENT } from '../../src/domain/order-groups/children';
+import { changedRequest, withChange } from '../../src/domain/order-groups/exit-changes';
 import {
   childIdPrefix,
   firstProgress,
   isExit,
+  type ExitsRequest,
   type GroupRequest,
   type Role,
 } from '../../src/domain/order-groups/group';
 import { firstPlacement, needsTotal, planGroup, withTotalRequests } from '../../src/domain/order-groups/plan';
 import type { ChildTerms, Increments, Plan, Situation, Step } from '../../src/domain/order-groups/situation';
-import { advanceOrder, beginCancel, withReport, type OrderProgress } from '../../src/domain/order-progress';
-import { unfilledQuantity } from '../../src/domain/order-state';
+import { advanceOrder, beginCancel, withReport } from '../../src/domain/order-progress';
 import type { Quote } from '../../src/domain/price';
 import { paceTotalRequests, type PacedRequests } from '../../src/domain/total-requests';
+import { ModelOrder, type Command, type Report } from './model-order';
 
 /** A group with its planner, the books and a venue, all in memory. Commands and reports travel only when the test lets them. */
 
@@ -33,106 +34,8 @@ export const TWAP: GroupRequest = { ...GROUP, groupId: 't', twap: { slices: 10, 
 
 export const INCREMENTS: Increments = { lotSize: '1', minQuantity: '1', maxQuantity: null, tickSize: '0.01' };
 
-type Command =
-  | { readonly do: 'new' | 'cancel' | 'ask' }
-  | {
-      readonly do: 'replace';
-      readonly attempt: number;
-      readonly quantity: string;
-      readonly stopPrice: string | null;
-    };
-
-interface Report {
-  readonly type: ExecutionType;
-  readonly change?: Partial<Execution>;
-  /** What it adds to the filled quantity. */
-  readonly traded?: number;
-}
-
-export class ModelOrder {
-  readonly id: string;
-  readonly role: Role;
-  readonly terms: ChildTerms;
-  readonly placedAtMs: number;
-  /** What Tekil knows. */
-  progress: OrderProgress;
-  reportedFills = 0;
-  isAmended = false;
-  isCancelledOnRequest = false;
-  changedAtMs = 0;
-  cancelledAtMs = 0;
-  totalRequests = { requests: 0, requestedAtMs: 0 };
-  readonly replacements: (NonNullable<Child['replacement']> & { isResizing: boolean })[] = [];
-  /** What the venue knows. */
-  readonly atVenue: {
-    status: ReportedStatus | 'UNKNOWN';
-    quantity: number;
-    stopPrice: string | null;
-    filled: number;
-  };
-  readonly commands: Command[] = [];
-  readonly reports: Report[] = [];
-  /** Fills that the venue reports only when it is asked. */
-  readonly withheld: Report[] = [];
-  /** Fills that come on a way of their own, so that ends and answers overtake them. */
-  readonly relayed: Report[] = [];
-
-  constructor(id: string, role: Role, terms: ChildTerms, placedAtMs: number, isRefused: boolean) {
-    this.id = id;
-    this.role = role;
-    this.terms = terms;
-    this.placedAtMs = placedAtMs;
-    const stopPrice = terms.stopPrice ?? null;
-    this.atVenue = { status: 'UNKNOWN', quantity: Number(terms.quantity), stopPrice, filled: 0 };
-    this.progress = {
-      ...{ status: isRefused ? 'REFUSED' : 'PENDING_NEW', reports: {}, attention: [], overfilled: false },
-      ...{
-        quantity: decimal(terms.quantity),
-        limitPrice: terms.limitPrice ?? null,
-        stopPrice,
-        requestedQuantity: null,
-      },
-      ...{ cumulativeQuantity: ZERO, cumulativeCost: ZERO, venueOrderId: null, endReason: null },
-      ...{ cancelAttempt: 0, isCancelPending: false, cancelRejections: 0, unansweredCancels: 0 },
-    };
-    if (!isRefused) this.commands.push({ do: 'new' });
-  }
-
-  get unfilled(): number {
-    return this.atVenue.status === 'LIVE' ? this.atVenue.quantity - this.atVenue.filled : 0;
-  }
-
-  get child(): Child {
-    const { progress } = this;
-    const { filledQuantity, answers = {} } = progress.reports;
-    const hasTotal = filledQuantity !== undefined || Object.keys(answers).some((answer) => answer !== 'LIVE');
-    const isUnconfirmed = ['CANCELLED', 'EXPIRED'].includes(progress.status) && !hasTotal;
-    return {
-      ...progress,
-      unconfirmedQuantity: decimalText(isUnconfirmed ? largest(unfilledQuantity(progress), ZERO) : ZERO),
-      ...{
-        clientOrderId: this.id,
-        role: this.role,
-        placedAtMs: this.placedAtMs,
-        changedAtMs: this.changedAtMs,
-      },
-      quantity: decimalText(progress.quantity),
-      requestedQuantity: progress.requestedQuantity && decimalText(progress.requestedQuantity),
-      cumulativeQuantity: decimalText(progress.cumulativeQuantity),
-      missingQuantity: decimalText(
-        missingQuantity({ ...progress, cumulativeQuantity: decimal(String(this.reportedFills)) }),
-      ),
-      isCancelledOnRequest: this.isCancelledOnRequest,
-      replacement: this.replacements.at(-1) ?? null,
-      resizing: this.replacements.findLast(({ isResizing }) => isResizing) ?? null,
-      unmovedSinceMs: null,
-      cancellingSinceMs: progress.isCancelPending ? this.cancelledAtMs : null,
-    };
-  }
-}
-
 export class GroupModel {
-  readonly request: GroupRequest;
+  request: GroupRequest;
   readonly orders: ModelOrder[] = [];
   /** Every step that was stored, as text. */
   readonly steps: string[] = [];
@@ -151,6 +54,7 @@ export class GroupModel {
     rejectsNew: false,
     losesNew: false,
     rejectsReplace: false,
+    rejectsMoves: false,
     statesTotal: true,
     answersQuestions: true,
   };
@@ -165,7 +69,12 @@ export class GroupModel {
 
   get situation(): Situation {
     const { request, plan: before, isCancelRequested, isOutdated, increments, nowMs } = this;
-    const children = inSequence(this.orders.map(({ child }) => child));
+    const children = inSequence(
+      this.orders.map((order) => {
+        const change = isExit(order.role) ? before.state.changes?.[order.role] : undefined;
+        return { ...order.child, sinceChange: order.sinceChange(change?.attempts[order.id]) };
+      }),
+    );
     const exits = children.filter(({ role }) => isExit(role));
     return {
       ...{ request, before, isCancelRequested, isOutdated, increments, nowMs, acceptedAtMs: 0 },
@@ -217,6 +126,14 @@ export class GroupModel {
       if (moving().every(({ commands }) => commands.length === 0)) return;
     }
     throw new Error(`the group does not come to rest: ${this.steps.slice(-5).join(', ')}`);
+  }
+
+  /** Stores an accepted change of the exits. */
+  changeExits(request: ExitsRequest): void {
+    const changes = withChange(this.plan.state.changes, request, this.situation.children);
+    this.plan = { ...this.plan, state: { ...this.plan.state, changes } };
+    this.request = changedRequest(this.request, changes);
+    this.steps.push(`change ${JSON.stringify(request)}`);
   }
 
   cancelOrder(order: ModelOrder): void {
@@ -327,13 +244,18 @@ export class GroupModel {
     }
   }
 
-  #replace(order: ModelOrder, { attempt, quantity, stopPrice }: Extract<Command, { do: 'replace' }>): void {
+  #replace(
+    order: ModelOrder,
+    { attempt, quantity, stopPrice, limitPrice }: Extract<Command, { do: 'replace' }>,
+  ): void {
     const { atVenue } = order;
-    if (atVenue.status !== 'LIVE' || this.habits.rejectsReplace || Number(quantity) <= atVenue.filled) {
+    const isMove = stopPrice !== atVenue.stopPrice || limitPrice !== atVenue.limitPrice;
+    const isRejected = this.habits.rejectsReplace || (isMove && this.habits.rejectsMoves);
+    if (atVenue.status !== 'LIVE' || isRejected || Number(quantity) <= atVenue.filled) {
       this.#refuse(order, { type: 'REPLACE_REJECTED', change: { attempt } });
       return;
     }
-    Object.assign(atVenue, { quantity: Number(quantity), stopPrice });
+    Object.assign(atVenue, { quantity: Number(quantity), stopPrice, limitPrice });
     order.reports.push({ type: 'REPLACED', change: { attempt } });
   }
 
@@ -363,7 +285,10 @@ export class GroupModel {
     if (step.do !== 'replace') return;
     const { quantity = decimalText(order.progress.quantity), stopPrice = order.progress.stopPrice } =
       step.terms;
+    const limitPrice = step.terms.limitPrice ?? order.progress.limitPrice;
     order.replacements.push({
+      attempt: order.replacements.length + 1,
+      limitPrice,
       replaceId: OWN_REPLACEMENT,
       status: 'PENDING',
       quantity,
@@ -373,7 +298,13 @@ export class GroupModel {
       changedAtMs: this.nowMs,
     });
     order.progress = { ...order.progress, requestedQuantity: decimal(quantity) };
-    order.commands.push({ do: 'replace', attempt: order.replacements.length, quantity, stopPrice });
+    order.commands.push({
+      do: 'replace',
+      attempt: order.replacements.length,
+      quantity,
+      stopPrice,
+      limitPrice,
+    });
   }
 
   #place(role: Role, terms: ChildTerms): void {
@@ -385,7 +316,7 @@ export class GroupModel {
   }
 }
 
-function confirmedTerms({ replacements, progress: { limitPrice } }: ModelOrder, attempt: number) {
-  const { quantity, stopPrice } = replacements[attempt - 1]!;
+function confirmedTerms({ replacements }: ModelOrder, attempt: number) {
+  const { quantity, stopPrice, limitPrice } = replacements[attempt - 1]!;
   return { attempt, quantity, limitPrice, ...(stopPrice === null ? {} : { stopPrice }) };
 }

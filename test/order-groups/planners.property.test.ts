@@ -1,7 +1,9 @@
 import { isTerminal } from '../../src/domain/order';
 import { isExit, isLive, ROLES, type GroupRequest } from '../../src/domain/order-groups/group';
 import { seeded } from '../support/seeded';
-import { BRACKET, GroupModel, TWAP, type ModelOrder } from './model';
+import { BRACKET, GroupModel, TWAP } from './model';
+import { ModelChanges } from './model-changes';
+import type { ModelOrder } from './model-order';
 
 const SEEDS = 400;
 const STEPS = 150;
@@ -32,9 +34,13 @@ class Walk {
   /** The number of orders when the group was cancelled. */
   ordersAtCancel: number | undefined;
 
-  constructor(seed: number) {
+  /** Undefined if nobody changes the exits. */
+  readonly changes: ModelChanges | undefined;
+
+  constructor(seed: number, changesExits: boolean) {
     this.#random = seeded(seed);
     this.model = new GroupModel(REQUESTS[seed % REQUESTS.length]!);
+    this.changes = changesExits ? new ModelChanges(this.model, this.#random) : undefined;
   }
 
   #upTo = (most: number): number => 1 + Math.floor(this.#random() * most);
@@ -81,6 +87,7 @@ class Walk {
       [0.3, () => (model.held -= this.#upTo(60))],
       [0.3, onAny(isLive, this.#cancelOrder.bind(this))],
       [0.2, this.#cancel.bind(this)],
+      [this.changes === undefined ? 0 : 5, () => this.changes?.change()],
     ];
     let left = this.#random() * actions.reduce((sum, [weight]) => sum + weight, 0);
     actions.find(([weight]) => (left -= weight) <= 0)![1]();
@@ -104,6 +111,7 @@ class Walk {
 
   #cancelOrder(order: ModelOrder): void {
     order.isCancelledOnRequest = true;
+    this.changes?.noteCancel(order);
     this.model.cancelOrder(order);
   }
 
@@ -123,7 +131,9 @@ class Walk {
           !(role === 'stopLoss' && replacements.some(({ status }) => status === 'REJECTED')),
       )
       .map(({ role }) => role);
+    const steps = model.steps.length;
     model.advance();
+    this.changes?.checkCancels(model.steps.slice(steps));
     for (const { role, id } of model.orders.slice(before))
       check(!open.includes(role), `${id} beside an open order`);
   }
@@ -132,6 +142,8 @@ class Walk {
   rest(): void {
     const { model } = this;
     Object.assign(model.habits, { rejectsNew: false, losesNew: false, rejectsReplace: false });
+    // A trailing stop would ask such a venue for ever.
+    if (model.habits.rejectsMoves) model.quote = undefined;
     model.settle();
     // Few walks end with a late fill of an exit by themselves.
     const exit = model.orders.find((order) => isExit(order.role) && order.unfilled > 0 && !order.isAmended);
@@ -183,7 +195,7 @@ function checkTwapAtRest({ model }: Walk): void {
   check(!isLive(model.plan.status), 'the TWAP has not ended');
 }
 
-function checkBracketAtRest({ model }: Walk): void {
+function checkBracketAtRest({ model, changes }: Walk): void {
   const { orders, plan, request } = model;
   const filled = (fits: (order: ModelOrder) => boolean): number =>
     orders.filter(fits).reduce((sum, { atVenue }) => sum + atVenue.filled, 0);
@@ -197,15 +209,24 @@ function checkBracketAtRest({ model }: Walk): void {
     const own = orders.filter((order) => order.role === role);
     const resting = own.reduce((sum, { unfilled }) => sum + unfilled, 0);
     const isExcused =
-      resting === 0 && (plan.attention.length > 0 || own.some((order) => order.isCancelledOnRequest));
+      resting === 0 &&
+      (plan.attention.length > 0 ||
+        own.some((order) => changes?.isCancelled(order) ?? order.isCancelledOnRequest));
     check(resting === Math.max(open, 0) || isExcused, `${role} has ${resting} of ${open}`);
   }
+  changes?.checkAtRest();
 }
 
-test('no role can trade more than the quantity, and at rest each exit has the open quantity or needs attention', () => {
+function reachedBy({ plan, steps }: GroupModel): string[] {
+  const changes = Object.values(plan.state.changes ?? {}).map(({ status }) => `a change is ${status}`);
+  return [plan.status, ...plan.attention, ...changes, ...steps.map((step) => step.split(' ', 2).join(' '))];
+}
+
+/** Returns the statuses and the kinds of steps that the walks have reached. */
+function runWalks(changesExits: boolean): string[] {
   const seen = new Set<string>();
   for (let seed = 0; seed < SEEDS + SHORT.seeds; seed += 1) {
-    const walk = new Walk(seed);
+    const walk = new Walk(seed, changesExits);
     const { model } = walk;
     try {
       for (let step = 0; step < (seed < SEEDS ? STEPS : SHORT.steps); step += 1) {
@@ -223,8 +244,12 @@ test('no role can trade more than the quantity, and at rest each exit has the op
     } catch (error) {
       throw new Error(`seed ${seed}: ${String(error)}\n${model.steps.join('\n')}`, { cause: error });
     }
-    for (const text of [model.plan.status, ...model.steps]) seen.add(text.split(' ', 2).join(' '));
+    for (const text of reachedBy(model)) seen.add(text);
   }
+  return [...seen];
+}
+
+test('no role can trade more than the quantity, and at rest each exit has the open quantity or needs attention', () => {
   // The walks reach what is difficult.
   const reached = [
     'DONE',
@@ -235,5 +260,10 @@ test('no role can trade more than the quantity, and at rest each exit has the op
     'ask g:sl:1',
     'refuse t:slice:3',
   ];
-  expect([...seen]).toEqual(expect.arrayContaining(reached));
+  expect(runWalks(false)).toEqual(expect.arrayContaining(reached));
+});
+
+test('the same holds while the exits are changed, no change cancels a stop that is to stay, and at rest each has its latest price', () => {
+  const reached = ['a change is DONE', 'a change is REFUSED', 'exit_unmoved', 'place g:sl:4'];
+  expect(runWalks(true)).toEqual(expect.arrayContaining(reached));
 });

@@ -3,6 +3,7 @@ import { Desk, unfilled, type Trade, type VenueOrder } from './desk';
 import { findOversized, keptBy, reinstate, roundDown, sum, type Group } from './due-stops';
 import { MIXES, type Mix } from './mixes';
 import { BRACKET, quoteAt, setGate } from './played-venues';
+import { changeAtRandom } from './random-changes';
 import { closeAtRandom, sellLate } from './random-closes';
 
 /** A random day of one position with brackets. Everything is judged by the venue's ledger and by what operators are shown. */
@@ -52,6 +53,7 @@ class Walk {
       },
       close: () => this.#atRest(() => this.#withOrder(isExit, (order) => desk.fill(order.id))),
       closePosition: () => this.#atRest(() => closeAtRandom(desk, this.#random, this.log)),
+      changeExits: () => changeAtRandom(desk, this.#pick(this.#groups)!.id, this.#random, this.log),
       buy: () => this.#trade(id, this.#lots(60)),
       sell: () => this.#trade(id, -this.#lots(Math.min(desk.held, 60))),
       offer: () => desk.order(id, -this.#lots(Math.min(desk.held, 60))),

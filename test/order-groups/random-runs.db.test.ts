@@ -4,6 +4,7 @@ import { testRandomCloses, testRandomDays } from './random-runs';
 testRandomDays([
   ['everything', 1],
   ['everything in cash', 1],
+  ['changes of exits in trouble', 1],
 ]);
 testRandomCloses([
   ['several troubles', 7],

@@ -102,6 +102,7 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     publishCancels: () => Promise.resolve(),
     askGate: (symbol) => Promise.resolve(aVerdict(symbol)),
     maxOpenGroups: 100,
+    publicationWaitMs: 0,
     areGroupsBehind: () => Promise.resolve(false),
     closeQueue: new CloseQueue({ pool, maxWaitMs: 25_000, checkTemporal: () => Promise.resolve() }),
     wakeGroup: () => Promise.resolve(),

@@ -335,6 +335,19 @@ comment on column event_publication.checked_database is 'The running database th
 comment on column event_publication.doubted_number is 'The last event that was published before the topic had fewer messages than topic_end. A mirror of the topic has it';
 comment on column event_publication.actions_end is 'Number of messages on the topic of actions after the last publication';
 
+create table exit_changes (
+  account_id text not null,
+  group_id text not null,
+  change_id text not null,
+  decision jsonb not null,
+  client_order_id text not null,
+  last_sequence integer,
+  constraint exit_changes_pkey PRIMARY KEY (account_id, group_id, change_id)
+);
+comment on table exit_changes is 'Each accepted or refused change of the exits of a group, for its retries. Rows are never deleted';
+comment on column exit_changes.client_order_id is 'The first order of the group, which has its events';
+comment on column exit_changes.last_sequence is 'The last event of the change. Null if a recovery has read it from Kafka';
+
 create table fill_amendments (
   source text not null,
   execution_id text not null,
@@ -987,6 +1000,7 @@ create table order_groups (
   claimed_quantity numeric not null default 0,
   wake_price numeric,
   updated_at timestamp with time zone not null default clock_timestamp(),
+  first_request jsonb,
   constraint order_groups_pkey PRIMARY KEY (account_id, group_id),
   constraint order_groups_claimed_quantity_check CHECK ((claimed_quantity >= (0)::numeric)),
   constraint order_groups_status_check CHECK ((status = ANY (ARRAY['WAITING'::text, 'OPEN'::text, 'DONE'::text, 'CANCELLED'::text, 'EXPIRED'::text, 'REJECTED'::text, 'REFUSED'::text])))
@@ -1003,9 +1017,11 @@ CREATE INDEX order_groups_symbol ON public.order_groups USING btree (symbol COLL
 CREATE TRIGGER order_groups_list_open_bracket AFTER INSERT ON public.order_groups FOR EACH ROW WHEN ((new.request ?| '{stopLoss,takeProfit}'::text[])) EXECUTE FUNCTION list_open_bracket();
 comment on table order_groups is 'Brackets and TWAPs, each with its latest plan. Rows are never deleted';
 comment on column order_groups.venue is 'The venue of the first order. The exits of a bracket go there as well';
+comment on column order_groups.request is 'With the exits of its latest changes';
 comment on column order_groups.progress is 'The detail of the latest GROUP_CHANGED event, without its revision, and with codes as its reasons';
 comment on column order_groups.claimed_quantity is 'The part of the position that the exits of a live bracket are to close';
 comment on column order_groups.wake_price is 'The quote from which a trailing stop moves';
+comment on column order_groups.first_request is 'The request as it was accepted. Null unless its exits were changed since';
 
 create table order_repairs (
   run_id text not null,

@@ -6,6 +6,7 @@ import { planByKey } from '../../platform/postgres-pool';
 import { findFunds, listBalances } from '../money/balances';
 import { findStop } from '../money/payment-checks';
 import { currencyOf, multiplierOf } from '../money/terms';
+import { withExits } from '../order-groups/position-exits';
 import { allRows, firstRow, rfc3339, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
 import { readMargin } from './accounts';
@@ -22,7 +23,7 @@ export function findAccountSnapshot(pool: Pool, accountId: string): Promise<Acco
     await connection.query(planByKey('local'));
     const { sequences, ...outline } = await findOutline(connection, accountId);
     // A price can expire between two statements. In this order, a known equity has the prices of its positions.
-    const positions = await listValuedPositions(connection, accountId);
+    const valued = await listValuedPositions(connection, accountId);
     const { accountId: _, obstacle, ...margin } = await readMargin(connection, accountId);
     const isStopped = (await findStop(connection, accountId)) !== undefined;
     const balances: AccountSnapshot['balances'] = [];
@@ -31,6 +32,7 @@ export function findAccountSnapshot(pool: Pool, accountId: string): Promise<Acco
       const payable = mayPay ? await findPayable(connection, accountId, balance.currency) : '0';
       balances.push({ ...balance, payable, lastSequence: sequences[balance.currency] ?? 0 });
     }
+    const positions = await withExits(connection, valued, () => accountId);
     return { accountId, ...outline, margin, balances, positions };
   });
 }

@@ -12,11 +12,12 @@ const MAX_ENTRIES = 5_000;
 
 /** The entries about the order or its group, and those of the cancel-alls and closes that its events name. */
 const REQUESTS = `
-  select action as "action", done_by as "by", reason as "reason", input ->> 'replaceId' as "replaceId",
+  select action as "action", done_by as "by", reason as "reason", coalesce(input ->> 'replaceId', input ->> 'changeId') as "replaceId",
          (input ->> 'attempt')::float8 as "attempt", request_id as "requestId"
   from (
     select l.*, null as request_id from audit_log l
-    where subject = any ($1::text[]) and action in ('send order', 'replace order', 'cancel order', 'cancel order group', 'close out')
+    where subject = any ($1::text[])
+      and action in ('send order', 'replace order', 'change exits', 'cancel order', 'cancel order group', 'close out')
     union all
     select l.*, m.sent_by ->> 'requestId' from mass_cancels m
     join audit_log l on l.done_at = m.requested_at and l.action = 'cancel all orders'

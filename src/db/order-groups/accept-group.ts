@@ -21,6 +21,7 @@ import {
   describeGroup,
   findGroup,
   insertGroup,
+  linkOf,
   listChildren,
   lockGroup,
   type GroupRow,
@@ -85,7 +86,7 @@ export async function findGroupOutcome(
 ): Promise<GroupOutcome | undefined> {
   const group = await findGroup(queryable, request);
   if (group === undefined) return undefined;
-  const [given, stored] = [withDefaults(request), withDefaults(group.request)];
+  const [given, stored] = [withDefaults(request), withDefaults(linkOf(group).request)];
   const names = Object.keys({ ...given, ...stored }) as (keyof GroupRequest)[];
   const fields = names.filter((name) => !isDeepStrictEqual(given[name], stored[name]));
   if (fields.length > 0) return { kind: 'reused', fields };
@@ -193,7 +194,7 @@ async function storeGroup(
 
 /** Builds the answer from that of the first order. After that was purged, it shows the present state. */
 async function firstAnswer(queryable: Queryable, group: GroupRow): Promise<Answer> {
-  const { request, acceptedAt } = group;
+  const { request, acceptedAt } = linkOf(group);
   const [first] = await listChildren(queryable, request);
   assert(first !== undefined, 'a group is stored with an order');
   const { answer } = await findSubmission(queryable, first);

@@ -19,7 +19,7 @@ import type { Pool, PoolClient } from '../pool';
 import { together } from '../transaction';
 import { listOrdersWithCommands, storeCommands, type PlannedCommand } from '../orders/planned-commands';
 import { findSteadyQuotes } from '../valuation/steady-quotes';
-import { lockGroup, type GroupRow } from './groups';
+import { linkOf, lockGroup, type GroupRow } from './groups';
 import { checkedDecision, placeExit, placeSlice } from './place-child';
 import { deliveriesOf, roundOf } from './round';
 import { readSituation, type StoredChild, type StoredSituation } from './situation';
@@ -238,13 +238,14 @@ async function storeReplacement(
 
 async function place(
   planning: Planning,
-  { request, acceptedAt }: GroupRow,
+  group: GroupRow,
   situation: StoredSituation,
   placement: Placement,
 ): Promise<boolean> {
   const { connection, rules, verdictOf } = planning;
   const lastId = situation.children.findLast(({ role }) => role === placement.role)?.clientOrderId;
-  const parent = { link: { request, acceptedAt }, rules, nowMs: situation.nowMs, lastId };
+  const { request } = group;
+  const parent = { link: linkOf(group), rules, nowMs: situation.nowMs, lastId };
   if (isExit(placement.role)) {
     await placeExit(connection, parent, placement, situation.route);
     return true;

@@ -5,9 +5,11 @@ import {
   firstProgress,
   type GroupKey,
   type GroupLink,
+  type GroupRequest,
   type GroupStatus,
 } from '../../domain/order-groups/group';
 import { inAnyAccount } from '../known-names';
+import { isOpen } from '../order-status';
 import { isOfKindThat } from '../orders/group-kinds';
 import { isMassCancelled } from '../orders/open-orders';
 import { listOrdersOfGroup, type OrderRow } from '../orders/orders';
@@ -18,6 +20,8 @@ export interface GroupRow extends StoredGroup {
   /** Used for paging only. */
   readonly id: string;
   readonly revision: number;
+  /** The request as it was accepted. Null unless its exits were changed since. */
+  readonly firstRequest: GroupRequest | null;
   /** True if it was woken because its share of the position, or the money for its stop, has changed. */
   readonly isOutOfStep: boolean;
   /** True if it may get back what it has given up for a close. */
@@ -35,6 +39,7 @@ export const isPlanned = (group: string): string =>
 
 const COLUMNS = `
   g.id::text as "id", g.request as "request", g.progress as "progress", g.revision as "revision", g.next_step as "nextStep",
+  g.first_request as "firstRequest",
   (select (array_agg(o.reasons[1] order by o.id) filter (where o.reasons <> '{}'))[1] from orders o
    where o.account_id = g.account_id and o.group_id = g.group_id) as "attentionOfOrders",
   (select trim_scale(p.quantity)::text from protection_gaps p
@@ -47,7 +52,8 @@ const COLUMNS = `
 const CURRENT_PRICES = `(
   select jsonb_object_agg(o.group_role, trim_scale(coalesce(o.stop_price, o.limit_price))::text order by o.id) from orders o
   where o.account_id = g.account_id and o.group_id = g.group_id and ${hasExits('g')}
-    and coalesce(o.stop_price, o.limit_price) is not null) as "currentPrices"`;
+    and coalesce(o.stop_price, o.limit_price) is not null
+    and (${isOpen('o')} or g.request ? o.group_role and not is_superseded_exit(o, g.progress))) as "currentPrices"`;
 
 const BY_KEY = 'order_groups g where g.account_id = $1::text and g.group_id = $2::text';
 
@@ -57,6 +63,11 @@ export function findGroup(queryable: Queryable, key: GroupKey): Promise<GroupRow
     text: `select ${COLUMNS}, ${CURRENT_PRICES} from ${BY_KEY}`,
     values: [key.accountId, key.groupId],
   });
+}
+
+/** The group as it was accepted, which its orders carry and its retries are compared with. */
+export function linkOf({ request, firstRequest, acceptedAt }: GroupRow): Omit<GroupLink, 'role'> {
+  return { request: firstRequest ?? request, acceptedAt };
 }
 
 export function subjectOfGroup({ accountId, groupId }: GroupKey): string {

@@ -8,7 +8,7 @@ import type { Plan } from '../../domain/order-groups/situation';
 import { findOrder } from '../orders/orders';
 import { orderRequestOf } from '../orders/resumable-orders';
 import type { Queryable } from '../pool';
-import type { GroupRow } from './groups';
+import { linkOf, type GroupRow } from './groups';
 import { childCommand } from './place-child';
 import type { StoredChild } from './situation';
 
@@ -35,10 +35,11 @@ export function roundOf({ request }: GroupRow, plan: Plan, nowMs: number): Omit<
 /** Lists the orders and replacements that processes of 0.5.0 have stored but not delivered. The group's workflow delivers them. */
 export async function deliveriesOf(
   queryable: Queryable,
-  { request, acceptedAt }: GroupRow,
+  group: GroupRow,
   children: readonly StoredChild[],
   rules: DeadlineRules,
 ): Promise<GroupDelivery[]> {
+  const { request, acceptedAt } = linkOf(group);
   const deliveries: GroupDelivery[] = [];
   for (const { clientOrderId, status, role, placedAtMs, replacement } of children) {
     const key = { accountId: request.accountId, clientOrderId };

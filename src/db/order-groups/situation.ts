@@ -3,6 +3,7 @@ import type { DeadlineRules } from '../../domain/deadlines';
 import { ZERO } from '../../domain/decimal';
 import { needsRoom } from '../../domain/order-groups/bracket';
 import { inSequence, OWN_REPLACEMENT, type Child } from '../../domain/order-groups/children';
+import { MAX_REJECTED_MOVES } from '../../domain/order-groups/exit-changes';
 import { exitRooms, type PositionInClose } from '../../domain/order-groups/exit-room';
 import { heldDuringClose, needsKept, quantitiesOf } from '../../domain/order-groups/open-quantity';
 import { sharePosition } from '../../domain/order-groups/shares';
@@ -48,7 +49,7 @@ const SENT_REPLACEMENTS = `
 
 function latestReplacement(condition: string): string {
   return `(
-    select json_build_object('replaceId', r.replace_id, 'status', r.status, 'quantity', trim_scale(r.sent_quantity)::text,
+    select json_build_object('replaceId', r.replace_id, 'attempt', r.attempt, 'status', r.status, 'quantity', trim_scale(r.sent_quantity)::text,
                              'stopPrice', trim_scale(r.sent_stop_price)::text, 'changedAtMs', ${millisecondsOf('r.updated_at')},
                              'failures', case when r.status in ('REJECTED', 'UNSENT') then failed_replacements(r) else 0 end)
     from ${SENT_REPLACEMENTS} and ${condition} order by r.attempt desc limit 1)`;
@@ -58,6 +59,17 @@ const UNMOVED_SINCE = `(
   select ${millisecondsOf('min(r.created_at)')} from ${SENT_REPLACEMENTS}
     and r.stop_price is not null and starts_with(r.replace_id, '${OWN_REPLACEMENT}') and r.attempt > (
       select coalesce(max(r.attempt), 0) from ${SENT_REPLACEMENTS} and r.stop_price is not null and r.status = 'REPLACED'))`;
+
+/** `Child.sinceChange`. It reads only the first few replacements after the change, however long a stop trails on. */
+const SINCE_CHANGE = `(
+  select json_build_object('isMoved', is_moved, 'rejections', case when is_moved then 0 else (
+           select count(*) from (
+             select from ${SENT_REPLACEMENTS} and r.attempt > since and r.quantity is null and r.status = 'REJECTED'
+             limit ${MAX_REJECTED_MOVES}) rejected) end)
+  from cast(g.progress #>> array['state', 'changes', o.group_role, 'attempts', o.client_order_id] as integer) since, lateral (
+    select exists (select from ${SENT_REPLACEMENTS} and r.attempt > since and r.quantity is null and r.status = 'REPLACED') as is_moved
+    offset 0) moved
+  where since is not null)`;
 
 const CHILD = `json_build_object(
   'id', o.id::text, 'clientOrderId', o.client_order_id, 'role', o.group_role, 'status', o.status, 'quantity', trim_scale(o.quantity)::text,
@@ -71,6 +83,7 @@ const CHILD = `json_build_object(
   'cancellingSinceMs', ${millisecondsOf(cancellingSince('o'))},
   'isCancelledOnRequest', case when ${isOpen('o')} then false else is_cancelled_exit(o) end,
   'replacement', ${latestReplacement('true')}, 'resizing', ${latestReplacement('r.quantity is not null')},
+  'sinceChange', case when g.progress -> 'state' ? 'changes' then ${SINCE_CHANGE} end,
   'unmovedSinceMs', case when g.request -> 'stopLoss' ? 'trailingDistance' then ${UNMOVED_SINCE} end)`;
 
 /**

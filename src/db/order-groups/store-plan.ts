@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { GROUP_CHANGED, type GroupChange } from '../../contracts/order-groups';
 import { sentenceOf, withReasons } from '../../domain/attention';
+import { changedRequest } from '../../domain/order-groups/exit-changes';
 import { convertReasons, type GroupProgress } from '../../domain/order-groups/group';
 import type { Plan } from '../../domain/order-groups/situation';
 import { lockAcceptedOrder, updateOrder } from '../orders/order-updates';
@@ -29,7 +30,7 @@ export function isNews(group: GroupRow, plan: GroupProgress): boolean {
 
 /**
  * Stores a plan without its steps. A change is an event of the group's first order, which also gets the group's reasons for attention.
- * Groups therefore need no event stream and no check for restores of their own.
+ * Groups therefore need no event stream and no check for restores of their own. The stored request follows the changes of exits in the state.
  */
 export async function storePlan(
   connection: PoolClient,
@@ -40,17 +41,19 @@ export async function storePlan(
 ): Promise<void> {
   const { accountId, groupId } = group.request;
   const progress = progressOf(plan, group.cancelRequestedAt);
+  const { changes } = plan.state;
   await connection.query({
     name: 'store-plan',
     text: `
       update order_groups
       set status = $3::text, progress = $4::jsonb, revision = $5::integer, next_step = $6::text, claimed_quantity = $7::numeric,
-          wake_price = $8::numeric, updated_at = case revision when $5::integer then updated_at else clock_timestamp() end
+          wake_price = $8::numeric, updated_at = case revision when $5::integer then updated_at else clock_timestamp() end,
+          request = coalesce($9::jsonb, request), first_request = coalesce(first_request, case when $9::jsonb is not null then request end)
       where account_id = $1::text and group_id = $2::text
         and (progress, revision, next_step, claimed_quantity, wake_price) is distinct from ($4, $5, $6, $7, $8)`,
     values: [
       ...[accountId, groupId, plan.status, progress, revision, plan.nextStep],
-      ...[plan.claimedQuantity ?? '0', plan.wakePrice],
+      ...[plan.claimedQuantity ?? '0', plan.wakePrice, changes && changedRequest(group.request, changes)],
     ],
   });
   if (revision === group.revision) return;

@@ -37,7 +37,8 @@ export function mayBePlanned({ groupId, closeOut, clientOrderId }: OrderRow): bo
 }
 
 export const groupLink = (order: string): string => `(
-  select json_build_object('request', parent.request, 'acceptedAt', ${rfc3339('parent.accepted_at')}, 'role', ${order}.group_role)
+  select json_build_object('request', coalesce(parent.first_request, parent.request),
+                           'acceptedAt', ${rfc3339('parent.accepted_at')}, 'role', ${order}.group_role)
   from order_groups parent where (parent.account_id, parent.group_id) = (${order}.account_id, ${order}.group_id))`;
 
 type GroupFacts = Pick<ResumableOrder, 'group' | 'close' | 'publication'>;

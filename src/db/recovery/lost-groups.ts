@@ -1,6 +1,8 @@
+import type { DecidedChange } from '../../contracts/exit-changes';
 import type { GroupChange } from '../../contracts/order-groups';
 import { reasonOf, type Reason } from '../../domain/attention';
 import { convertReasons, type GroupKey, type GroupLink } from '../../domain/order-groups/group';
+import { recordExitChange } from '../order-groups/exit-changes';
 import { insertGroup, isLive, listChildren, lockGroup } from '../order-groups/groups';
 import { isOfKindThat } from '../orders/group-kinds';
 import { storePlan } from '../order-groups/store-plan';
@@ -36,6 +38,20 @@ export function restoreGroupChange(pool: Pool, accountId: string, change: GroupC
       change.revision,
     );
     await wakeGroups(connection, [key]);
+  });
+}
+
+/**
+ * Stores the decision about a change of exits again, so that its retry undoes no later one. Call it once the group has its state. A change
+ * whose GROUP_CHANGED was never published has no effect and got no 200, so its retry is decided anew.
+ */
+export function restoreExitChange(pool: Pool, accountId: string, change: DecidedChange): Promise<void> {
+  const key = { accountId, groupId: change.groupId };
+  return inTransaction(pool, async (connection) => {
+    const group = await lockGroup(connection, key);
+    const [first] = await listChildren(connection, key);
+    if (group !== undefined && first !== undefined && group.revision >= (change.revision ?? 0))
+      await recordExitChange(connection, first, change);
   });
 }
 

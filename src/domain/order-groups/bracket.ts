@@ -9,8 +9,9 @@ import {
   wasRejected,
   type Child,
 } from './children';
+import { isMoveRefused, statusOfChange } from './exit-changes';
 import { exitsOf, isMissing, isRejected, planExit, type Exit } from './exits';
-import { isLive, type GroupStatus } from './group';
+import { isLive, type GroupState, type GroupStatus } from './group';
 import { quantitiesOf, type Quantities } from './open-quantity';
 import { cancelling, earliest, type Plan, type Situation, type Step } from './situation';
 import { stuckTime } from './trailing-stop';
@@ -45,7 +46,9 @@ export function planBracket(situation: Situation): Plan {
     .filter((step) => step.do === 'place' || !filled.has(step.clientOrderId));
   const status = statusOf(bracket, situation.children);
   const protecting = protectingOrders(stopOf(exits), situation.nowMs);
-  const doubts = doubtsAbout(situation);
+  const doubts = doubtsAbout(situation, exits);
+  const changed = changesOf(situation, bracket);
+  const isChanging = exits.some(({ role }) => changed.changes?.[role]?.status === 'PENDING');
   const times = mayGrow ? plans.map(({ wakeAtMs }) => wakeAtMs) : [situation.nowMs + ROOM_PAUSE_MS];
   return {
     status,
@@ -58,10 +61,12 @@ export function planBracket(situation: Situation): Plan {
       ...situation.before.state,
       released: decimalText(released),
       cancelled: ownCancels(situation, exits, exitSteps),
+      ...changed,
     },
     steps: [...exitSteps, ...cancelling(entry !== undefined && endsEntry(bracket) ? [entry] : [])],
     claimedQuantity: decimalText(claims(bracket) ? largest(open, ZERO) : ZERO),
-    nextStep: NEXT_STEPS[status],
+    nextStep:
+      isChanging && isLive(status) ? 'wait until the venue has changed the exits' : NEXT_STEPS[status],
     wakeAtMs: earliest([...times, doubts.wakeAtMs]),
     wakePrice: plans[0]?.wakePrice,
   };
@@ -110,6 +115,18 @@ function bracketOf(situation: Situation): Bracket {
   };
 }
 
+/** The latest changes of the exits, each with the status that it has reached. */
+function changesOf(situation: Situation, { exits, open }: Bracket): Pick<GroupState, 'changes'> {
+  const isCancelled = situation.isCancelRequested || situation.isOutdated;
+  const changes = exits.flatMap(({ role, orders, end, change }) => {
+    if (change === undefined) return [];
+    const hasEnded = end !== undefined || isCancelled;
+    const status = statusOfChange(change, { orders, hasEnded, isNeeded: open.gt(ZERO) });
+    return [[role, { ...change, status }] as const];
+  });
+  return changes.length === 0 ? {} : { changes: Object.fromEntries(changes) };
+}
+
 function stopOf(exits: readonly Exit[]): Exit | undefined {
   return exits.find(({ role }) => role === 'stopLoss');
 }
@@ -139,18 +156,15 @@ function mayPlace(
 ): boolean {
   if (entry !== undefined && isOpen(entry) && open.lt(increments.minQuantity)) return false;
   const stop = stopOf(exits);
-  return (
-    role === 'stopLoss' ||
-    stop === undefined ||
-    isRefused(stop) ||
-    unfilledBy(protectingOrders(stop, nowMs)).gt(ZERO)
-  );
+  if (role === 'stopLoss' || stop === undefined) return true;
+  if (stop.end === 'removed') return !stop.orders.some(isOpen);
+  return isRefused(stop) || unfilledBy(protectingOrders(stop, nowMs)).gt(ZERO);
 }
 
-/** The position must not grow once it is being closed, or without its stop. */
+/** The position must not grow once it is being closed, or without the stop that it is to have. */
 function endsEntry({ exits, exited }: Bracket): boolean {
   const stop = stopOf(exits);
-  return exited.gt(ZERO) || (stop !== undefined && isRefused(stop));
+  return exited.gt(ZERO) || (stop !== undefined && stop.end !== 'removed' && isRefused(stop));
 }
 
 function isRefused({ end, failed }: Exit): boolean {
@@ -175,13 +189,17 @@ function attentionOf({ exits, open }: Bracket): Attention {
 }
 
 /** Why exits may not do their job, although the venue takes them. */
-function doubtsAbout(situation: Situation): Pick<Plan, 'attention' | 'wakeAtMs'> {
+function doubtsAbout(situation: Situation, exits: readonly Exit[]): Pick<Plan, 'attention' | 'wakeAtMs'> {
   const stuckAtMs = stuckTime(situation);
   const isStuck = stuckAtMs !== undefined && stuckAtMs <= situation.nowMs;
+  const isUnmoved = exits.some(({ orders, change }) =>
+    orders.some((order) => isOpen(order) && isMoveRefused(order, change)),
+  );
   return {
     attention: [
       ...(hasUnworkableExit(situation) ? ['stop_unworkable' as const] : []),
       ...(isStuck ? ['stop_stuck' as const] : []),
+      ...(isUnmoved ? ['exit_unmoved' as const] : []),
       ...(situation.isUnfunded ? ['stop_unfunded' as const] : []),
     ],
     wakeAtMs: isStuck ? undefined : stuckAtMs,
@@ -193,7 +211,7 @@ function statusOf({ entry, exits, entered, open }: Bracket, children: readonly C
   if (entered.eq(ZERO) && !hasExits) return STATUS_OF_ENTRY[entry?.status ?? 'EXPIRED'] ?? 'WAITING';
   if (children.some(isOpen)) return 'OPEN';
   if (open.lte(ZERO)) return 'DONE';
-  return exits.every(({ end }) => end === 'cancelled') ? 'CANCELLED' : 'OPEN';
+  return exits.every(({ end }) => end === 'cancelled' || end === 'removed') ? 'CANCELLED' : 'OPEN';
 }
 
 const STATUS_OF_ENTRY: Readonly<Partial<Record<Child['status'], GroupStatus>>> = {

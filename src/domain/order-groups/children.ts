@@ -35,11 +35,14 @@ export interface Child {
   readonly resizing: Replacement | null;
   /** When the group first tried to move the stop since the venue last did so. Null if it hasn't. */
   readonly unmovedSinceMs: number | null;
+  /** What the venue has done with replacements of its prices since its exit was changed. Null unless that change concerns it. */
+  readonly sinceChange?: { readonly isMoved: boolean; readonly rejections: number } | null;
 }
 
 /** A replacement with all terms of its command. */
 export interface Replacement {
   readonly replaceId: string;
+  readonly attempt: number;
   readonly status: ReplacementStatus;
   readonly quantity: string;
   readonly stopPrice: string | null;

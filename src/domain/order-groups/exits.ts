@@ -11,7 +11,8 @@ import {
   wasRejected,
   type Child,
 } from './children';
-import type { ExitRole, GroupRequest } from './group';
+import { awaitsMove, isEarlier, isSuperseded, planMove } from './exit-changes';
+import { EXIT_ROLES, type ExitChange, type ExitRole, type GroupRequest } from './group';
 import { replacementTime, retryTime } from './pauses';
 import { cancelling, earliest, type Placement, type Plan, type Situation } from './situation';
 import { planTrailing } from './trailing-stop';
@@ -29,25 +30,32 @@ export interface Exit {
   readonly parts: readonly Child[];
   /** The latest orders in a row that the venue has rejected or never got. Empty once it has acknowledged one. */
   readonly failed: readonly Child[];
-  /** Why the exit gets no further order: somebody has cancelled it, or the venue has ended it. */
-  readonly end: 'cancelled' | 'lost' | undefined;
+  /** Why the exit gets no further order: somebody has removed it or cancelled an order, or the venue has ended it. */
+  readonly end: 'removed' | 'cancelled' | 'lost' | undefined;
+  readonly change: ExitChange | undefined;
 }
 
-/** The exits that a bracket has asked for, the stop loss first. */
+/** The exits that a bracket has asked for or has had orders for, the stop loss first. */
 export function exitsOf({ request, children, before }: Situation): Exit[] {
-  return (['stopLoss', 'takeProfit'] as const)
-    .filter((role) => request[role] !== undefined)
-    .map((role) => {
-      const orders = children.filter((child) => child.role === role);
-      const answered = orders.filter((order) => !isOpen(order) || isWorking(order));
-      const failed = answered.slice(
-        answered.findLastIndex((order) => !hasMissedVenue(order) && !wasRejected(order)) + 1,
-      );
-      const parts = role === 'stopLoss' ? orders.slice(0, -1).filter(hasNeverEnded) : [];
-      const isCancelled = orders.some((order) => order.isCancelledOnRequest && unfilledOf(order).gt(ZERO));
-      const end = isCancelled ? 'cancelled' : endOf(orders.at(-1), failed, before.state.cancelled);
-      return { role, orders, parts, failed, end };
-    });
+  return EXIT_ROLES.flatMap((role) => {
+    const orders = children.filter((child) => child.role === role);
+    const change = before.state.changes?.[role];
+    if (request[role] === undefined && change === undefined && orders.length === 0) return [];
+    const current = orders.filter((order) => !isSuperseded(order, change));
+    const answered = current.filter((order) => !isOpen(order) || isWorking(order));
+    const failed = answered.slice(
+      answered.findLastIndex((order) => !hasMissedVenue(order) && !wasRejected(order)) + 1,
+    );
+    const parts = role === 'stopLoss' ? orders.slice(0, -1).filter(hasNeverEnded) : [];
+    const exit = { role, orders, parts, failed, change };
+    // A later order is from a change that a restore has lost. It stays, because its client has asked for it.
+    if (change?.terms === null && orders.every((order) => isEarlier(order, change)))
+      return { ...exit, end: 'removed' };
+    if (current.some((order) => order.isCancelledOnRequest && unfilledOf(order).gt(ZERO)))
+      return { ...exit, end: 'cancelled' };
+    const last = current.find((order) => order === orders.at(-1));
+    return { ...exit, end: endOf(last, failed, before.state.cancelled) };
+  });
 }
 
 function hasNeverEnded(order: Child): boolean {
@@ -72,8 +80,8 @@ function isTriedAgain(last: Child, failed: readonly Child[]): boolean {
 }
 
 /** True if the venue has rejected the exit's last order. */
-export function isRejected({ orders }: Exit): boolean {
-  return orders.slice(-1).some(wasRejected);
+export function isRejected({ orders, change }: Exit): boolean {
+  return orders.slice(-1).some((order) => wasRejected(order) && !isSuperseded(order, change));
 }
 
 /** True if a person should know that the exit doesn't work. One order that didn't reach the venue is not worth a call. */
@@ -92,7 +100,7 @@ export interface Permissions {
 
 /** Brings an exit to `wanted` unfilled. An order that has opened again beside its successor is cancelled. */
 export function planExit(situation: Situation, exit: Exit, wanted: Decimal, may: Permissions): ExitPlan {
-  if (wanted.lte(ZERO)) return { steps: cancelling(exit.orders) };
+  if (wanted.lte(ZERO) || exit.end === 'removed') return { steps: cancelling(exit.orders) };
   if (exit.end !== 'cancelled') return planOrders(situation, exit, wanted, may);
   // A cancel ends only its own order. The other orders of a stop keep working, and never grow.
   const orders = exit.orders.slice(0, exit.orders.findLastIndex((order) => isRemaining(exit, order)) + 1);
@@ -106,7 +114,7 @@ function isRemaining({ orders, parts }: Exit, order: Child): boolean {
 }
 
 function planOrders(situation: Situation, exit: Exit, wanted: Decimal, may: Permissions): ExitPlan {
-  const { orders } = exit;
+  const { orders, change } = exit;
   const parts = neededParts(exit, wanted);
   const rest = wanted.minus(unfilledBy(parts));
   const surplus = orders.slice(0, -1).filter((order) => !parts.includes(order));
@@ -127,10 +135,15 @@ function planOrders(situation: Situation, exit: Exit, wanted: Decimal, may: Perm
   const idle = [...parts, ...orders.slice(-1)].filter(
     (order) => !awaitsAnswer(order) && !changed.has(order.clientOrderId),
   );
-  const trailing = planTrailing(situation, idle);
+  const unmoved = idle.filter((order) => awaitsMove(order, change));
+  const moves = unmoved.map((order) => planMove(situation, order, change));
+  const trailing = planTrailing(
+    situation,
+    idle.filter((order) => !unmoved.includes(order)),
+  );
   return {
-    steps: [...steps, ...trailing.steps],
-    wakeAtMs: earliest([...sizings, trailing].map(({ wakeAtMs }) => wakeAtMs)),
+    steps: [...steps, ...[...moves, trailing].flatMap((plan) => plan.steps)],
+    wakeAtMs: earliest([...sizings, ...moves, trailing].map(({ wakeAtMs }) => wakeAtMs)),
     wakePrice: trailing.wakePrice,
   };
 }
@@ -149,9 +162,18 @@ function planSuccessor(situation: Situation, exit: Exit, wanted: Decimal, may: P
   if (situation.nowMs < dueMs) return { steps: [], wakeAtMs: dueMs };
   const { request } = situation;
   const trails = role === 'stopLoss' && request.stopLoss?.trailingDistance !== undefined;
-  return {
-    steps: [exitOrder(request, role, decimalText(wanted), trails ? lastToTrail(exit) : orders.at(-1))],
-  };
+  return { steps: [nextOrder(request, exit, wanted, trails ? lastToTrail(exit) : orders.at(-1))] };
+}
+
+/** A further order has the prices of the one before it, unless a change is still to replace those. */
+function nextOrder(
+  request: GroupRequest,
+  exit: Exit,
+  quantity: Decimal,
+  before: Child | undefined,
+): Placement {
+  const isOutdated = before !== undefined && awaitsMove(before, exit.change);
+  return exitOrder(request, exit.role, decimalText(quantity), isOutdated ? undefined : before);
 }
 
 /** An older order can have trailed on after the youngest one has ended. */
@@ -203,7 +225,7 @@ function planGrowth(situation: Situation, exit: Exit, order: Child, quantity: De
     failed?.status === 'REJECTED' && (failed.failures >= MAX_ENLARGEMENTS || exit.parts.length > 0);
   const fits = order.role === 'stopLoss' && hasNeverEnded(order) && rest.gte(increments.minQuantity);
   return isInVain && fits && isSettled(exit, exit.orders.slice(0, -1))
-    ? { steps: [exitOrder(request, exit.role, decimalText(rest), order)] }
+    ? { steps: [nextOrder(request, exit, rest, order)] }
     : planResizing(situation, order, quantity);
 }
 

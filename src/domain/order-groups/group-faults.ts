@@ -27,6 +27,14 @@ export function bracketFaults(request: GroupRequest, market: Market): GroupFault
   if (!hasEntry && market.isOpposed && !market.isHeld) return [exitSideFault(request)];
   return [
     ...faultIf(hasEntry && market.isOpposed, 'side', opposedEntryText(request)),
+    ...exitFaults(request, market),
+  ];
+}
+
+type ExitMarket = Omit<Market, 'isOpposed' | 'isHeld'>;
+
+export function exitFaults(request: GroupRequest, market: ExitMarket): GroupFault[] {
+  return [
     ...sideFaults(request, market.quote),
     ...stopFaults(request, market),
     ...(market.checksTicks ? tickFaults(request, market.increments) : []),
@@ -112,7 +120,7 @@ function startOf({ side, entry }: GroupRequest, quote: Quote): { price: Decimal;
     : { price: decimal(own), name: 'the price of the entry' };
 }
 
-function stopFaults({ stopLoss }: GroupRequest, { stopOrders }: Market): GroupFault[] {
+function stopFaults({ stopLoss }: GroupRequest, { stopOrders }: ExitMarket): GroupFault[] {
   if (stopLoss === undefined) return [];
   const type = stopLoss.limitPrice === undefined ? 'stop' : 'stop_limit';
   const allowed =

@@ -36,6 +36,10 @@ export interface StopLoss {
   readonly trailingStep?: string;
 }
 
+export interface TakeProfit {
+  readonly limitPrice: string;
+}
+
 export interface Twap {
   readonly slices: number;
   readonly intervalSeconds: number;
@@ -51,7 +55,7 @@ export interface GroupRequest extends GroupKey {
   readonly quantity: string;
   readonly entry?: Pick<OrderRequest, 'type' | 'limitPrice' | 'stopPrice' | 'timeInForce' | 'expireAt'>;
   readonly stopLoss?: StopLoss;
-  readonly takeProfit?: { readonly limitPrice: string };
+  readonly takeProfit?: TakeProfit;
   readonly twap?: Twap;
   readonly venue?: string;
 }
@@ -79,6 +83,8 @@ export const ROLES = ['entry', 'stopLoss', 'takeProfit', 'slice'] as const;
 export type Role = (typeof ROLES)[number];
 export type ExitRole = Extract<Role, 'stopLoss' | 'takeProfit'>;
 
+export const EXIT_ROLES = ['stopLoss', 'takeProfit'] as const satisfies readonly ExitRole[];
+
 export function isExit(role: Role | null | undefined): role is ExitRole {
   return role === 'stopLoss' || role === 'takeProfit';
 }
@@ -102,6 +108,7 @@ export function childNumber(clientOrderId: string): number {
 /** What a child says about its group. It is enough to store the group again after a restore. */
 export interface GroupLink {
   readonly role: Role;
+  /** As it was accepted, without later changes of the exits. */
   readonly request: GroupRequest;
   /** When the group was accepted; RFC 3339. */
   readonly acceptedAt: string;
@@ -143,6 +150,35 @@ export function isLive(status: GroupStatus): boolean {
   return status === 'WAITING' || status === 'OPEN';
 }
 
+/** A request to change the exits of a bracket. Null removes one, and one that is left out stays as it is. */
+export interface ExitsRequest {
+  readonly changeId: string;
+  readonly stopLoss?: StopLoss | null;
+  readonly takeProfit?: TakeProfit | null;
+}
+
+export const EXIT_CHANGE_STATUSES = ['PENDING', 'DONE', 'REFUSED'] as const;
+
+export type ExitChangeStatus = (typeof EXIT_CHANGE_STATUSES)[number];
+
+/** The latest change of one exit, and the orders that the exit had at that time. */
+export interface ExitChange<Terms = StopLoss | TakeProfit> {
+  readonly changeId: string;
+  readonly terms: Terms | null;
+  readonly status: ExitChangeStatus;
+  /** The number of its last order; 0 if there was none. */
+  readonly lastOrder: number;
+  /** The attempt of the latest replacement of that order, and of each open one. */
+  readonly attempts: Readonly<Record<string, number>>;
+  /** The open orders that were not being cancelled. */
+  readonly staying: readonly string[];
+}
+
+export interface ExitChanges {
+  readonly stopLoss?: ExitChange<StopLoss>;
+  readonly takeProfit?: ExitChange<TakeProfit>;
+}
+
 /** What a group has to remember, because its children don't show it. It is stored and published. */
 export interface GroupState<R = Reason> {
   /** The quantity that something else has closed. It only shrinks if the books are corrected. */
@@ -151,6 +187,8 @@ export interface GroupState<R = Reason> {
   readonly cancelled: readonly string[];
   /** Why Tekil has cancelled the group by itself, as a reason for attention. */
   readonly interruption?: R;
+  /** Absent unless the exits were changed after the acceptance. */
+  readonly changes?: ExitChanges;
 }
 
 export interface GroupFigures {

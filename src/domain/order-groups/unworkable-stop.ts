@@ -1,17 +1,12 @@
 import { decimal, ZERO } from '../decimal';
-import { isOpen } from './children';
+import { filledBy, isOpen, type Child } from './children';
+import { isEarlier } from './exit-changes';
 import type { ExitRole } from './group';
 import type { Situation } from './situation';
 
 /** True if an exit of a bracket can't do its job at the present prices of its orders. */
 export function hasUnworkableExit(situation: Situation): boolean {
-  const { request, children } = situation;
-  const last = (role: ExitRole) => children.findLast((child) => child.role === role);
-  // An exit may be moved past the price of its entry on purpose, so the requested price counts as well.
-  const stops = [request.stopLoss?.stopPrice, last('stopLoss')?.stopPrice].filter((price) => price != null);
-  const targets = [request.takeProfit?.limitPrice, last('takeProfit')?.limitPrice].filter(
-    (price) => price != null,
-  );
+  const [stops, targets] = [pricesOf(situation, 'stopLoss'), pricesOf(situation, 'takeProfit')];
   const start = unexpectedStart(situation);
   const tradesAtOnce =
     start !== null &&
@@ -20,9 +15,33 @@ export function hasUnworkableExit(situation: Situation): boolean {
   return tradesAtOnce || hasUnworkableStop(situation);
 }
 
+/**
+ * The prices of which one must enclose the entry. An exit may be moved past that on purpose, so the requested price counts as well. A
+ * changed one has none from the first fill on, when changes are checked against the market.
+ */
+function pricesOf(situation: Situation, role: ExitRole): string[] {
+  const { request, children, before } = situation;
+  const hasBegun = filledBy(children.filter((child) => child.role === 'entry')).gt(ZERO);
+  if (hasBegun && before.state.changes?.[role] !== undefined) return [];
+  const last = lastOrderOf(situation, role);
+  const prices =
+    role === 'stopLoss'
+      ? [request.stopLoss?.stopPrice, last?.stopPrice]
+      : [request.takeProfit?.limitPrice, last?.limitPrice];
+  return prices.filter((price) => price != null);
+}
+
+/** An order that has ended doesn't count once its exit is changed. */
+function lastOrderOf({ children, before }: Situation, role: ExitRole): Child | undefined {
+  const last = children.findLast((child) => child.role === role);
+  return last === undefined || (!isOpen(last) && isEarlier(last, before.state.changes?.[role]))
+    ? undefined
+    : last;
+}
+
 function hasUnworkableStop(situation: Situation): boolean {
-  const { request, children, firstQuote } = situation;
-  const stop = children.findLast(({ role }) => role === 'stopLoss') ?? request.stopLoss;
+  const { request, firstQuote } = situation;
+  const stop = lastOrderOf(situation, 'stopLoss') ?? request.stopLoss;
   if (stop?.stopPrice == null) return false;
   const { stopPrice, limitPrice } = stop;
   const cannotTrade = limitPrice != null && isBetter(situation, limitPrice, stopPrice);

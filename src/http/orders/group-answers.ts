@@ -3,7 +3,7 @@ import type { GroupBody } from '../../contracts/order-groups';
 import type { Author } from '../../db/audit-log';
 import { acceptGroup, findGroupOutcome, type GroupOutcome } from '../../db/order-groups/accept-group';
 import { cancelGroup } from '../../db/order-groups/cancel-group';
-import { describeGroup, findGroup, isCancelPublished } from '../../db/order-groups/groups';
+import { describeGroup, findGroup, isCancelPublished, type GroupRow } from '../../db/order-groups/groups';
 import { ACCOUNT_ID } from '../../domain/order';
 import { isGroupId, type GroupKey, type GroupRequest } from '../../domain/order-groups/group';
 import { kindNameOf, kindOf } from '../../domain/order-groups/kinds';
@@ -58,10 +58,8 @@ async function submitNewGroup(
   arrival: Arrival,
   wasInQueue: boolean,
 ): Promise<GroupOutcome> {
-  const { pool, books, answerDeadlineMs } = deps;
-  if (books.state === 'incomplete' || !(await areBooksComplete(pool, answerDeadlineMs)))
-    throw groupsMissing();
-  await requireRequestedVenue(pool, request);
+  await requireCompleteGroups(deps);
+  await requireRequestedVenue(deps.pool, request);
   return admit(deps, request, wasInQueue, () => acceptAndAnnounce(deps, request, arrival));
 }
 
@@ -110,6 +108,12 @@ async function acceptAndAnnounce(
   return outcome;
 }
 
+/** @throws {ProblemError} if the database may have lost a group, or a change of one */
+export async function requireCompleteGroups({ pool, books, answerDeadlineMs }: OperatorDeps): Promise<void> {
+  if (books.state === 'incomplete' || !(await areBooksComplete(pool, answerDeadlineMs)))
+    throw groupsMissing();
+}
+
 function groupsMissing(): ProblemError {
   const detail =
     'this group may have some of them; send the same request again, and never under a new groupId';
@@ -117,10 +121,14 @@ function groupsMissing(): ProblemError {
 }
 
 /** Finds the group that a path names. @throws {ProblemError} */
-export async function requireGroup({ pool, books }: OperatorDeps, key: GroupKey): Promise<GroupBody> {
+export async function requireGroup(deps: OperatorDeps, key: GroupKey): Promise<GroupBody> {
+  return describeGroup(deps.pool, await requireGroupRow(deps, key));
+}
+
+export async function requireGroupRow({ pool, books }: OperatorDeps, key: GroupKey): Promise<GroupRow> {
   const isPossible = ACCOUNT_ID.test(key.accountId) && isGroupId(key.groupId);
   const group = isPossible ? await findGroup(pool, key) : undefined;
-  if (group !== undefined) return describeGroup(pool, group);
+  if (group !== undefined) return group;
   if (isPossible && books.state === 'incomplete') throw groupsMissing();
   throw new ProblemError('ORDER_NOT_FOUND', 'the account has no order group with this groupId');
 }

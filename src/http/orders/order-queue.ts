@@ -6,11 +6,17 @@ import { Pace } from './pace';
 import { RetryTimes } from './retry-times';
 
 /** A new group, a close and a replacement take a turn like a new order. */
-export type QueueKey = OrderKey | GroupKey | CloseKey | (OrderKey & { readonly replaceId: string });
+export type QueueKey =
+  | OrderKey
+  | GroupKey
+  | CloseKey
+  | (OrderKey & { readonly replaceId: string })
+  | (GroupKey & { readonly changeId: string });
 
 function idOf(key: QueueKey): string {
   if ('closeId' in key) return JSON.stringify(['close', key.accountId, key.closeId]);
   if ('replaceId' in key) return JSON.stringify([orderWorkflowId(key), key.replaceId]);
+  if ('changeId' in key) return JSON.stringify([groupWorkflowId(key), key.changeId]);
   return 'clientOrderId' in key ? orderWorkflowId(key) : groupWorkflowId(key);
 }
 

@@ -9,6 +9,7 @@ import {
   positionFillQuery,
   positionLifeBody,
 } from '../../contracts/operator-views';
+import { withExits } from '../../db/order-groups/position-exits';
 import { listAllFills, listFills } from '../../db/positions/fill-list';
 import {
   findPosition,
@@ -38,7 +39,7 @@ export const OPERATOR_POSITION_OPERATIONS = {
     async handle({ pool }, { query: { accountId, cursor, limit } }) {
       const rows = await listAllPositions(pool, { accountId, ...placeOf(cursor), limit: limit + 1 });
       const { items, nextCursor } = pageOf(rows, limit, placeText);
-      return { positions: items, nextCursor };
+      return { positions: await withExits(pool, items, (item) => item.accountId), nextCursor };
     },
   }),
   getPositionLife: operation({
@@ -52,12 +53,13 @@ export const OPERATOR_POSITION_OPERATIONS = {
       const key = positionKeyOf(params);
       const position = await findPosition(pool, key);
       if (position === undefined) throw positionNotFound();
-      const [changes, fills, venues] = await Promise.all([
+      const [[shown = position], changes, fills, venues] = await Promise.all([
+        withExits(pool, [position], () => key.accountId),
         listPositionChanges(pool, key, { limit: SHOWN_ROWS }),
         listFills(pool, { ...key, limit: SHOWN_ROWS }),
         listVenueQuantities(pool, key),
       ]);
-      return { position, changes, fills, ...(venues.length > 1 ? { venues } : {}) };
+      return { position: shown, changes, fills, ...(venues.length > 1 ? { venues } : {}) };
     },
   }),
   listPositionFills: operation({

@@ -2,7 +2,7 @@ import type { Response } from 'express';
 import { z } from 'zod';
 import { pageQuery, symbolField } from '../../contracts/fields';
 import {
-  positionBody,
+  positionWithExitsBody,
   positionHistoryPageBody,
   positionListQuery,
   positionPageBody,
@@ -11,6 +11,7 @@ import {
   type DailyProfit,
 } from '../../contracts/position-api';
 import { venueQuantitiesBody } from '../../contracts/venues';
+import { withExits } from '../../db/order-groups/position-exits';
 import { listDayPositions } from '../../db/positions/day-positions';
 import {
   findPosition,
@@ -82,7 +83,11 @@ export const POSITION_OPERATIONS = {
           : listPositionsAt(deps.pool, at, page)
         : listPositionsOfDay(deps, { day, by }, page));
       const { items, nextCursor } = pageOf(rows, limit, (row) => row.symbol);
-      return { positions: items, nextCursor };
+      const isPast = (at ?? day) !== undefined;
+      return {
+        positions: isPast ? items : await withExits(deps.pool, items, () => page.accountId),
+        nextCursor,
+      };
     },
   }),
   getPosition: operation({
@@ -90,9 +95,13 @@ export const POSITION_OPERATIONS = {
     permission: 'read',
     summary: 'Get the position in a symbol',
     params: symbolPath,
-    answer: { description: 'The position', schema: positionBody, example: EXAMPLE_POSITION },
+    answer: { description: 'The position', schema: positionWithExitsBody, example: EXAMPLE_POSITION },
     errors: ['POSITION_NOT_FOUND'],
-    handle: (deps, { params, response }) => requirePosition(deps, params.symbol, response),
+    async handle(deps, { params, response }) {
+      const position = await requirePosition(deps, params.symbol, response);
+      const [shown = position] = await withExits(deps.pool, [position], ({ accountId }) => accountId);
+      return shown;
+    },
   }),
   listVenueQuantities: operation({
     route: 'GET /v1/positions/{symbol}/venues',
