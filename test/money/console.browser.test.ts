@@ -46,7 +46,7 @@ testWithBrowser(
     const see = (name: string) => page.getByRole('row', { name }).waitFor();
     await open(`/positions/${accountId}/${SYMBOL}`);
     await see('−0.0075 BNB, −1.00 USD');
-    await see('not reported');
+    await see('sell 2 4.850 order +50.00 USD not reported');
     // The market is near 1.08.
     await page.getByText(/Unrealised P&L −3\d\d\.\d\d USD.*realised P&L \+50\.00 USD/).waitFor();
 
@@ -129,7 +129,7 @@ testWithBrowser(
     const { page, open, see } = desk!;
     await open(`/orders/${accountId}/bad-fill`);
     await page
-      .getByRole('row', { name: '2026-03-17 09:26:53 4 1.040 416.00 USD −1.25 USD TEST E-bad-fill' })
+      .getByRole('row', { name: '2026-03-17 09:26:53 4 1.040 416.00 USD −1.25 USD order TEST E-bad-fill' })
       .waitFor();
     await see('execution E-bad-fill, 2026-03-17 09:26:53.589 at the venue');
     await page.getByRole('definition').getByText('−1.25 USD').waitFor();
