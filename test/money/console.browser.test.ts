@@ -108,7 +108,9 @@ testWithBrowser(
 
     await page.getByRole('link', { name: 'Fills' }).click();
     await page
-      .getByRole('row', { name: `09:26:53 ${accountId} bad-fill EURUSD buy 4 1.040 416.00 USD −1.25 USD` })
+      .getByRole('row', {
+        name: `09:26:53 ${accountId} bad-fill EURUSD buy 4 1.040 order 416.00 USD −1.25 USD`,
+      })
       .waitFor();
     expect(await download('Fills')).toHaveLength(4);
     await page.getByLabel('Trading day').fill('2026-03-17');
@@ -129,7 +131,7 @@ testWithBrowser(
     const { page, open, see } = desk!;
     await open(`/orders/${accountId}/bad-fill`);
     await page
-      .getByRole('row', { name: '2026-03-17 09:26:53 4 1.040 416.00 USD −1.25 USD order TEST E-bad-fill' })
+      .getByRole('row', { name: '2026-03-17 09:26:53 4 1.040 order 416.00 USD −1.25 USD TEST E-bad-fill' })
       .waitFor();
     await see('execution E-bad-fill, 2026-03-17 09:26:53.589 at the venue');
     await page.getByRole('definition').getByText('−1.25 USD').waitFor();

@@ -82,6 +82,19 @@ test('the typed client fetches the statement of a day and of a month, as a page 
   await expect(tekil.statement('March')).rejects.toMatchObject({ problem: { code: 'INVALID_REQUEST' } });
 });
 
+test("the P&L of the trades adds up to the day's, and stays after a bust once a later day is closed", async () => {
+  const { account, accountId, report } = await setup();
+  const first = await account.trade('CENTS', '10', '50', { executedAt: BEFORE });
+  await account.trade('CENTS', '10', '52', { executedAt: BEFORE });
+  await account.trade('CENTS', '-4', '53', { executedAt: `${DAY}T16:00:00Z` });
+  const sale = { cause: 'order', realisedProfit: '8', profitCurrency: 'USD' };
+  const expected = { positions: [{ realisedProfit: '8' }], trades: [{}, {}, sale] };
+  expect(await report()).toMatchObject(expected);
+  await closeDay(api.pool, { accountId, day: '2026-04-01' }, api.deps.tradingDayEnd, TESTER);
+  await account.bust(first);
+  expect(await report('months/2026-03')).toMatchObject(expected);
+});
+
 const OPEN_AT_END = 'Orders that were open at the end';
 
 test("a day that is closed late lists the orders of its end, and none of the next day's", async () => {
@@ -187,9 +200,9 @@ test('fees and commissions are beside their trades, and a close-out is marked', 
   expect(await report()).toEqual(closed);
   for (const period of PERIODS) {
     expect(await table('Trades', period)).toEqual([
-      'Time|Symbol|Side|Quantity|Price|Fees|Commission|Order|Execution',
-      `${DAY} 15:00:00|CENTS|buy|10|49.50|-0.40 USD|-2.50 USD|bought|F-1`,
-      `${DAY} 15:00:00|CENTS|sell (close-out)|10|49.50|-0.0075 BNB, -1.00 USD||closing|F-2`,
+      'Time|Symbol|Side|Quantity|Price|P&amp;L|Fees|Commission|Order|Execution',
+      `${DAY} 15:00:00|CENTS|buy|10|49.50||-0.40 USD|-2.50 USD|bought|F-1`,
+      `${DAY} 15:00:00|CENTS|sell (close-out)|10|49.50|0.00 USD|-0.0075 BNB, -1.00 USD||closing|F-2`,
     ]);
     expect(await table('Balances', period)).toEqual([
       'Currency|Opening|Closing|Gross P&amp;L|Fees|Commissions|Other income|Net P&amp;L',

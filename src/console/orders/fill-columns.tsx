@@ -78,6 +78,7 @@ function accountFillColumns(
     { ...orderColumn((fill: AccountFill) => fill.accountId), under: 'Account' },
     { name: 'Symbol', text: ({ symbol }) => symbol },
     ...tradeColumns(instrumentOf),
+    ...OUTCOME.map((column) => ({ ...column, rankInFiles: 1 })),
     {
       name: 'Notional',
       isNumber: true,
@@ -88,7 +89,6 @@ function accountFillColumns(
     { name: 'Currency', isOnlyInFiles: true, text: currencyIn },
     { ...FEES, isMinor: of === 'accounts' },
     { ...COMMISSION, isMinor: true },
-    ...OUTCOME,
     ...REFERENCES,
   ];
 }

@@ -13,6 +13,8 @@ export interface Column<R> {
   readonly isOnlyInFiles?: boolean;
   /** Comes last in CSV files, wherever the page shows it: the columns of a release keep their places. */
   readonly isLastInFiles?: boolean;
+  /** Among those, it follows the columns of earlier releases, which have a lower number or none. */
+  readonly rankInFiles?: number;
   /** True for a row that has buttons here. They stay in sight, however narrow the window is. */
   readonly acts?: (row: R) => boolean;
   /** Left out on a phone, where there is only room for a few columns. */

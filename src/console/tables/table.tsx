@@ -233,7 +233,9 @@ function Count<R>({
 function Footer<R extends object>(props: TableProps<R>): ReactElement {
   const { name, noun, rows } = props;
   const columns = props.columns.toSorted(
-    (a, b) => Number(a.isLastInFiles ?? false) - Number(b.isLastInFiles ?? false),
+    (a, b) =>
+      Number(a.isLastInFiles ?? false) - Number(b.isLastInFiles ?? false) ||
+      (a.rankInFiles ?? 0) - (b.rankInFiles ?? 0),
   );
   const [message, setMessage] = useState('');
   const read = async (): Promise<string> => {

@@ -16,7 +16,7 @@ import type { Step } from '../../domain/position-steps';
 import { isClosingOrder } from '../orders/close-link';
 import { allRows, type Queryable } from '../pool';
 import type { FillIdentity } from './fills';
-import { adjustmentOf, type AdjustmentText } from './adjustment-text';
+import { adjustmentOf, type AdjustmentText } from './position-adjustments';
 import { positionOf, type PositionText } from './positions';
 
 /**
@@ -52,8 +52,11 @@ export interface OutcomeRow {
 /** Changes or leaves out a step of a symbol's position, to show the books of an earlier time. */
 type Revise = (symbol: string, step: Step) => Step | undefined;
 
-/** The joins that `outcomeColumn` needs, after a table of fills. */
-export const outcomeJoins = (fill: string, usesCheckpoints = true): string => `
+/**
+ * The joins that `outcomeColumn` needs, after a table of fills.
+ * @param usesCheckpoints SQL, which must be false for rows that are read with `revise`
+ */
+export const outcomeJoins = (fill: string, usesCheckpoints = 'true'): string => `
   cross join lateral (
     select * from orders where (account_id, client_order_id) = (${fill}.account_id, ${fill}.client_order_id) offset 0) placed
   left join lateral moved_fill(${fill}.account_id, ${fill}.symbol, ${fill}.counts_after, ${fill}.counts_at) moved on true
@@ -118,14 +121,10 @@ function stepsOf({ steps: { fills, between } }: Stretch): NamedStep[] {
   return [...inPlace, ...others].toSorted((a, b) => Number(a.step.sequence - b.step.sequence));
 }
 
-/**
- * Finds the cause and the P&L of booked fills of any accounts, in the given order.
- * @param revise no checkpoint is used with it
- */
+/** Finds the cause and the P&L of booked fills, in the given order. */
 export async function findOutcomes(
   queryable: Queryable,
   fills: readonly FillIdentity[],
-  revise?: Revise,
 ): Promise<(FillCause & FillProfit)[]> {
   if (fills.length === 0) return [];
   const rows = await allRows<OutcomeRow>(queryable, {
@@ -133,23 +132,10 @@ export async function findOutcomes(
       select ${outcomeColumn('f')}
       from unnest($1::text[], $2::text[]) with ordinality as given (source, execution_id, number)
       cross join lateral (select * from fills where (source, execution_id) = (given.source, given.execution_id) offset 0) f
-      ${outcomeJoins('f', revise === undefined)}
+      ${outcomeJoins('f')}
       order by given.number`,
     values: [fills.map(({ source }) => source), fills.map(({ executionId }) => executionId)],
   });
   assert(rows.length === fills.length, 'the fills are booked');
-  return readOutcomes(rows, revise);
-}
-
-/** Adds to the trades of statements their cause and exact P&L. A statement has the real conversions, so it shows no estimate. */
-export async function withOutcomes<Trade extends FillIdentity>(
-  queryable: Queryable,
-  trades: readonly Trade[],
-  revise?: Revise,
-): Promise<(Trade & Partial<FillCause> & Omit<FillProfit, 'displayProfit'>)[]> {
-  const outcomes = await findOutcomes(queryable, trades, revise);
-  return trades.map((trade, index) => {
-    const { displayProfit: _estimate, ...outcome } = { ...outcomes[index] };
-    return { ...trade, ...outcome };
-  });
+  return readOutcomes(rows);
 }

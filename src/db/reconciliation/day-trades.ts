@@ -5,8 +5,10 @@ import type { TradingDays } from '../../domain/trading-day';
 import { rowsOfEach, type Lookup } from '../for-each-item';
 import { rfc3339, type Queryable } from '../pool';
 import { feesOf, fillColumns, withCharges, type ChargedRow } from '../positions/fill-list';
+import { outcomeColumn, outcomeJoins, readOutcomes, type OutcomeRow } from '../positions/fill-outcomes';
 import { isFillSince } from '../positions/fill-pages';
 import { SPAN_COLUMNS, type Span } from './day-entries';
+import { stepAsKnown } from './late-arrivals';
 
 /** The trades and changes of reports. */
 
@@ -20,7 +22,7 @@ function numbersKnown({ previous }: Span, name: 'sequence' | 'change'): Record<s
 
 const knownNumber = (numbers: string): string => `coalesce((${numbers} ->> p.symbol)::bigint, 0)`;
 
-type TradeRow = ChargedRow<FillBody> & { readonly closeOut: boolean };
+type TradeRow = ChargedRow<FillBody> & OutcomeRow;
 
 /** Lists the trades of each span, and those of closed days that the report before doesn't know; oldest first. */
 export async function listDayTrades(
@@ -35,9 +37,7 @@ export async function listDayTrades(
       'known jsonb': ({ knownBy }) => knownBy?.places,
     },
     text: `
-      select ${fillColumns('f')}, ${feesOf('f')} as "fees",
-             exists (select from orders where account_id = f.account_id and client_order_id = f.client_order_id and closes_out
-                     offset 0) as "closeOut"
+      select ${fillColumns('f')}, ${feesOf('f')} as "fees", ${outcomeColumn('f')}
       from (
         select * from fills
         where ${isFillSince('s.account_id', 's.starts_at')} and executed_at < s.ends_at
@@ -49,16 +49,23 @@ export async function listDayTrades(
           order by position_sequence offset 0) f
         where s.sequences is not null and p.account_id = s.account_id and p.last_sequence > ${knownNumber('s.sequences')}
           and f.executed_at < s.starts_at
-      ) f
+      ) f ${outcomeJoins('f', 's.known is null')}
       order by f.executed_at, f.source, f.execution_id`,
   });
-  return (span) =>
-    rowsOf(span).map(({ closeOut, ...row }) => ({
+  return (span) => {
+    const { knownBy } = span;
+    const rows = readOutcomes(
+      rowsOf(span),
+      knownBy && ((symbol, step) => stepAsKnown(knownBy, symbol, step)),
+    );
+    // A statement has the real conversions, so it shows no estimate.
+    return rows.map(({ displayProfit: _estimate, ...row }) => ({
       ...withCharges<FillBody>(row),
       ...termsAsKnown(span, row),
-      ...(closeOut ? { closeOut } : {}),
+      ...(row.cause === 'closeOut' ? { closeOut: true } : {}),
       day: days.dayOf(Date.parse(row.executedAt)),
     }));
+  };
 }
 
 function termsAsKnown(

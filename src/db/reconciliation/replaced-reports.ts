@@ -15,8 +15,16 @@ const BOOKING_MEMBERS: ReadonlySet<string> = new Set([
   'runningBalance',
 ]);
 
+/** A trade's cause and P&L follow from its order and the other trades. Without them, the digests of earlier releases still match. */
 export function digestOf(report: DayReport): string {
-  return hash('sha256', sortedText(clientReport(report)), 'hex');
+  const derived = {
+    cause: undefined,
+    groupId: undefined,
+    realisedProfit: undefined,
+    profitCurrency: undefined,
+  };
+  const trades = report.trades.map((trade) => ({ ...trade, ...derived }));
+  return hash('sha256', sortedText({ ...clientReport(report), trades }), 'hex');
 }
 
 function sortedText(value: unknown): string {

@@ -43,8 +43,6 @@ const FURTHER_COLUMNS = [
   ['runningBalance', 'description'],
   ['closingPrice', 'unrealisedProfit'],
   ['swapRate', 'swapUnit', 'swapDays'],
-  // In `realisedProfit`, a sum of that column would count each trade twice.
-  ['tradeProfit', 'cause', 'groupId'],
 ] as const;
 
 type Column = (typeof COLUMNS)[number] | (typeof FURTHER_COLUMNS)[number][number];
@@ -82,7 +80,6 @@ function entriesOf(
       ...{ entry: 'TRADE', day: trade.day, symbol, side: trade.side, currency, source: trade.source },
       ...{ quantity: trade.effectiveQuantity, price: trade.effectivePrice, id: trade.executionId },
       ...{ clientOrderId: trade.clientOrderId, at: trade.executedAt },
-      ...{ tradeProfit: trade.realisedProfit, cause: trade.cause, groupId: trade.groupId },
       ...chargesOf(trade),
     })),
     ...own(changes).map(({ type, id, ...change }) => ({
