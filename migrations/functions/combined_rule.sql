@@ -1,5 +1,5 @@
 -- What all rules that match an order demand together. The strictest of them counts, except that an exception counts instead of the
--- rules before it: those for everything, the symbol, the account, and the symbol in the account, in this order.
+-- rules before it: those for everything, the symbol and the plan, the account, and the symbol in the account, in this order.
 -- `reserve_percent` is null unless the account has the cash check. `lacks_terms` is true if only the lack of terms restricts the state.
 create or replace function combined_rule(
   account text, traded text, unit_value numeric, quotes jsonb,
@@ -16,9 +16,7 @@ declare
 begin
   state := 'ACTIVE';
   has_margin := false;
-  foreach r in array array(
-    select t from trading_rules t where t.account_id in ('', account) and t.symbol in ('', traded) order by t.account_id, t.symbol)
-  loop
+  foreach r in array matching_rules(account, traded) loop
     if r.exceptions <> '{}' then
       state := case when 'state' = any (r.exceptions) then 'ACTIVE' else state end;
       max_order_quantity := case when 'maxOrderQuantity' <> all (r.exceptions) then max_order_quantity end;

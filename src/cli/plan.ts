@@ -5,6 +5,7 @@ import type { Once } from '../db/once';
 import { noteAllWithoutTerms, setDefaultPlan } from '../db/plans/default-plan';
 import { listPlans, setPlan } from '../db/plans/plans';
 import { nounFor } from '../domain/noun-for';
+import { limitsIn } from '../domain/plan-limits';
 import { TERM_NAMES } from '../domain/plans';
 import { describePrices, wholeNumber } from './commission';
 import { dryRunOption } from './dry-runs';
@@ -20,7 +21,7 @@ import {
   withPool,
   type ActionOptions,
 } from './shared';
-import { addTermOptions, describeTerms, parseRuleOptions } from './trading';
+import { addLimitOptions, addTermOptions, describeTerms, parseRuleOptions } from './trading';
 import { withoutPercentSign } from './typed-values';
 
 /** `tekil plan set|default|list` */
@@ -35,8 +36,14 @@ export function registerPlan(program: Command): void {
       .addOption(operatorOption())
       .addOption(jsonOption())
       .addOption(databaseUrlOption());
-  addTermOptions(addChange('set', 'create a plan with --margin or --funds, or change it and its accounts'))
-    .option('--symbol <symbols>', 'only --min-margin-rate for these symbols, e.g. EURUSD,USDJPY')
+  const setCommand = addTermOptions(
+    addChange('set', 'create a plan with --margin or --funds, or change it and its accounts'),
+  )
+    .option('--symbol <symbols>', '--min-margin-rate and limits only for these symbols, e.g. EURUSD,USDJPY')
+    .option(
+      '--negative-balance <action>',
+      '"write-off": write off debts from trading once an account is flat; "none" ends that',
+    )
     .option(
       '--convert <percent>',
       'convert other balances each night, for this fee; "none" ends that',
@@ -49,6 +56,7 @@ export function registerPlan(program: Command): void {
     )
     .addOption(keyOption())
     .action(keyed(set));
+  addLimitOptions(setCommand);
   addChange('default', 'choose the plan of new accounts; "unchecked" gives them unlimited credit')
     .option('--existing <plan>', 'the plan for the accounts that have no terms yet')
     .addOption(allowCloseOutOption())
@@ -116,7 +124,7 @@ function describePlan(described: Plan): string {
   );
 }
 
-function cellsOfPlan({ plan, accounts, minMarginRates, commissions, convert, ...others }: Plan) {
+function cellsOfPlan({ plan, accounts, minMarginRates, commissions, convert, limits = [], ...others }: Plan) {
   const floors = [...new Set(minMarginRates.map(({ minMarginRate }) => minMarginRate))].map((rate) => {
     const rows = minMarginRates.filter(({ minMarginRate }) => minMarginRate === rate);
     return `minMarginRate ${rate} for ${rows.map(({ symbol }) => symbol ?? 'all symbols').join(', ')}`;
@@ -127,10 +135,17 @@ function cellsOfPlan({ plan, accounts, minMarginRates, commissions, convert, ...
     terms: [
       ...describeTerms(others, TERM_NAMES),
       ...(convert === undefined ? [] : [`convert ${convert} % with ${others.decimals} decimals`]),
+      ...(others.negativeBalance === undefined ? [] : [`negativeBalance ${others.negativeBalance}`]),
       ...(others.isCopying ? ['(still being copied)'] : []),
     ],
     bySymbol: [
       ...floors,
+      ...limits.map(
+        (each) =>
+          `limits for ${each.symbol ?? 'all symbols'}: ${Object.entries(limitsIn(each))
+            .map((pair) => pair.join(' '))
+            .join(', ')}`,
+      ),
       ...commissions.map((each) => `commission for ${each.symbol ?? 'all symbols'}: ${describePrices(each)}`),
     ],
   };

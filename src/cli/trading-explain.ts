@@ -1,13 +1,14 @@
 import { Option, type Command } from 'commander';
-import type { TradingRule } from '../contracts/trading';
 import { decimalField, symbolField } from '../contracts/fields';
 import { noteUnknownNames } from '../db/known-names';
+import { listPlanRules } from '../db/trading/plan-limits';
 import { listTradingRules } from '../db/trading/trading-rules';
 import { findRoute, findTightestLimit, type IntendedOrder } from '../db/orders/allowed-quantity';
 import { explainRefusal, withClosedHours } from '../db/orders/explain-refusal';
 import type { Pool } from '../db/pool';
 import { SIDES } from '../domain/order';
 import { quoteOf } from '../domain/quote-gate';
+import type { ComparedRule } from '../domain/rule-precedence';
 import type { BrokenRule } from '../domain/trading-rules';
 import type { Route } from '../domain/venue';
 import { createGateClient } from '../quotes/client/gate-client';
@@ -78,11 +79,10 @@ async function explain(pool: Pool, gateUrl: string, order: IntendedOrder): Promi
 
 async function reasonOf(pool: Pool, order: IntendedOrder, limit: BrokenRule): Promise<string> {
   if (limit.code === 'LIMIT_EXCEEDED')
-    return describeLimit(
-      limit,
-      order,
-      await listTradingRules(pool, { accountIds: [order.accountId], symbol: order.symbol }),
-    );
+    return describeLimit(limit, order, [
+      ...(await listTradingRules(pool, { accountIds: [order.accountId], symbol: order.symbol })),
+      ...(await listPlanRules(pool, order.accountId)),
+    ]);
   // In such a refusal, the quantity would be described as the one that closes the position.
   return explainRefusal(
     pool,
@@ -118,7 +118,7 @@ function describeRoute({ venue, routedBy }: Route, closable: string): string {
 function describeLimit(
   { limit, maximum, value }: Extract<BrokenRule, { code: 'LIMIT_EXCEEDED' }>,
   { accountId, symbol }: IntendedOrder,
-  rules: readonly TradingRule[],
+  rules: readonly (ComparedRule & { readonly reason: string })[],
 ): string {
   const source = rules.find(
     (rule) =>

@@ -88,7 +88,6 @@ export function registerTrading(program: Command): void {
       '--margin-rate <rate>',
       'replaces the margin rate of instruments, e.g. 0.05 or 5%; "none" removes it',
     )
-    .option('--value-currency <currency>', 'the currency of --max-order-value; "none" is that of each symbol')
     .option('--exception', 'override the rules for more accounts or symbols, even if it is less strict')
     .addOption(databaseUrlOption())
     .addOption(gateUrlOption())
@@ -118,11 +117,15 @@ export function registerTrading(program: Command): void {
   );
 }
 
-function addLimitOptions(set: Command): void {
+export function addLimitOptions(set: Command): void {
   for (const limit of ORDER_LIMITS)
     set.option(`${flagOf(limit)} <number>`, `${LIMIT_TEXTS[limit]}; "none" removes it`, (text) =>
       expandAmount(limit === 'maxPriceDistance' ? withoutPercentSign(text) : text),
     );
+  set.option(
+    '--value-currency <currency>',
+    'the currency of --max-order-value; "none" is that of each symbol',
+  );
 }
 
 /** The terms that an account and a plan can have. */
@@ -188,7 +191,13 @@ function cancelAllInScope(
   );
 }
 
-const REMOVABLE: readonly string[] = [...ORDER_LIMITS, 'valueCurrency', 'convert', ...OTHER_TERMS];
+const REMOVABLE: readonly string[] = [
+  ...ORDER_LIMITS,
+  'valueCurrency',
+  'convert',
+  'negativeBalance',
+  ...OTHER_TERMS,
+];
 
 /** The options have the names of the API's members, except for the account, so the API's schema checks them. */
 export function parseRuleOptions<T>(

@@ -63,7 +63,7 @@ const entryBody = z
     }),
     source: z.string().nullable().meta({
       description:
-        'The source of the execution or movement; `tekil-commission` for a commission, and `tekil-firm` for a swap, conversion or charge.',
+        'The source of the execution or movement; `tekil-commission` for a commission, and `tekil-firm` for a swap, conversion, charge or automatic write-off.',
     }),
     reference: z.string().meta({
       description: 'The id of the execution, adjustment, movement or transfer, or the restated symbol.',

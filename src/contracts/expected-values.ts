@@ -21,7 +21,7 @@ const EXPECTED = {
     'changedAt',
   ],
   venue: ['state', 'stateReason', 'stopOrders'],
-  plan: [...TERM_NAMES, 'convert', 'decimals', 'minMarginRates'],
+  plan: [...TERM_NAMES, 'convert', 'decimals', 'negativeBalance', 'minMarginRates', 'limits'],
   defaultPlan: ['defaultPlan'],
   account: ['displayName'],
   commission: ['perUnit', 'percent', 'minimum', 'currency', 'decimals'],

@@ -18,7 +18,7 @@ export const dayIncomeBody = z.strictObject({
   total: amountField,
   writeOffs: amountField.optional().meta({
     description:
-      'The corrections whose id begins with `write-off`: negative, and not a part of `total`. Absent if that is nothing.',
+      'The automatic write-offs, and the corrections whose id begins with `write-off`: negative, and not a part of `total`. Absent if that is nothing.',
   }),
 });
 

@@ -1,11 +1,13 @@
 import { z } from 'zod';
 import { TERM_NAMES, UNCHECKED } from '../domain/plans';
+import { PLAN_LIMITS, type PlanLimit } from '../domain/trading-rules';
 import { decimalsField, scheduleBody } from './commissions';
 import { expectedField } from './expected-values';
 import {
   accountIdField,
   allowCloseOutField,
   amountField,
+  choiceField,
   decimalField,
   planNameField,
   rateField,
@@ -32,6 +34,19 @@ const TERMS = {
 
 export const termChanges = z.object(tradingRuleChangeBody.shape).pick(TERMS);
 
+const LIMITS = Object.fromEntries(PLAN_LIMITS.map((name) => [name, true])) as Record<PlanLimit, true>;
+
+export const limitChanges = z.object(tradingRuleChangeBody.shape).pick(LIMITS);
+
+const planLimitsBody = z
+  .strictObject({ symbol: tradingRuleBody.shape.symbol, ...tradingRuleBody.pick(LIMITS).partial().shape })
+  .meta({ id: 'PlanLimits', description: 'Limits that are not set are left out.' });
+
+export type PlanLimits = z.output<typeof planLimitsBody>;
+
+const NEGATIVE_BALANCE =
+  '`write-off`: negative balance protection. A debt from trading is written off once the account is flat.';
+
 const CONVERT = 'Each night converts other balances into the currency of the plan, for this fee in percent.';
 
 export const planChangeBody = z
@@ -41,12 +56,17 @@ export const planChangeBody = z
       'is built in and has no terms; choose another name',
     ),
     ...termChanges.shape,
+    ...limitChanges.shape,
+    negativeBalance: choiceField(['write-off'])
+      .nullable()
+      .exactOptional()
+      .meta({ description: NEGATIVE_BALANCE }),
     symbols: z
       .array(symbolField, SYMBOLS_MESSAGE)
       .min(1, SYMBOLS_MESSAGE)
       .max(MAX_SYMBOLS, SYMBOLS_MESSAGE)
       .exactOptional()
-      .meta({ description: 'The symbols of `minMarginRate`. Left out: all that have none of their own.' }),
+      .meta({ description: 'The symbols of `minMarginRate` and of the limits. Left out: all symbols.' }),
     minMarginRate: rateField.nullable().exactOptional(),
     convert: decimalField
       .refine((text) => /^\d\d?(\.\d+)?$/.test(text), 'must be a percentage from 0 to below 100')
@@ -62,16 +82,26 @@ export const planChangeBody = z
     reason: reasonField,
   })
   .superRefine((change, context) => {
+    if (change.symbols === undefined && change.maxPriceDifference != null)
+      context.addIssue({
+        code: 'custom',
+        path: ['maxPriceDifference'],
+        message: 'needs symbols, because each has prices of its own',
+      });
     if (change.symbols === undefined) return;
-    const other = [...TERM_NAMES, 'convert', 'decimals'].find((name) => name in change);
+    const other = [...TERM_NAMES, 'convert', 'decimals', 'negativeBalance'].find((name) => name in change);
     if (other !== undefined)
       context.addIssue({
         code: 'custom',
         path: [other],
         message: 'is for the whole plan; set it without symbols',
       });
-    else if (change.minMarginRate === undefined)
-      context.addIssue({ code: 'custom', path: ['minMarginRate'], message: 'is required with symbols' });
+    else if (!['minMarginRate', ...PLAN_LIMITS].some((name) => name in change))
+      context.addIssue({
+        code: 'custom',
+        path: ['minMarginRate'],
+        message: 'or a limit is required with symbols',
+      });
   })
   .meta({
     id: 'PlanChange',
@@ -89,6 +119,11 @@ export const planBody = z
     ...tradingRuleBody.pick(TERMS).shape,
     convert: amountField.optional().meta({ description: CONVERT }),
     decimals: z.int().optional(),
+    negativeBalance: z.enum(['write-off']).optional().meta({ description: NEGATIVE_BALANCE }),
+    limits: z.array(planLimitsBody).optional().meta({
+      description:
+        'They count like trading rules for all accounts: the strictest applies, unless an account has an exception.',
+    }),
     minMarginRates: z
       .array(z.strictObject({ symbol: symbolField.nullable(), minMarginRate: amountField }))
       .meta({ description: 'Floors for margin rates. That of a symbol counts, or else the one without.' }),

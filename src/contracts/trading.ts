@@ -297,8 +297,9 @@ export const tradingRuleChangeBody = z
   .superRefine((change, context) => {
     if (change.accountId !== undefined && change.symbol === undefined) return;
     for (const name of ACCOUNT_MEMBERS) {
+      const hint = name === 'plan' ? '. Change the plan itself with "tekil plan set"' : '';
       if (change[name] != null)
-        context.addIssue({ code: 'custom', path: [name], message: 'needs an account and no symbol' });
+        context.addIssue({ code: 'custom', path: [name], message: `needs an account and no symbol${hint}` });
     }
   })
   .refine(({ exception, accountId }) => exception !== true || accountId !== undefined, {

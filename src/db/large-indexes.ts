@@ -23,5 +23,6 @@ export const LARGE_INDEXES: Indexes = {
   fills_symbol: 'fills (symbol collate "C", executed_at)',
   content_trades_exec_id: 'content_trades (exec_id) where exec_id is not null',
   transfers_reference: 'transfers (transfer_id collate "C")',
+  movements_write_offs: `movements (occurred_at) where kind = 'CORRECTION'`,
   audit_log_action: 'audit_log (action collate "C", done_at)',
 };

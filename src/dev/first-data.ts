@@ -32,7 +32,7 @@ const MARGIN_TERMS: Readonly<Record<string, object>> = {
   [MARGIN_PAIR]: { baseCurrency: 'EUR', settlement: 'profit', marginRate: '0.0333' },
 };
 /** It has no floors, and nothing that needs a closing price, because a sample refuses nothing. */
-const PLAN = { plan: 'retail', margin: 'USD', closeOut: true } as const;
+const PLAN = { plan: 'retail', margin: 'USD', closeOut: true, negativeBalance: 'write-off' } as const;
 const SWAP = {
   symbol: MARGIN_PAIR,
   long: '-7.2',

@@ -21,7 +21,7 @@ export const ENTRY_KINDS = [...TRADE_KINDS, ...MOVEMENT_KINDS, ...TRANSFER_KINDS
 /** The source of the `FEE` entries that are the firm's commissions. No venue may use it. */
 export const COMMISSION_SOURCE = 'tekil-commission';
 
-/** The source of the firm's swaps, conversions and charges. No venue may use it. */
+/** The source of the firm's swaps, conversions, charges and write-offs. No venue may use it. */
 export const FIRM_SOURCE = 'tekil-firm';
 
 /** The reference of a charge is its id after this. */
@@ -35,7 +35,7 @@ export function firmEntryName(
   entry: Pick<MoneyEntry, 'kind' | 'reference'> & { readonly source: string | null },
 ): 'Commission' | 'Swap' | 'Conversion' | 'Conversion fee' | 'Charge' | undefined {
   if (entry.source === COMMISSION_SOURCE) return 'Commission';
-  if (entry.source !== FIRM_SOURCE) return undefined;
+  if (entry.source !== FIRM_SOURCE || entry.kind === 'CORRECTION') return undefined;
   if (entry.reference.startsWith(CHARGE_PREFIX)) return 'Charge';
   if (entry.kind === 'FINANCING') return 'Swap';
   return entry.kind === 'FEE' ? 'Conversion fee' : 'Conversion';

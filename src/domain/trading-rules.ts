@@ -18,6 +18,11 @@ export const ORDER_LIMITS = [
 
 export type OrderLimit = (typeof ORDER_LIMITS)[number];
 
+/** What a plan takes of a trading rule, for all symbols or for one. */
+export const PLAN_LIMITS = [...ORDER_LIMITS, 'valueCurrency'] as const;
+
+export type PlanLimit = (typeof PLAN_LIMITS)[number];
+
 /** What an account with the cash check lacks for an order. */
 interface Shortage {
   readonly code: 'INSUFFICIENT_FUNDS';

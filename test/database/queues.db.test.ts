@@ -21,6 +21,7 @@ import { findOrder } from '../../src/db/orders/orders';
 import { claimCommands, hasWorkIn, OUTBOX, type Lane } from '../../src/db/orders/outbox';
 import { storeCommands } from '../../src/db/orders/planned-commands';
 import { REPAIRS, takeOverRepairs } from '../../src/db/orders/repairs';
+import { takeDueChecks, WRITE_OFF_CHECKS } from '../../src/db/plans/write-offs';
 import type { Pool, PoolClient, Queryable } from '../../src/db/pool';
 import type { Queue } from '../../src/db/queue';
 import { OVERDUE_ORDERS, takeOverdueOrders } from '../../src/db/recovery/overdue-orders';
@@ -134,6 +135,11 @@ const SAMPLES: Readonly<Record<string, Sample>> = {
   ],
   INSPECTIONS: [INSPECTIONS, aRun('failing'), (each) => takeRunsToInspect(each, 9)],
   REPAIRS: [REPAIRS, aRun('begun'), (each) => takeOverRepairs(each, 9)],
+  WRITE_OFF_CHECKS: [
+    WRITE_OFF_CHECKS,
+    insert('insert into write_off_checks (account_id) values ($1)'),
+    (each) => takeDueChecks(each, 9),
+  ],
 };
 
 const read = (...path: string[]) => readFileSync(join(packageRoot(), ...path), 'utf8');

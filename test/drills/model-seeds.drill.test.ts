@@ -3,6 +3,7 @@ import { testStories, testTwoVenues } from '../money/balance-model';
 import { MIXES } from '../order-groups/mixes';
 import { testRandomCloses, testRandomDays } from '../order-groups/random-runs';
 import { testOutbox } from '../orders/outbox-model';
+import { testWriteOffStories } from '../plans/write-off-model';
 
 /** The fixed seeds of the models, of which `npm test` runs only one each. */
 
@@ -15,6 +16,8 @@ testTwoVenues([
 testRandomAccounts(1);
 
 testOutbox([2, 3, 4, 5]);
+
+testWriteOffStories(60);
 
 testRandomDays(Object.keys(MIXES).map((mix) => [mix, 1]));
 testRandomCloses([

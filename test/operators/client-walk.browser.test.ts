@@ -101,6 +101,8 @@ testWithBrowser('an operator makes a retail plan the default', async () => {
   for (const [name, fields] of [
     ['New plan', { Name: 'retail', 'Margin in': 'USD', Conversion: '0.5' }],
     ['Set margin', { 'Rate floor': '5%' }],
+    ['Set limits', { 'Max open orders': '500' }],
+    ['Change terms', { 'Negative balance': 'write-off' }],
     ['Set commission', { 'Per unit': '0.0001', Currency: 'usd' }],
     ['Choose the default', { Plan: 'retail' }],
   ] as const) {
@@ -108,7 +110,10 @@ testWithBrowser('an operator makes a retail plan the default', async () => {
     await finish();
   }
   await see('New accounts join retail');
+  await see('max open orders 500');
+  await see('written off');
   await examine('plans');
+  await setPlan(system.database.pool, { plan: 'retail', negativeBalance: null, reason: 'by hand' }, 'bob');
 });
 
 testWithBrowser(

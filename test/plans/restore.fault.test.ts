@@ -181,3 +181,26 @@ test('no plan or default is chosen in a restored database, because the recovery 
   await expect(setDefaultPlan(pool, { plan: 'retail', reason }, by)).rejects.toThrow('may be incomplete');
   await expect(changeRule('acme', { plan: 'retail' })).rejects.toThrow('may be incomplete');
 });
+
+test('negative balance protection comes back with its times, and of the limits what is stricter', async () => {
+  await changePlan({ margin: 'USD', maxPosition: '10' });
+  await changeRule('debtor', { plan: 'retail' });
+  const read = () => allRows(pool, { text: 'select w::text from plan_write_offs w order by set_at' });
+  const stored = async () => (await listPlans(pool, 'retail'))[0];
+  let history: unknown[] = [];
+  await lose(async () => {
+    for (const negativeBalance of ['write-off', null, 'write-off'] as const)
+      await changePlan({ negativeBalance });
+    await changePlan({ maxPosition: '20', maxOpenOrders: 5 });
+    await changePlan({ symbols: ['EURUSD'], maxOrderValue: '7' });
+    history = await read();
+  });
+  expect([history.length, await read()]).toEqual([3, history]);
+  const ofSymbol = { symbol: 'EURUSD', maxOrderValue: '7' };
+  expect(await stored()).toMatchObject({
+    negativeBalance: 'write-off',
+    limits: [{ symbol: null, maxPosition: '10', maxOpenOrders: 5 }, ofSymbol],
+  });
+  await confirmAll();
+  expect((await stored())?.limits).toEqual([{ symbol: null, maxPosition: '20', maxOpenOrders: 5 }, ofSymbol]);
+});

@@ -17,6 +17,7 @@ const REASONS: Readonly<Record<string, string>> = {
   repeatEarlyCancels: 'the next turn deletes a locked row',
   requestTotals: 'whoever needs the total of a locked order comes back',
   store_margin_levels: 'a locked account keeps its mark, and is judged again',
+  screenChecks: 'it drops or promotes each row in one statement, so no lease is needed',
   storeCheckAnswers: 'fills must not wait, and the next check brings another answer',
   storeSample: 'another process is storing the sample of a locked symbol',
   takeCorrections: 'the rows are deleted in the statement that uses them',

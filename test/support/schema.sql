@@ -420,6 +420,8 @@ CREATE INDEX fills_booked_at ON public.fills USING brin (booked_at) WITH (autosu
 CREATE INDEX fills_order ON public.fills USING btree (account_id, client_order_id);
 CREATE INDEX fills_source_time ON public.fills USING btree (source, executed_at);
 CREATE INDEX fills_symbol ON public.fills USING btree (symbol COLLATE "C", executed_at);
+CREATE TRIGGER fills_check_amended_write_off AFTER UPDATE OF effective_quantity, effective_price, executed_at ON public.fills FOR EACH ROW WHEN (((new.effective_quantity <> old.effective_quantity) OR (new.effective_price <> old.effective_price) OR (new.executed_at <> old.executed_at))) EXECUTE FUNCTION check_write_off();
+CREATE TRIGGER fills_check_write_off AFTER INSERT ON public.fills FOR EACH ROW EXECUTE FUNCTION check_write_off('fill');
 CREATE TRIGGER fills_forget_block AFTER DELETE OR UPDATE OF account_id, symbol, side, effective_quantity, effective_price, position_sequence, counts_after ON public.fills FOR EACH ROW EXECUTE FUNCTION forget_fill_block();
 CREATE TRIGGER fills_list_corrected AFTER UPDATE OF effective_quantity ON public.fills FOR EACH ROW WHEN ((new.effective_quantity <> old.effective_quantity)) EXECUTE FUNCTION list_corrected_account();
 CREATE TRIGGER fills_list_late AFTER INSERT ON public.fills FOR EACH ROW EXECUTE FUNCTION list_corrected_account('fill');
@@ -792,6 +794,7 @@ CREATE INDEX money_entries_by_time ON public.money_entries USING btree (account_
 CREATE INDEX money_entries_commissions ON public.money_entries USING btree (occurred_at) INCLUDE (currency, amount) WHERE (source = 'tekil-commission'::text);
 CREATE INDEX money_entries_stream ON public.money_entries USING btree (account_id, number) WHERE (number > 0);
 CREATE INDEX money_entries_unnumbered ON public.money_entries USING btree (recorded_at, sequence) WHERE (number = 0);
+CREATE TRIGGER money_entries_check_write_off AFTER INSERT ON public.money_entries FOR EACH ROW WHEN (((new.kind <> 'CORRECTION'::text) OR (new.source IS NULL))) EXECUTE FUNCTION check_write_off('entry');
 CREATE TRIGGER money_entries_list_corrected AFTER INSERT ON public.money_entries FOR EACH ROW WHEN (((new.kind = 'FEE'::text) AND (new.amount > (0)::numeric) AND (new.source IS DISTINCT FROM 'tekil-commission'::text))) EXECUTE FUNCTION list_corrected_account();
 comment on table money_entries is 'Each change of a balance, with its cause. Only the number of a row is ever updated';
 comment on column money_entries.sequence is 'Counts from 1 within a balance, without gaps';
@@ -829,6 +832,7 @@ create table movements (
 );
 CREATE INDEX movements_by_time ON public.movements USING btree (source, occurred_at);
 CREATE INDEX movements_of_execution ON public.movements USING btree (source, execution_id) WHERE (execution_id IS NOT NULL);
+CREATE INDEX movements_write_offs ON public.movements USING btree (occurred_at) WHERE (kind = 'CORRECTION'::text);
 comment on table movements is 'Each version of each movement. Rows are only ever inserted';
 comment on column movements.revision is '0 if the venue had not reported the movement when an amount was adopted';
 comment on column movements.adoption is '0 for the report of the venue. Counts the versions that have replaced it within its revision';
@@ -1301,6 +1305,14 @@ create table plan_conversions (
 comment on table plan_conversions is 'Each change of how a plan converts. A night goes by the last one before its end';
 comment on column plan_conversions.fee_percent is 'Null if the plan no longer converts';
 
+create table plan_limits (
+  plan text not null,
+  symbol text not null,
+  rule jsonb not null,
+  constraint plan_limits_pkey PRIMARY KEY (plan, symbol)
+);
+comment on column plan_limits.rule is 'A row of trading_rules without an account. An empty symbol stands for all';
+
 create table plan_margin_rates (
   symbol text not null,
   plan text not null,
@@ -1318,6 +1330,14 @@ create table plan_members (
 );
 comment on table plan_members is 'Each change of an account''s plan. A night goes by the last one before its end';
 comment on column plan_members.plan is 'Empty if it has left its plan';
+
+create table plan_write_offs (
+  plan text not null,
+  set_at timestamp with time zone not null,
+  is_on boolean not null,
+  constraint plan_write_offs_pkey PRIMARY KEY (plan, set_at)
+);
+comment on table plan_write_offs is 'Each change of a plan''s negative balance protection. A debt goes by the last one before its trade';
 
 create table plans (
   name text not null,
@@ -1361,6 +1381,7 @@ create table position_adjustments (
 );
 CREATE INDEX position_adjustments_place ON public.position_adjustments USING btree (account_id, symbol, position_sequence, effective_at, number);
 CREATE INDEX position_adjustments_splits ON public.position_adjustments USING btree (account_id, symbol, effective_at, number) WHERE (new_units IS NOT NULL);
+CREATE TRIGGER position_adjustments_check_write_off AFTER INSERT ON public.position_adjustments FOR EACH ROW EXECUTE FUNCTION check_write_off();
 CREATE TRIGGER position_adjustments_forget_block AFTER INSERT ON public.position_adjustments FOR EACH ROW EXECUTE FUNCTION forget_adjusted_block();
 CREATE TRIGGER position_adjustments_list_corrected AFTER INSERT ON public.position_adjustments FOR EACH ROW EXECUTE FUNCTION list_corrected_account();
 comment on table position_adjustments is 'The steps of booked adjustments, each with its place among the fills. Those of a renaming and the rest of a split change with earlier trades';
@@ -1999,6 +2020,22 @@ create table waiting_executions (
 CREATE INDEX waiting_executions_order_idx ON public.waiting_executions USING btree (account_id, client_order_id);
 comment on table waiting_executions is 'Executions that a workflow has got and has not booked within seconds. The order may be unknown';
 comment on column waiting_executions.execution is 'JSON. It is text, so that an execution that PostgreSQL refuses to book can be stored';
+
+create table write_off_checks (
+  id bigint not null generated always as identity,
+  account_id text not null,
+  since timestamp with time zone,
+  check_at timestamp with time zone not null default now(),
+  tries integer not null default 0,
+  is_checked boolean not null default false,
+  waits_for text,
+  constraint write_off_checks_pkey PRIMARY KEY (id)
+);
+CREATE INDEX write_off_checks_account ON public.write_off_checks USING btree (account_id);
+CREATE INDEX write_off_checks_due ON public.write_off_checks USING btree (check_at);
+comment on table write_off_checks is 'Accounts whose write-offs may have changed. Triggers append, and a check deletes the rows that it has seen';
+comment on column write_off_checks.since is 'The time of the change. Null once the whole history has to be read';
+comment on column write_off_checks.is_checked is 'True if nothing has changed, but the last check has waited or has used a present price';
 
 create view current_movements as
  SELECT id,

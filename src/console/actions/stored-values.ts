@@ -1,7 +1,7 @@
 import { findChangedValues, type Values } from '../../domain/expected-values';
 import { quantityText, isPrice } from '../format/figures';
 import { fieldName, tradingStateText } from '../format/words';
-import { rateText } from '../trading/rules';
+import { limitsText, rateText } from '../trading/rules';
 import type { Schemas } from '../api/schemas';
 
 /** What a form that edits stored values starts from, what it sends, and how it names a colleague's change. */
@@ -59,16 +59,28 @@ const NAMES: Texts = {
   changedAt: 'Last change',
   stateReason: 'Reason',
   minMarginRates: 'Rate floors',
+  limits: 'Limits',
+  negativeBalance: 'Negative balance',
   displayName: 'Name',
   convert: 'Conversion fee, %',
   margin: 'Margin in',
   funds: 'Cash check',
 };
 
+const LISTS: Readonly<Record<string, (value: unknown) => string>> = {
+  minMarginRates: floorsText,
+  limits: (rows) =>
+    ((rows ?? []) as Schemas['PlanLimits'][])
+      .map((each) => `${each.symbol ?? 'all symbols'} ${limitsText(each)}`)
+      .join('; '),
+};
+
+const storedText = (name: string, value: unknown): string => LISTS[name]?.(value) ?? fieldText(name, value);
+
 function valueText(name: string, value: unknown): string {
   if (name === 'closeOut') return value === true ? 'on' : 'off';
   if (name === 'state') return tradingStateText((value ?? 'ACTIVE') as Schemas['Venue']['state']);
-  const text = name === 'minMarginRates' ? floorsText(value) : fieldText(name, value);
+  const text = storedText(name, value);
   if (text === '') return 'none';
   if (name === 'changedAt') return `${text.slice(0, 19).replace('T', ' ')} UTC`;
   return name !== 'displayName' && isPrice(text) ? quantityText(text) : text;

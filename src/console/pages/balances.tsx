@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { firmEntryName } from '../../domain/money';
+import { FIRM_SOURCE, firmEntryName } from '../../domain/money';
 import { netMoney, roundedMoney } from '../../domain/money-text';
 import { accountColumn } from '../tables/account-column';
 import { accountPath, entriesPath, useFilter } from '../frame/address';
@@ -70,9 +70,14 @@ const KINDS: Partial<Record<Entry['kind'], string>> = {
   CORRECTION: 'Balance correction',
 };
 
+function kindOf(entry: Entry): string {
+  if (entry.kind === 'CORRECTION' && entry.source === FIRM_SOURCE) return 'Write-off';
+  return firmEntryName(entry) ?? KINDS[entry.kind] ?? plainWords(entry.kind);
+}
+
 const ENTRY_COLUMNS: readonly Column<Entry>[] = [
   { name: 'Time', text: ({ occurredAt }) => occurredAt, cell: ({ occurredAt }) => <Clock at={occurredAt} /> },
-  { name: 'Kind', text: (entry) => firmEntryName(entry) ?? KINDS[entry.kind] ?? plainWords(entry.kind) },
+  { name: 'Kind', text: kindOf },
   { name: 'Symbol', isMinor: true, text: ({ symbol }) => symbol ?? '' },
   { name: 'Source', isMinor: true, text: ({ source }) => source ?? '' },
   { name: 'Reference', isMinor: true, text: ({ reference }) => reference },

@@ -101,6 +101,7 @@ export function ChangeRule({
               nameOf={tradingStateText}
             />
             <LimitFields />
+            <CashFields />
             {hasRates ? <MarginFields /> : null}
             {hasVenues ? <Text label="Venues, in order" name="venues" hint="none" /> : null}
           </div>
@@ -128,16 +129,24 @@ function PresentRule({ form }: { readonly form: FormData }): ReactElement {
 
 const field = (name: string) => ({ name, label: fieldName(name) });
 
-function LimitFields(): ReactElement {
-  const fieldOf = (limit: string): ReactElement => (
-    <Amount key={limit} {...field(limit)} hint="none" word="none" />
-  );
+const fieldOf = (limit: string): ReactElement => (
+  <Amount key={limit} {...field(limit)} hint="none" word="none" />
+);
+
+export function LimitFields(): ReactElement {
   const afterValue = ORDER_LIMITS.indexOf('maxOrderValue') + 1;
   return (
     <>
       {ORDER_LIMITS.slice(0, afterValue).map(fieldOf)}
       <Options {...field('valueCurrency')} none="quote currency" options={useCurrencies()} />
       {ORDER_LIMITS.slice(afterValue).map(fieldOf)}
+    </>
+  );
+}
+
+function CashFields(): ReactElement {
+  return (
+    <>
       <Options label="Cash check" name="funds" none="off" options={['cash']} nameOf={() => 'on'} />
       {fieldOf('reservePercent')}
       <Options {...field('stopWithdrawals')} none="never" options={['always']} />

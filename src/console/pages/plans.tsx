@@ -15,6 +15,7 @@ import { limitsText, rateText } from '../trading/rules';
 import type { Schemas } from '../api/schemas';
 import { capitalised, countText, namesText } from '../format/words';
 import { commissionFacts, useOwnSchedules } from './commissions';
+import { limitFacts, SetLimits } from './plan-limits';
 import { SetCommission } from './set-commission';
 
 type Plan = Schemas['Plan'];
@@ -30,7 +31,7 @@ export function planText(plan: Plan | undefined): string {
   return plan.plan === UNCHECKED ? NO_CHECK : `${capitalised(limitsText(plan))}.`;
 }
 
-function planFacts({ minMarginRates = [], convert }: Partial<Plan> = {}) {
+function planFacts({ minMarginRates = [], convert, negativeBalance, limits }: Partial<Plan> = {}) {
   const floors = [...new Set(minMarginRates.map(({ minMarginRate }) => minMarginRate))].map((rate) => {
     const symbols = minMarginRates
       .filter((each) => each.minMarginRate === rate)
@@ -40,6 +41,8 @@ function planFacts({ minMarginRates = [], convert }: Partial<Plan> = {}) {
   return [
     ...floors,
     ...(convert === undefined ? [] : [{ name: 'Nightly conversion', value: `${convert} % fee` }]),
+    ...(negativeBalance === undefined ? [] : [{ name: 'Negative balance', value: 'written off' }]),
+    ...limitFacts(limits),
   ];
 }
 
@@ -80,6 +83,7 @@ export function PlansPage(): ReactElement {
               <div className="actions">
                 <EditPlan plan={plan} />
                 <SetFloor plan={plan} />
+                <SetLimits plan={plan} />
                 <SetCommission plan={plan.plan} />
               </div>
             )}
@@ -95,7 +99,16 @@ export function PlanField({ initial = '' }: { readonly initial?: string | undefi
   return <Options label="Plan" name="plan" none="choose" options={names} initial={initial} required />;
 }
 
-const TERMS = ['margin', 'funds', 'reservePercent', 'closeOut', 'marginPrice', 'marginCheck', 'convert'];
+const TERMS = [
+  'margin',
+  'funds',
+  'reservePercent',
+  'closeOut',
+  'marginPrice',
+  'marginCheck',
+  'convert',
+  'negativeBalance',
+];
 
 /** A new plan has the close-out. */
 function textsOfPlan(plan: Partial<Plan>): Texts {
@@ -110,6 +123,7 @@ function allTermsIn(form: FormData, plan: Plan | undefined): Partial<Schemas['Pl
     closeOut: textIn(form, 'closeOut') === '',
     marginPrice: textIn(form, 'marginPrice') === '' ? null : 'higher',
     marginCheck: textIn(form, 'marginCheck') === '' ? null : 'strict',
+    negativeBalance: textIn(form, 'negativeBalance') === '' ? null : 'write-off',
     convert: convert === '' ? null : convert,
   };
 }
@@ -129,6 +143,13 @@ function MarginFields(): ReactElement {
       <Options label="Margin price" name="marginPrice" none="present" options={['higher']} />
       <Options label="Margin check" name="marginCheck" none="standard" options={['strict']} />
       <Amount label="Conversion fee, %" name="convert" hint="no conversion" />
+      <Options
+        label="Negative balance"
+        name="negativeBalance"
+        none="stays owed"
+        options={['write-off']}
+        nameOf={() => 'is written off'}
+      />
     </>
   );
 }

@@ -1,5 +1,6 @@
 import type { BalanceBody } from '../../contracts/balances';
 import { assert } from '../../domain/assert';
+import { FIRM_SOURCE } from '../../domain/money';
 import { exclusive, LOCKS } from '../locks';
 import { allRows, firstRow, type PoolClient, type Queryable } from '../pool';
 import type { BalanceKey } from './entries';
@@ -25,6 +26,13 @@ export interface PayableFunds extends Funds {
   readonly missing: string | null;
 }
 
+/** A write-off that isn't settled may still add to a balance. One that is booked may be taken back, so nothing is payable meanwhile. */
+const PENDING_WRITE_OFF = `
+  select 'its pending write-off' || coalesce(', which waits for ' || max(waits_for), '') as missing, exists (
+    select from current_movements where account_id = $1::text and source = '${FIRM_SOURCE}' and kind = 'CORRECTION' and amount <> 0
+      and occurred_at >= min(coalesce(c.since, '-infinity'))) as may_shrink
+  from write_off_checks c where account_id = $1::text and (not is_checked or waits_for is not null) having count(*) > 0`;
+
 /** Finds what an account can spend. To spend it, call `lockAccounts` first. */
 export async function findFunds(
   queryable: Queryable,
@@ -33,11 +41,11 @@ export async function findFunds(
 ): Promise<PayableFunds> {
   const row = await firstRow<PayableFunds>(queryable, {
     text: `
-      select ${FUNDS_COLUMNS}, w.missing as "missing", trim_scale(least(
-               f.balance - f.reserved, w.covered, case when impossible_fill_of($1::text) is not null then 0 end))::text as "payable"
+      select ${FUNDS_COLUMNS}, coalesce(w.missing, p.missing) as "missing", trim_scale(least(
+               f.balance - f.reserved, w.covered, case when p.may_shrink or impossible_fill_of($1::text) is not null then 0 end))::text as "payable"
       from (select coalesce(sum(balance), 0) as balance, coalesce(sum(reserved), 0) as reserved
             from funds($1::text, null) where currency = $2::text) f
-      left join withdrawable($1::text, $2::text) w on true`,
+      left join withdrawable($1::text, $2::text) w on true left join (${PENDING_WRITE_OFF}) p on true`,
     values: [accountId, currency],
   });
   assert(row !== undefined, 'an aggregate has one row');

@@ -5,7 +5,7 @@ import { postEntries } from './entries';
 
 /** A version of a movement between the firm and a client. Its id is `reference`, and its currency never changes. */
 export interface FirmMovement extends Omit<MoneyEntry, 'source'> {
-  readonly kind: (typeof MOVEMENT_KINDS)[number];
+  readonly kind: (typeof MOVEMENT_KINDS)[number] | 'CORRECTION';
   readonly occurredAt: string;
   readonly replaces?: { readonly revision: number; readonly amount: string } | undefined;
 }

@@ -2,7 +2,7 @@ import type { ReportPeriod } from '../../contracts/commissions';
 import type { DayIncome, Debtor, Exposure } from '../../contracts/firm';
 import type { TradingDayEnd } from '../../domain/deadlines';
 import { decimal } from '../../domain/decimal';
-import { COMMISSION_SOURCE, WRITE_OFF_PREFIX } from '../../domain/money';
+import { COMMISSION_SOURCE, FIRM_SOURCE, WRITE_OFF_PREFIX } from '../../domain/money';
 import { nextDay, type TradingDays } from '../../domain/trading-day';
 import { allRows, type Pool, type PoolClient, type Queryable } from '../pool';
 import { findTradingDays } from '../trading-days';
@@ -46,6 +46,10 @@ async function listDayIncome(queryable: Queryable, day: string, days: TradingDay
         select currency, 0, 0, 0, 0, -sum(amount) from transfers join audit_log on id = audit_id
         where kind = 'CORRECTION' and starts_with(transfer_id, '${WRITE_OFF_PREFIX}')
           and done_at >= $2::timestamptz and done_at < $3::timestamptz group by currency
+        union all
+        select currency, 0, 0, 0, 0, -sum(amount) from current_movements
+        where source = '${FIRM_SOURCE}' and kind = 'CORRECTION' and occurred_at >= $2::timestamptz and occurred_at < $3::timestamptz
+        group by currency
       ) part (currency, commissions, swaps, fees, charges, write_offs)
       group by currency order by currency`,
     values: [day, new Date(days.startOf(day)), new Date(days.endOf(day))],

@@ -51,7 +51,7 @@ const ENTRY_TIMES = `
       and sequence > coalesce((m.entries -> b.currency)::bigint, 0)
     order by sequence offset 0) e
   where b.account_id = m.account_id and (e.kind = 'RESTATEMENT' or e.kind <> all ('{${TRADE_KINDS.join()}}'))
-    and (e.source = '${FIRM_SOURCE}' and e.reference not like 'charge:%') is not true`;
+    and (e.source = '${FIRM_SOURCE}' and e.reference ~ '^(swap|conversion):') is not true`;
 
 /** The earliest time of all that the account has. Without a mark, this saves reading its history. */
 const FIRST_TIME = `least(

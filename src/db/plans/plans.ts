@@ -3,6 +3,13 @@ import { DEFAULT_DECIMALS } from '../../contracts/commissions';
 import { termChanges, type Plan, type PlanChange } from '../../contracts/plans';
 import { assert } from '../../domain/assert';
 import {
+  ALL_SYMBOLS,
+  limitsBySymbol,
+  limitsIn,
+  valuesFor,
+  type LimitsBySymbol,
+} from '../../domain/plan-limits';
+import {
   FIXED_TERMS,
   followPlan,
   termsIn,
@@ -10,6 +17,7 @@ import {
   withCloseOut,
   type AccountTerms,
 } from '../../domain/plans';
+import type { PlanLimit } from '../../domain/trading-rules';
 import { recordAction, type Author } from '../audit-log';
 import { requireExpected } from '../expected-values';
 import { FieldRefusedError, findMisspelt, noteUnknownSymbols, type Noted } from '../known-names';
@@ -18,7 +26,8 @@ import { judgeAccounts } from '../valuation/change-checks';
 import { listSchedules } from '../money/commission-schedules';
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { noteReplacedChanges } from '../replaced-changes';
-import { noteTerms } from '../trading/rule-checks';
+import { limitsOfPlan, storePlanLimits } from '../trading/plan-limits';
+import { checkCurrency, noteTerms } from '../trading/rule-checks';
 import { inTransaction } from '../transaction';
 import { findDecimals, noteDecimals } from '../trading/plan-decimals';
 import {
@@ -31,36 +40,38 @@ import {
   noteFailedMembers,
 } from './members';
 
-/** The key of the floor without a symbol. No symbol has a space. */
-const ALL_SYMBOLS = 'all symbols';
-
 /** Floors by their symbols. Null: none. */
 type Floors = Readonly<Record<string, string | null>>;
 
 /** A change as it is stored. */
-type PlanEdit = Omit<PlanChange, 'symbols' | 'minMarginRate' | 'expected' | 'reason'> & {
+type PlanEdit = Omit<PlanChange, 'symbols' | 'minMarginRate' | 'expected' | 'reason' | PlanLimit> & {
   readonly floors?: Floors;
+  readonly limits?: LimitsBySymbol;
 };
 
 /** Lists all plans, or one. The built-in plan is the last. */
 export async function listPlans(queryable: Queryable, only?: string): Promise<Plan[]> {
-  const rows = await allRows<Pick<Plan, 'minMarginRates'> & { head: Plan }>(queryable, {
+  const rows = await allRows<Pick<Plan, 'minMarginRates' | 'limits'> & { head: Plan }>(queryable, {
     text: `
       select jsonb_strip_nulls(coalesce(terms, '{}') || jsonb_build_object(
                'plan', name, 'isDefault', exists (select from trading_rules where account_id = '' and default_plan = name),
                'accounts', (select count(*) from trading_rules where plan = name), 'closeOut', nullif(terms -> 'closeOut', 'false'),
                'convert', trim_scale(c.fee_percent)::text, 'decimals', c.decimals, 'isCopying', copied_to is not null,
+               'negativeBalance', (
+                 select case when is_on then 'write-off' end from plan_write_offs where plan = name order by set_at desc limit 1),
                'reason', reason, 'changedBy', changed_by, 'changedAt', ${rfc3339('changed_at')})) as "head",
              array(select json_build_object('symbol', nullif(symbol, ''), 'minMarginRate', trim_scale(min_margin_rate)::text)
-                   from plan_margin_rates where plan = name order by symbol) as "minMarginRates"
+                   from plan_margin_rates where plan = name order by symbol) as "minMarginRates",
+             ${limitsOfPlan('name')} as "limits"
       from plans full join (select $2::text as name) built_in using (name)
       left join lateral (select fee_percent, decimals from plan_conversions where plan = name order by set_at desc limit 1) c on true
       where $1::text is null or name = $1::text order by name = $2::text, name`,
     values: [only, UNCHECKED],
   });
   const schedules = await listSchedules(queryable, 'plans');
-  return rows.map(({ head, minMarginRates }) => ({
+  return rows.map(({ head, minMarginRates, limits = [] }) => ({
     ...head,
+    ...(limits.length > 0 && { limits }),
     minMarginRates,
     commissions: schedules.filter(({ plan }) => plan === head.plan),
   }));
@@ -83,7 +94,10 @@ export async function setPlan(
   const { symbols, minMarginRate, expected, reason, ...others } = change;
   const floors =
     minMarginRate === undefined ? [] : (symbols ?? [ALL_SYMBOLS]).map((key) => [key, minMarginRate] as const);
-  const edit = { ...others, floors: Object.fromEntries(floors) };
+  const given = limitsIn(change);
+  const limits =
+    Object.keys(given).length === 0 ? [] : (symbols ?? [ALL_SYMBOLS]).map((key) => [key, given] as const);
+  const edit = { ...others, floors: Object.fromEntries(floors), limits: Object.fromEntries(limits) };
   const changed = await once.runSteps(pool, {
     async prepare() {
       const [current] = await listPlans(pool, change.plan);
@@ -92,7 +106,9 @@ export async function setPlan(
       // An account whose stop was lifted must not miss that the plan's one has gone and come back.
       if (current?.isCopying === true && change.stopWithdrawals !== undefined) await copyPlans(pool);
       const notes = await noteTerms(pool, change);
-      if (symbols !== undefined && minMarginRate !== null) notes.push(...(await checkSymbols(pool, symbols)));
+      if (symbols !== undefined && [minMarginRate, ...Object.values(given)].some((value) => value != null))
+        notes.push(...(await checkSymbols(pool, symbols)));
+      if (change.valueCurrency != null) notes.push(...(await checkCurrency(pool, change.valueCurrency)));
       if (current !== undefined) notes.push(...(await judgePlan(pool, current, terms, edit)));
       return notes;
     },
@@ -139,6 +155,7 @@ function refuseMisplaced(edit: PlanEdit, terms: AccountTerms): void {
     'minMarginRate',
     'convert',
     'decimals',
+    'negativeBalance',
   ] as const;
   for (const name of terms.margin === null ? ofMargin : (['reservePercent'] as const)) {
     if ((given[name] ?? false) !== false)
@@ -213,18 +230,61 @@ export async function applyPlanEdit(
   const convertsFrom = isDeepStrictEqual(before, after)
     ? undefined
     : await storeConversion(connection, plan, { ...terms, ...after });
+  const [oldLimits, limits] = await changeLimits(connection, current, edit);
+  const [oldProtection, negativeBalance] = [
+    protectionOf({ ...current }),
+    protectionOf({ ...current, ...edit }),
+  ];
+  const protectsFrom =
+    oldProtection === negativeBalance
+      ? undefined
+      : await storeProtection(connection, plan, negativeBalance !== null);
   const oldFloors = Object.fromEntries([...floorsOf(current)].filter(([key]) => key in floors));
   const entry = {
     ...author,
     action: 'change plan',
     subject: plan,
-    before: current && { ...termsIn(current), ...before, minMarginRates: oldFloors },
-    after: { ...terms, ...after, minMarginRates: floors },
-    input: { plan, ...termChanges.parse(edit), floors, convertsFrom, allowCloseOut: edit.allowCloseOut },
+    before: current && {
+      ...termsIn(current),
+      ...before,
+      minMarginRates: oldFloors,
+      limits: oldLimits,
+      negativeBalance: oldProtection,
+    },
+    after: { ...terms, ...after, minMarginRates: floors, limits, negativeBalance },
+    input: {
+      plan,
+      ...termChanges.parse(edit),
+      floors,
+      limits,
+      convertsFrom,
+      protectsFrom,
+      allowCloseOut: edit.allowCloseOut,
+    },
   } as const;
   const notes = await noteReplacedChanges(connection, entry);
   await recordAction(connection, entry);
   return notes;
+}
+
+/** Returns the values of the given limits before and after. */
+async function changeLimits(
+  connection: PoolClient,
+  current: Plan | undefined,
+  { plan, limits: given = {} }: PlanEdit,
+): Promise<[LimitsBySymbol, LimitsBySymbol]> {
+  const stored = limitsBySymbol(current?.limits);
+  const whole = Object.keys(given).map((key) => [key, { ...stored[key], ...given[key] }] as const);
+  await storePlanLimits(connection, plan, Object.fromEntries(whole));
+  return [valuesFor(given, stored), valuesFor(given, stored, given)];
+}
+
+function protectionOf({
+  negativeBalance = null,
+}: {
+  readonly negativeBalance?: string | null | undefined;
+}): string | null {
+  return negativeBalance;
 }
 
 interface Conversion {
@@ -249,6 +309,22 @@ export async function storeConversion(
       values ($1::text, $2::text, $3::numeric, $4::integer, coalesce($5::timestamptz, clock_timestamp()))
       on conflict (plan, set_at) do nothing returning ${rfc3339('set_at')} as "at"`,
     values: [plan, margin, convert, decimals, at],
+  });
+  return row?.at;
+}
+
+/** Turns negative balance protection on or off. Returns the time from which that applies, unless it was stored already. */
+export async function storeProtection(
+  connection: PoolClient,
+  plan: string,
+  isOn: boolean,
+  at?: string,
+): Promise<string | undefined> {
+  const row = await firstRow<{ at: string }>(connection, {
+    text: `
+      insert into plan_write_offs (plan, is_on, set_at) values ($1::text, $2::boolean, coalesce($3::timestamptz, clock_timestamp()))
+      on conflict (plan, set_at) do nothing returning ${rfc3339('set_at')} as "at"`,
+    values: [plan, isOn, at],
   });
   return row?.at;
 }

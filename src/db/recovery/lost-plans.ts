@@ -1,6 +1,7 @@
 import { z } from 'zod';
-import { termChanges } from '../../contracts/plans';
+import { limitChanges, termChanges } from '../../contracts/plans';
 import type { PublishedAction } from '../../contracts/published';
+import { limitsBySymbol, type LimitsBySymbol } from '../../domain/plan-limits';
 import {
   FIXED_TERMS,
   followPlan,
@@ -10,10 +11,12 @@ import {
   TERM_NAMES,
   termsIn,
 } from '../../domain/plans';
+import { ORDER_LIMITS } from '../../domain/trading-rules';
 import { reviseNightsSince } from '../nights/revisions';
 import { findDefaultPlan, storeDefaultPlan } from '../plans/default-plan';
 import { copyPlans, lockPlans } from '../plans/members';
-import { applyPlanEdit, floorsOf, listPlans, storeConversion } from '../plans/plans';
+import { applyPlanEdit, floorsOf, listPlans, storeConversion, storeProtection } from '../plans/plans';
+import { checkAccountsSince } from '../plans/write-offs';
 import { allRows, type Pool, type PoolClient } from '../pool';
 import { inTransaction } from '../transaction';
 import type { Setting, Values } from './setting';
@@ -22,7 +25,9 @@ import { stricterTerm, type RuleTerm } from './stricter';
 const publishedChange = z.looseObject({
   plan: z.string(),
   floors: z.record(z.string(), z.string().nullable()),
+  limits: z.record(z.string(), limitChanges).default({}),
   convertsFrom: z.string().optional(),
+  protectsFrom: z.string().optional(),
 });
 const publishedConversion = z.object({
   margin: z.string(),
@@ -31,19 +36,21 @@ const publishedConversion = z.object({
 });
 const publishedJoin = z.object({ accountId: z.string(), plan: z.string().nullable(), joinedAt: z.string() });
 
-/** Restores what nights go by, with its own times: new plans, conversions and each account's changes of plan. Safe to repeat. */
+/** Restores what nights and write-offs go by, with its own times: new plans, conversions, protection and each account's changes of plan. Safe to repeat. */
 export async function restorePlanHistory(pool: Pool, entries: readonly PublishedAction[]): Promise<void> {
   await inTransaction(pool, async (connection) => {
     const times: string[] = [];
     for (const entry of entries) times.push(...(await restoreRows(connection, entry)));
     const [first] = times.toSorted();
-    if (first !== undefined) await reviseNightsSince(connection, first);
+    if (first === undefined) return;
+    await reviseNightsSince(connection, first);
+    await checkAccountsSince(connection, first);
   });
   // The backup may be from the middle of a change.
   await copyPlans(pool);
 }
 
-/** Returns the time from which nights can differ. */
+/** Returns the times from which nights or write-offs can differ. */
 async function restoreRows(connection: PoolClient, entry: PublishedAction): Promise<string[]> {
   const { action, at, by, reason, before, after, input } = entry;
   const join = action === 'change trading rule' ? publishedJoin.safeParse(input).data : undefined;
@@ -65,9 +72,12 @@ async function restoreRows(connection: PoolClient, entry: PublishedAction): Prom
     values: [change.plan, termsIn({ ...(before ?? after) }), at, reason, by],
   });
   await endLiftedStops(connection, change.plan, entry);
-  if (change.convertsFrom === undefined) return [];
-  await storeConversion(connection, change.plan, publishedConversion.parse(after), change.convertsFrom);
-  return [change.convertsFrom];
+  const { plan, convertsFrom, protectsFrom } = change;
+  if (convertsFrom !== undefined)
+    await storeConversion(connection, plan, publishedConversion.parse(after), convertsFrom);
+  if (protectsFrom !== undefined)
+    await storeProtection(connection, plan, after?.['negativeBalance'] != null, protectsFrom);
+  return [convertsFrom, protectsFrom].filter((time) => time !== undefined);
 }
 
 /** A plan's new stop has reached the accounts whose stop was lifted, even if the plan has ended with the stop of the backup. */
@@ -144,16 +154,41 @@ function valuesOf(terms: object, floors: Iterable<readonly [string, string | nul
   );
 }
 
-/** The terms and floors of a plan come back like those of a rule. */
+/** Each limit is named like `maxPosition EURUSD`. */
+function limitValues(limits: LimitsBySymbol): [string, RuleTerm | undefined][] {
+  return Object.entries(limits).flatMap(([symbol, row]) =>
+    ORDER_LIMITS.filter((name) => name in row).map((name): [string, RuleTerm | undefined] => {
+      const currency = name === 'maxOrderValue' ? (row.valueCurrency?.toString() ?? null) : null;
+      return [`${name} ${symbol}`, row[name] == null ? undefined : { ...UNSET, value: row[name], currency }];
+    }),
+  );
+}
+
+function limitsOf(changes: Values<RuleTerm>): LimitsBySymbol {
+  const limits = new Map<string, object>();
+  for (const [key, term] of changes) {
+    const name = ORDER_LIMITS.find((each) => key.startsWith(`${each} `));
+    if (name === undefined) continue;
+    const symbol = key.slice(name.length + 1);
+    const currency = name === 'maxOrderValue' ? { valueCurrency: term?.currency ?? null } : {};
+    limits.set(symbol, { ...limits.get(symbol), [name]: term?.value ?? null, ...currency });
+  }
+  return Object.fromEntries(limits);
+}
+
+/** The terms, floors and limits of a plan come back like those of a rule. */
 export function planTerms({ input }: PublishedAction): Setting<RuleTerm> {
-  const { plan, floors, ...terms } = publishedChange.parse(input);
+  const { plan, floors, limits, ...terms } = publishedChange.parse(input);
   return {
     name: `plan ${plan}`,
-    values: valuesOf(terms, Object.entries(floors)),
+    values: new Map([...valuesOf(terms, Object.entries(floors)), ...limitValues(limits)]),
     read: async (connection) => {
       await lockPlans(connection);
       const [stored] = await listPlans(connection, plan);
-      return valuesOf(termsIn(stored), floorsOf(stored));
+      return new Map([
+        ...valuesOf(termsIn(stored), floorsOf(stored)),
+        ...limitValues(limitsBySymbol(stored?.limits)),
+      ]);
     },
     write: async (connection, changes, author) => {
       const names = TERM_NAMES.filter((name) => changes.has(name));
@@ -161,6 +196,7 @@ export function planTerms({ input }: PublishedAction): Setting<RuleTerm> {
       const edit = {
         plan,
         ...Object.fromEntries(names.map((name) => [name, changes.get(name)?.value ?? termsIn()[name]])),
+        limits: limitsOf(changes),
         floors: Object.fromEntries(
           rates.map(([name, rate]) => [name.slice(FLOOR.length), rate?.value?.toString() ?? null]),
         ),

@@ -33,6 +33,7 @@ const DELETABLE: readonly string[] = [
   'parked_executions',
   'person_sessions',
   'plan_commissions',
+  'plan_limits',
   'plan_margin_rates',
   'processed_events',
   'protection_gaps',
@@ -46,6 +47,7 @@ const DELETABLE: readonly string[] = [
   'venue_commands',
   'venues',
   'waiting_executions',
+  'write_off_checks',
 ];
 
 /** They may do less in these, so that no entry of the audit log or the ledger can be changed. */
@@ -57,6 +59,7 @@ const RESTRICTED: Readonly<Record<string, readonly string[]>> = {
   charges: ['select', 'insert'],
   plan_members: ['select', 'insert'],
   plan_conversions: ['select', 'insert'],
+  plan_write_offs: ['select', 'insert'],
   movements: ['select', 'insert'],
   current_movements: ['select', 'insert'],
   nights: ['select', 'insert'],

@@ -16,8 +16,7 @@ export async function findAccountLimits(
     {
       text: `
       with matching as (
-        select account_id, symbol, max_order_value, value_currency, exceptions from trading_rules
-        where account_id in ('', $1::text) and symbol in ('', $2::text)
+        select account_id, symbol, max_order_value, value_currency, exceptions from unnest(matching_rules($1::text, $2::text))
       )
       select $2::text as "symbol", state as "state", case when state <> 'ACTIVE' then state_reason end as "stateReason",
              trim_scale(max_order_quantity)::text as "maxOrderQuantity",

@@ -87,7 +87,7 @@ async function noteUnmargined(queryable: Queryable, currency: string): Promise<s
 }
 
 /** The value of an order is known in the currencies of its instrument, and in those to which the quote of another one leads. */
-async function checkCurrency(queryable: Queryable, currency: string): Promise<string[]> {
+export async function checkCurrency(queryable: Queryable, currency: string): Promise<string[]> {
   const instruments = await allRows<{ symbol: string; isOwn: boolean; isKnown: boolean }>(queryable, {
     text: `
       select symbol as "symbol", is_own as "isOwn", is_own or converting_symbol(symbol, $1::text) is not null as "isKnown"

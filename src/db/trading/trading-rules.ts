@@ -25,6 +25,7 @@ import { asRequested, storeMembership, storeSources, withPlanTerms } from '../mo
 import { allRows, firstRow, rfc3339, type Pool, type PoolClient, type Queryable } from '../pool';
 import { atomically, type Database } from '../transaction';
 import { judgeJoining } from './joining';
+import { listPlanRules } from './plan-limits';
 import { checkRuleChange, noteTerms, restricts } from './rule-checks';
 import {
   columnOf,
@@ -334,7 +335,8 @@ async function listRivals(
       order by r.account_id, r.symbol limit $4::integer`,
     values: [accountId ?? '', symbol ?? '', name, accountId === null ? 2 * MAX_OTHER_RULES : null, ...own],
   });
-  return findRivals(changed, name, [changed, ...rows.map(ruleOf)]).map((rule) => ({
+  const ofPlan = accountId === null ? [] : await listPlanRules(queryable, accountId);
+  return findRivals(changed, name, [changed, ...ofPlan, ...rows.map(ruleOf)]).map((rule) => ({
     accountId: rule.accountId,
     symbol: rule.symbol,
     name,

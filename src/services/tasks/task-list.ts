@@ -17,6 +17,7 @@ import { submissionWakes } from './submission-wakes';
 import { venueBacklogs } from './venue-backlogs';
 import { venueHealth } from './venue-health';
 import { waitingExecutions } from './waiting-executions';
+import { writeOffs } from './write-offs';
 
 /** The background work of order-api, order-worker and fill-bridge. A name is the label `sample` of the metrics, and never changes. */
 export const TASKS = {
@@ -55,6 +56,7 @@ export const TASKS = {
   venue_health: venueHealth,
   quote_minutes: quoteMinutes,
   dedup_window: dedupWindow,
+  write_offs: writeOffs,
 };
 
 export type TaskName = keyof typeof TASKS;
