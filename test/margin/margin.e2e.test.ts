@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { ExecutionEvent } from '../../src/contracts/execution-event';
 import type { VenueCommand } from '../../src/contracts/venue-command';
 import { setSchedule } from '../../src/db/money/commission-schedules';
+import { setPlan } from '../../src/db/plans/plans';
 import { importInstruments } from '../../src/db/trading/instruments';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
 import { orderWorkflowId } from '../../src/domain/order';
@@ -241,4 +242,22 @@ test('without a setting, a gap of 15 % closes out as soon as a stop has filled i
   await fill(stop, '0.934');
   await account.got(FIRST);
   expect(account.sells()).toEqual([`${FIRST} 200000`]);
+});
+
+test("a protected client's debt is written off, although order-worker is killed at its fill", async () => {
+  const { pool } = system.database;
+  const { accountId, place, until } = await setupLong();
+  await setPlan(
+    pool,
+    { plan: 'protected', margin: 'USD', negativeBalance: 'write-off', reason: 'a test' },
+    'ann',
+  );
+  await changeTradingRule(pool, { accountId, plan: 'protected', reason: 'a test' }, 'ann');
+  await fill(await place({ side: 'sell', quantity: '200000' }), '1.03');
+  await until('/v1/balances', { balances: [{ realisedProfit: '-14000' }] });
+  await worker.kill();
+  worker = await system.start('order-worker');
+  await until('/v1/margin', { equity: '0' });
+  const text = `select amount::integer from money_entries where account_id = $1 and kind = 'CORRECTION'`;
+  expect((await pool.query(text, [accountId])).rows).toEqual([{ amount: 4000 }]);
 });

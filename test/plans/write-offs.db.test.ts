@@ -2,6 +2,7 @@ import { findFunds } from '../../src/db/money/balances';
 import { listIncome } from '../../src/db/money/firm-reports';
 import { decideTransfer } from '../../src/db/money/transfers';
 import { setPlan } from '../../src/db/plans/plans';
+import { checkAccountsSince } from '../../src/db/plans/write-offs';
 import { allRows, type Pool } from '../../src/db/pool';
 import { verifyBalances } from '../../src/db/positions/verify-balances';
 import { changeTradingRule } from '../../src/db/trading/trading-rules';
@@ -53,6 +54,8 @@ test('a deposit pays no debt, and a bust takes the write-off back before anythin
   expect(await withdraw(client, '500')).toEqual({ kind: 'unvalued', missing: 'its pending write-off' });
   expect(await settled(client)).toEqual({ USD: '1000' });
   expect((await findFunds(pool, client.accountId, 'USD')).payable).toBe('1000');
+  // Without margin, no missing price limits what is payable.
+  await changeTradingRule(pool, { accountId: client.accountId, plan: 'unchecked', reason: 'a test' }, 'ann');
   await bust(at(MON, '13:00'));
   expect(await findFunds(pool, client.accountId, 'USD')).toMatchObject({ balance: '15000', payable: '0' });
   expect([await settled(client), await checksOf(client)]).toEqual([{ USD: '11000' }, []]);
@@ -155,6 +158,13 @@ test.each([
   await bust(at(MON, '13:00'));
   expect(await settled(client)).toEqual({ USD: '10000' });
   await clear();
+});
+
+test('a plan that is restored after the fills still protects', async () => {
+  const { client } = await aDebtor('US500', '860', MON, await broker.client('pro'));
+  await client.join('retail', at(MON, '09:00'));
+  await checkAccountsSince(pool, at(MON, '09:00'));
+  expect(await settled(client)).toEqual({});
 });
 
 test('nothing is booked during a recovery', async () => {
