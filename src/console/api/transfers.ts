@@ -10,9 +10,15 @@ export type Booking = Pick<Schemas['Transfer'], 'transferId' | 'at'> & { readonl
 /** How often one payment can be refused and entered again. */
 const MAX_TRIES = 20;
 
-/** A refusal uses up its id, so the later tries of `wire-7` are `wire-7~2`, `wire-7~3` and so on. */
-function idOfTry(reference: string, number: number): string {
-  return number === 1 ? reference : `${reference}~${number}`;
+/**
+ * A refusal uses up its id, so the later tries of `wire-7` are `wire-7~2`, `wire-7~3` and so on. An operator may copy one of those
+ * from the audit log, and then goes through the same ids.
+ */
+function idOfTry(typed: string, number: number): string {
+  if (number === 1) return typed;
+  const reference = referenceOf(typed);
+  const first = reference === typed ? 1n : BigInt(typed.slice(reference.length + 1));
+  return `${reference}~${first + BigInt(number - 1)}`;
 }
 
 /** True if a payment with this reference may have been booked with this id. */
