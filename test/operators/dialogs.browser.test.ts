@@ -83,6 +83,45 @@ testWithBrowser('a refused withdrawal is booked once the money is there, and the
   expect(await balancesOf(stage)).toEqual([3500]);
 });
 
+testWithBrowser('a payment is booked once if the id of a refused try is typed as its reference', async () => {
+  const operator = await operatorOf();
+  const stage = await operator.prepare({ given: (scene) => aDeposit(scene).then(() => ({})) });
+  const tries = [
+    ['5000', 'pay'],
+    ['4000', 'pay'],
+    ['50', 'pay'],
+    ['50', 'pay~2'],
+  ] as const;
+  for (const [Amount, Reference] of tries) {
+    await operator.open('Withdraw', { ...stage, fields: { Amount, Currency: 'USD', Reference } });
+    await operator.send();
+    if ((await operator.outcome()) !== 'done') await operator.leave();
+  }
+  expect(await balancesOf(stage)).toEqual([950]);
+  await operator.console.see('pay~3 was booked before');
+});
+
+testWithBrowser('no note covers another on a page that is scrolled', async () => {
+  const operator = await operatorOf();
+  const stage = await operator.prepare({ given: () => ({}) });
+  for (const Amount of ['1', '2']) {
+    await operator.open('Deposit', {
+      ...stage,
+      fields: { Amount, Currency: 'USD', Reference: `in-${Amount}` },
+    });
+    operator.hold();
+    await operator.send();
+    await loseAnswer(await operator.takeHeld());
+    await operator.console.see('Outcome unknown');
+    await operator.leave();
+  }
+  await operator.page.evaluate(`document.querySelector('main').scrollTo(0, 300)`);
+  const notes = operator.page.locator('.note', { hasText: 'look before' });
+  const [first, second] = [(await notes.nth(0).boundingBox())!, (await notes.nth(1).boundingBox())!];
+  expect(first.y).toBeGreaterThan(0);
+  expect(second.y).toBeGreaterThanOrEqual(first.y + first.height);
+});
+
 testWithBrowser('the same payment on a second account needs a consent', async () => {
   const operator = await operatorOf();
   const fields = { Amount: '250', Currency: 'USD', Reference: 'wire-9' };

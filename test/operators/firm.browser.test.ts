@@ -1,3 +1,4 @@
+import type { Route } from 'playwright-core';
 import { openNights } from '../../src/db/nights/nights';
 import { runNight } from '../../src/db/nights/run-night';
 import { importSwaps, listSwapRates } from '../../src/db/nights/swap-rates';
@@ -220,9 +221,15 @@ testWithBrowser("an order's page draws who took its time, on one axis", async ()
 
 testWithBrowser('the kill switch works while the trading state cannot be read', async () => {
   const { page, open, begin, finish } = await desk();
-  await page.route(/trading-rules\?/, (route) => route.abort());
+  const unanswered: Route[] = [];
+  await page.route(/trading-rules\?/, (route) => void unanswered.push(route));
   await open('/');
+  // It comes with the frame, and doesn't wait until the reading has failed.
+  await page.getByRole('navigation').waitFor();
+  expect(await page.getByRole('button', { name: 'Halt trading' }).count()).toBe(1);
   await begin('Halt trading');
+  await page.route(/trading-rules\?/, (route) => route.abort());
+  await Promise.allSettled(unanswered.map((route) => route.abort()));
   await finish('Halt?');
   expect((await findRule(market.pool, {}))?.state).toBe('HALTED');
   await page.unrouteAll();

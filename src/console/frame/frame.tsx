@@ -58,15 +58,21 @@ export function Frame({
       <Navigation session={session} />
       <main ref={main} tabIndex={-1} className={isSilent ? 'old' : ''}>
         {isSilent ? <Silence outage={outage} /> : null}
-        <Contained name="The state of trading">
-          <HaltBanner />
-        </Contained>
+        <div className="pinned">
+          <div>
+            <Contained name="The state of trading">
+              <HaltBanner />
+            </Contained>
+            <Contained>
+              <Notes />
+            </Contained>
+          </div>
+        </div>
         <Contained name="The progress of cancels">
           <CancelProgress />
         </Contained>
         <Contained>
           <SessionEnd session={session} />
-          <Notes />
           <Tabs />
         </Contained>
         <NamedFault value={outage}>

@@ -165,7 +165,7 @@ function Propose({ position }: { readonly position: Position }): ReactElement {
         <Amount label="Price" name="price" hint="the average" />
         <Text label="Ratio of a split" name="ratio" hint="2:1" />
         <Text label="New symbol" name="newSymbol" />
-        <Text label="Source" name="source" hint="whose statements have it" />
+        <Text label="Source" name="source" hint="of statements" />
       </div>
     </Action>
   );

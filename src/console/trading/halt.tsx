@@ -44,10 +44,8 @@ export function ruleOf(rules: readonly Rule[], { accountId, symbol }: RuleScope)
 }
 
 /** Stops all trading, or resumes it. It is on every page, and halting needs no knowledge of the present state. */
-export function HaltButton(): ReactElement | null {
-  const { data, error } = useStates();
-  if (data === undefined && error === null) return null;
-  const general = ruleOf(data?.rules ?? [], {});
+export function HaltButton(): ReactElement {
+  const general = ruleOf(useStates().data?.rules ?? [], {});
   return (
     <>
       <Halt isOffered={general?.state !== 'HALTED'} />
