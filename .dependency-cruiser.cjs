@@ -56,6 +56,7 @@ const DB_SUBJECTS = [
   'nights',
   'operators',
   'reconciliation',
+  'closing-days',
   'recovery',
   'roles',
 ];

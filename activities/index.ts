@@ -27,6 +27,7 @@ import { BookingQueue } from '../src/db/executions/booking-queue';
 import { acceptOrder } from './accept-order';
 import { applyExecutions } from './apply-executions';
 import { cancelOpenOrders, type CancelDependencies } from './cancel-open-orders';
+import { createCloseDaysActivities, type CloseDaysActivities } from './close-days';
 import type { ActivityDependencies } from './dependencies';
 import {
   endUnsentOrder,
@@ -81,7 +82,7 @@ export type MaintenanceDependencies = PurgeDependencies &
   NightDependencies;
 
 /** Activities that concern more than one order. They run on their own task queue. */
-export interface MaintenanceActivities extends NightActivities {
+export interface MaintenanceActivities extends NightActivities, CloseDaysActivities {
   readonly purgeDedupRows: () => Promise<PurgeResult>;
   readonly verifyPositions: (soFar: VerifyProgress) => Promise<VerifyPage>;
   readonly cancelOpenOrders: (request: CancelAllRequest) => Promise<CancelRound>;
@@ -92,6 +93,7 @@ export interface MaintenanceActivities extends NightActivities {
 export function createMaintenanceActivities(deps: MaintenanceDependencies): MaintenanceActivities {
   return {
     ...createNightActivities(deps),
+    ...createCloseDaysActivities(deps),
     purgeDedupRows: () => purgeDedupRows(deps),
     verifyPositions: (soFar) => verifyPositions(deps, soFar),
     cancelOpenOrders: (request) => cancelOpenOrders(deps, request),

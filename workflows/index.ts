@@ -8,6 +8,7 @@ export { dedupCleanupWorkflow } from './dedup-cleanup-workflow';
 export { positionsVerifyWorkflow } from './positions-verify-workflow';
 export { statementsWorkflow } from './statements-workflow';
 export { nightWorkflow } from './night-workflow';
+export { closeDaysWorkflow } from './close-days-workflow';
 export { redeliveryWorkflow } from './redelivery-workflow';
 // The SDK runs the default export for every other type.
 export { unknownWorkflow as default } from './unknown-workflow';

@@ -71,7 +71,7 @@ inhibit_rules:
   - source_matchers:
       - alertname=~"DatabaseUnusable|DatabaseLocked|KafkaUnreachable|TemporalUnreachable|TemporalLimitsRequests|AnotherInstallation"
     target_matchers: &work
-      - alertname=~"OrdersFail|OrdersExpireUnsent|OrdersOverloaded|ActivitiesRetried|RepairsWait|TaskStalled|MeasurementOld|NightWaiting|FillsWait|FillBridgeStuck|FillBridgeBehind|DuplicateOrdersJump|DuplicateExecutionsJump"
+      - alertname=~"OrdersFail|OrdersExpireUnsent|OrdersOverloaded|ActivitiesRetried|RepairsWait|TaskStalled|MeasurementOld|NightWaiting|DayWaiting|FillsWait|FillBridgeStuck|FillBridgeBehind|DuplicateOrdersJump|DuplicateExecutionsJump"
       - sample!~"protection|margin_levels|close_outs|cancels|mass_cancels|expiries|cancel_follow_ups"
     equal: [installation]
   - source_matchers: ['alertname="ProcessMissing"', 'job=~"order-api|order-worker|fill-bridge"']

@@ -713,6 +713,50 @@ tests:
         eval_time: 15m
         exp_samples: []
 
+  - name: DayWaiting fires after an hour, and names the day
+    interval: 1m
+    input_series:
+      - series: 'tekil_day_waiting_seconds{day="2026-03-13"}'
+        values: '0+60x70'
+    promql_expr_test:
+      - expr: ALERTS{alertname="DayWaiting", alertstate="firing"}
+        eval_time: 65m
+        exp_samples:
+          - labels: 'ALERTS{alertname="DayWaiting", alertstate="firing", day="2026-03-13", severity="ticket"}'
+            value: 1
+
+  - name: DayWaiting is quiet while a day is being closed
+    interval: 1m
+    input_series:
+      - series: 'tekil_day_waiting_seconds{day="2026-03-13"}'
+        values: '0+60x30'
+    promql_expr_test:
+      - expr: ALERTS{alertname="DayWaiting", alertstate="firing"}
+        eval_time: 30m
+        exp_samples: []
+
+  - name: StatementMissing fires after an hour, and names the source and the day
+    interval: 1m
+    input_series:
+      - series: 'tekil_statement_missing_seconds{day="2026-03-13", source="LMAX-1"}'
+        values: '0+60x70'
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatementMissing", alertstate="firing"}
+        eval_time: 65m
+        exp_samples:
+          - labels: 'ALERTS{alertname="StatementMissing", alertstate="firing", day="2026-03-13", source="LMAX-1", severity="ticket"}'
+            value: 1
+
+  - name: StatementMissing is quiet once the statement has come
+    interval: 1m
+    input_series:
+      - series: 'tekil_statement_missing_seconds{day="2026-03-13", source="LMAX-1"}'
+        values: '0+60x70 stale'
+    promql_expr_test:
+      - expr: ALERTS{alertname="StatementMissing", alertstate="firing"}
+        eval_time: 73m
+        exp_samples: []
+
   - name: TransactionLong fires after half an hour
     interval: 1m
     input_series:

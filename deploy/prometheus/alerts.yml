@@ -398,6 +398,24 @@ groups:
           action: See why with `tekil night show`, and give missing prices with `tekil night prices`.
           runbook: docs/plans.md#a-night-waits
 
+      - alert: DayWaiting
+        expr: max by (installation, day) (tekil_day_waiting_seconds) > 3600
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: 'The day {{ $labels.day }} was due to close {{ $value | humanizeDuration }} ago, and is still open'
+          action: See for which accounts and why with `tekil night show`.
+          runbook: docs/positions.md#a-day-stays-open
+
+      - alert: StatementMissing
+        expr: max by (installation, source, day) (tekil_statement_missing_seconds) > 3600
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: 'The statement of {{ $labels.source }} for {{ $labels.day }} has not come, so accounts that traded there stay open'
+          action: Get the file from the venue, and import it.
+          runbook: docs/reconciliation.md#a-statement-has-not-come
+
       - alert: TransactionLong
         expr: max by (installation) (tekil_oldest_snapshot_seconds) > 1800
         for: 1m

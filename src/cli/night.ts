@@ -2,6 +2,7 @@ import { Option, type Command } from 'commander';
 import type { z } from 'zod';
 import { dayField, fieldFaults, planNameField } from '../contracts/fields';
 import { closingPricesBody, swapImportBody, type NightBody, type NightState } from '../contracts/nights';
+import { findAutoClose } from '../db/closing-days/waits';
 import { FieldRefusedError } from '../db/known-names';
 import { importJudgedSwaps, setJudgedPrices } from '../db/nights/judge-revision';
 import { findNight, findNightState } from '../db/nights/night-state';
@@ -11,6 +12,7 @@ import { listSwapRates, textOf } from '../db/nights/swap-rates';
 import type { Once } from '../db/once';
 import type { Queryable } from '../db/pool';
 import { listInstruments } from '../db/trading/instruments';
+import { choiceText, waitText } from '../domain/closing-days';
 import { TRIPLE_DAYS, type SwapRate } from '../domain/nights/swap';
 import { SWAP_UNITS } from '../domain/nights/swap-units';
 import {
@@ -109,16 +111,19 @@ function importSwapFile(
 /** `tekil night show|prices|run` */
 export function registerNight(program: Command): void {
   const group = program.command('night');
-  add(group, 'show', 'show the prices, rates and totals of a night, and what waits')
+  add(group, 'show', 'show the prices, rates and totals of a night, and why a night or a day waits')
     .addOption(dayOption('--day <date>', 'trading day (default: the last one with a night)'))
     .action(({ databaseUrl, json, day }: ReadOptions & { readonly day?: string }) =>
       withPool('night', databaseUrl, async (pool) => {
-        const state = await findNightState(pool, await calendar(pool));
+        const days = await calendar(pool);
+        const state = await findNightState(pool, days);
+        const autoClose = await findAutoClose(pool, days);
         const shown = day ?? state.lastDay;
         const night = shown === null ? undefined : await findNight(pool, shown);
-        printOne({ json }, { ...night, ...state }, () => [
+        printOne({ json }, { ...night, ...state, autoClose }, () => [
           ...(night ? describeNight(night) : []),
           ...describeState(state),
+          ...(autoClose ? [choiceText(autoClose), ...autoClose.waits.map(waitText)] : []),
         ]);
       }),
     );

@@ -6,6 +6,7 @@ import { listFills } from '../db/positions/fill-list';
 import { listPositions, listPositionsAt } from '../db/positions/positions';
 import { listDailyProfits, UTC_DAYS } from '../db/positions/profits';
 import type { Pool } from '../db/pool';
+import { addAutoClose } from './auto-close';
 import { addDayCommands } from './day-report';
 import { allPages, jsonOption, printCsv, tableOption, type ReadOptions } from './output';
 import { accountOption, databaseUrlOption, printNotes, withPool } from './shared';
@@ -27,7 +28,7 @@ export const STATEMENT_COLUMNS = {
   profits: Object.keys(dailyProfitBody.shape),
 } as const;
 
-/** `tekil statement fills|positions|profits|day|month|close-day` */
+/** `tekil statement fills|positions|profits|day|month|close-day|auto-close` */
 export function registerStatement(program: Command): void {
   const group = program.command('statement');
   const add = <T extends object>(
@@ -54,6 +55,7 @@ export function registerStatement(program: Command): void {
         }),
       );
   addDayCommands(group);
+  addAutoClose(group);
   add('fills', 'fills, the latest execution first', fills, withFeesInOneCell)
     .addOption(timeOption('--from <time>', 'only fills executed at this time or later'))
     .addOption(timeOption('--to <time>', 'only fills executed before this time'));

@@ -299,6 +299,11 @@ export class Tekil extends Reads {
     return streamEvents(this.#connection, options, this.#timeoutMs, 'money/events');
   }
 
+  /** Like `events`, for the statements that become final. They have their own numbers. Send each once by its `statementId`. */
+  dayEvents(options: EventOptions = {}): AsyncIterable<Schemas['DayEvent']> {
+    return streamEvents(this.#connection, options, this.#timeoutMs, 'day-events');
+  }
+
   /** Like `events`, for the changes of the margin level. They need no order, and have their own numbers. */
   marginEvents(options: EventOptions = {}): AsyncIterable<Schemas['MarginEvent']> {
     return streamEvents(this.#connection, options, this.#timeoutMs, 'margin/events');

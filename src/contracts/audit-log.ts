@@ -38,6 +38,7 @@ export type AuditAction =
   | 'refuse transfer'
   | 'charge account'
   | 'close day'
+  | 'set auto-close'
   | 'import swap rates'
   | 'open night'
   | 'set closing prices'

@@ -107,3 +107,14 @@ export interface NightOutcome {
 export type NightResult = Pick<OpenedNights, 'days'> &
   Pick<BookedPages, 'accounts' | 'entries'> &
   NightOutcome;
+
+export interface ClosedPages {
+  /** The reports that were stored. */
+  readonly statements: number;
+  readonly hasMore: boolean;
+}
+
+export interface CloseDaysResult extends Pick<ClosedPages, 'statements'> {
+  /** A sentence for each cause of a day that stays open. */
+  readonly waits: readonly string[];
+}

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { TRIPLE_DAYS } from '../domain/nights/swap';
 import { SETTLEMENTS } from '../domain/settlement';
+import { autoCloseBody } from './closing-days';
 import { expectedField } from './expected-values';
 import {
   accountIdField,
@@ -181,6 +182,7 @@ export const nightStateBody = z
     missingPrices: z
       .array(z.strictObject({ day: dayField, symbol: symbolField, accounts: z.int() }))
       .meta({ description: 'The first 100 closing prices for which amounts wait.' }),
+    autoClose: autoCloseBody.optional(),
   })
   .meta({ id: 'NightState' });
 

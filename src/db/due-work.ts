@@ -20,6 +20,7 @@ export const WORK = {
   events: `exists (select from order_events where number is null)
     or (select max(number) from order_events) > (select last_number from publication)`,
   moneyEvents: 'exists (select from money_entries where number = 0)',
+  dayEvents: 'exists (select from day_events where number = 0)',
   actions:
     '(select actions_end is null from publication) or exists (select from audit_log where not is_published)',
   repairs: `exists (select from order_repairs where state <> 'done')`,

@@ -1,5 +1,11 @@
 import type { Queryable } from './pool';
 
+/** Far more than Tekil numbers, so the numbers don't stay ahead of the clock. */
+const NUMBERS_PER_MS = 100;
+
+/** SQL for a number that follows the clock, so that a restored database uses none of its lost ones again. */
+export const CLOCK_NUMBER = `(extract(epoch from statement_timestamp()) * 1000)::bigint * ${NUMBERS_PER_MS}`;
+
 export interface EventPage {
   /** Only events of this account. */
   readonly accountId?: string;
@@ -11,6 +17,8 @@ export interface EventPage {
 export interface EventFeed {
   /** The number of the latest event, or 0. */
   readonly lastNumber: (queryable: Queryable) => Promise<number>;
+  /** The highest number after which a reader may continue. Only for a feed that accepts those of lost events; default: the latest. */
+  readonly highestCursor?: (queryable: Queryable) => Promise<number>;
   readonly list: (queryable: Queryable, page: EventPage) => Promise<{ readonly number: number }[]>;
   /** Lists the accounts that have events after a number, with the number of the latest one. It may leave the newest for the next call. */
   readonly listNews: (

@@ -38,6 +38,7 @@ export const LOCKS = {
 export const TURNS = {
   eventNumbers: key(`'event numbers'`, 4),
   moneyNumbers: key(`'money numbers'`, 4),
+  dayNumbers: key(`'day numbers'`, 4),
   publishedActions: key(`'published actions'`, 5),
   protection: key(`'protection'`, 7),
   marginLevels: key(`'margin levels'`, 7),

@@ -266,6 +266,13 @@ const METRICS = {
     'tekil_night_waiting_seconds',
     'How long a swap or conversion has been due without being booked',
   ),
+  dayWaitingSeconds: sampled('tekil_day_waiting_seconds', 'How long an open day has been due', 'day'),
+  statementMissingSeconds: sampled(
+    'tekil_statement_missing_seconds',
+    "How long the closing of a day has waited for a source's statement",
+    'source',
+    'day',
+  ),
   oldestSnapshotSeconds: sampled(
     'tekil_oldest_snapshot_seconds',
     'How long one transaction has kept PostgreSQL from removing old row versions',

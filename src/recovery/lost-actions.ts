@@ -5,10 +5,11 @@ import { findPublicationState } from '../db/books';
 import { RECEIPT } from '../db/receipts';
 import { accountChangesIn, restoreAccountChange } from '../db/recovery/lost-accounts';
 import { markAsRepetition, storeLostActions, taskOf, type FoundAction } from '../db/recovery/lost-actions';
+import { scheduledClosingsIn } from '../db/recovery/lost-closings';
 import { isAboutNights, restoreNightAction } from '../db/recovery/lost-nights';
 import { restorePlanHistory, withCopiedTerms } from '../db/recovery/lost-plans';
 import { lastTransfers, restoreTransfer } from '../db/recovery/lost-transfers';
-import { findUnknownActions, restoreEntry } from '../db/recovery/published-actions';
+import { findUnknownActions, restoreEntries, restoreEntry } from '../db/recovery/published-actions';
 import { replayOf } from '../db/recovery/replays';
 import type { Setting, Values } from '../db/recovery/setting';
 import { changesOf, settingOf } from '../db/recovery/settings';
@@ -51,6 +52,7 @@ export async function restoreActions(recovery: Recovery): Promise<string[]> {
   }
   left.push(...(await restoreTransfers(recovery, lastTransfers(entries), restored)));
   await restoreNights(recovery, entries.filter(isAboutNights), restored);
+  await restoreClosings(recovery, await scheduledClosingsIn(pool, entries), restored);
   // Only this entry says who was behind the key of a restored transfer.
   for (const entry of entries.filter(({ action }) => action === 'admit person')) {
     if (!isDryRun) await restoreEntry(pool, entry);
@@ -131,6 +133,19 @@ async function restoreNights(
   const { length } = entries.filter((entry) => restored.has(entry));
   if (length > 0)
     say(`nights, closing prices and swap rates ${isDryRun ? 'to restore' : 'restored'}: ${length}`);
+}
+
+const CLOSINGS_PER_STATEMENT = 500;
+
+async function restoreClosings(
+  { pool, say, isDryRun }: Recovery,
+  entries: readonly PublishedAction[],
+  restored: Set<PublishedAction>,
+): Promise<void> {
+  for (let start = 0; !isDryRun && start < entries.length; start += CLOSINGS_PER_STATEMENT)
+    await restoreEntries(pool, entries.slice(start, start + CLOSINGS_PER_STATEMENT));
+  for (const entry of entries) restored.add(entry);
+  if (entries.length > 0) say(`statements that the schedule will close again: ${entries.length}`);
 }
 
 async function findGaps({ pool, kafka, topics: { operatorActions: topic } }: Recovery): Promise<string[]> {

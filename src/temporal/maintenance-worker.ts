@@ -4,7 +4,7 @@ import { workerOptions, type WorkerParts } from './worker';
 import { createWorker } from './workflow-thread';
 
 /** One of each schedule, and one that cancels orders. */
-const MAX_ACTIVITIES = 6;
+const MAX_ACTIVITIES = 7;
 const MAX_CACHED_WORKFLOWS = 10;
 
 /**

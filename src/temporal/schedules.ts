@@ -67,6 +67,14 @@ const PLANS: Readonly<Record<string, SchedulePlan>> = {
     jitterMs: 5_000,
     catchUpMs: 5 * MINUTE_MS,
   },
+  // It has a schedule of its own, so that it never delays a night.
+  'close-days': {
+    workflowType: 'closeDaysWorkflow',
+    everyMs: 5 * MINUTE_MS,
+    offsetMs: 2 * MINUTE_MS,
+    jitterMs: 30_000,
+    catchUpMs: 5 * MINUTE_MS,
+  },
 };
 
 export interface ScheduleOptions {

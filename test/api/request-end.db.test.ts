@@ -5,7 +5,13 @@ import { RequestLine } from '../../src/http/request-line';
 import { GENEROUS_LIMITS, startHttpApi, type HttpApi } from '../support/http-api';
 import { waitFor } from '../support/wait-for';
 
-const STREAMS = ['/v1/events', '/v1/margin/events', '/v1/money/events', '/v1/quote-stream?symbols=EURUSD'];
+const STREAMS = [
+  '/v1/events',
+  '/v1/margin/events',
+  '/v1/money/events',
+  '/v1/day-events',
+  '/v1/quote-stream?symbols=EURUSD',
+];
 
 let api: HttpApi;
 afterEach(() => api.stop());

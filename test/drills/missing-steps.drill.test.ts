@@ -16,7 +16,7 @@ const PROCESSES = /tekil run (.*?) >/.exec(RUN)![1]!.split(' ');
 const AWAIT_STATUS = commandWith('status --wait');
 const ORDER = commandWith('curl');
 /** These are the goal, or only look at it. */
-const NO_PRECONDITIONS = [AWAIT_STATUS, ORDER, commandWith('group show'), COMMANDS.at(-1)!];
+const NO_PRECONDITIONS = [AWAIT_STATUS, ORDER, COMMANDS.at(-1)!];
 
 let machine: ProductionMachine;
 const leftOut = new Set(NO_PRECONDITIONS);
@@ -107,6 +107,8 @@ describeWith('curl')('an operator who follows docs/production.md', () => {
     await run(leaveOut('plan set'));
     await expectFinding('tekil plan default');
     await run(leaveOut('plan default'));
+    expect((await machine.attempt('npx tekil status')).output).toMatch(/^note +days .*statement auto-close/m);
+    await run(leaveOut('auto-close'));
   });
 
   test('is sent to the processes', async () => {

@@ -122,6 +122,8 @@ describeWith('curl')('an installation that follows docs/production.md', () => {
   test("ends with a status of 0, which has the console's checks", async () => {
     const { code, output } = await statusOfWorkingSystem(COMMANDS.at(-1));
     expect([code, unsafeIn(output)]).toEqual([0, []]);
+    expect(namesIn(output)).not.toContain('days');
+    expect(await machine.run('tekil night show')).toContain('each day closes 2 h after its end');
     expect(await machine.run('tekil installation show')).toMatch(/^addresses +127.0.0.1:\d+\/tekil$/m);
     await machine.run('OPERATOR=$(tekil api-key create --account desk --operator)');
     const { checks } = await call('/v1/operator/overview', undefined, 'OPERATOR');

@@ -26,6 +26,16 @@ const PRICES = {
 
 export const NIGHT_CASES: readonly ActionCase[] = [
   {
+    action: 'set auto-close',
+    ways: ['statement auto-close'],
+    given: async ({ pool }) => {
+      await recordChecked(pool, (await findPublicationState(pool)).database);
+      return { after: '2h' };
+    },
+    refused: [{ after: '2' }, 'must be like 2h'],
+    values: ['null', 'afterMinutes:120'],
+  },
+  {
     ...RATES,
     ways: ['importSwapRates'],
     given: async (scene) => ({

@@ -10,6 +10,7 @@ import { runTekil } from '../support/run-tekil';
 import { startSystem, type TestSystem } from '../support/system';
 import { temporalClient, type OperatorClient } from '../support/temporal-client';
 import { waitFor } from '../support/wait-for';
+import { Closer } from './auto-close';
 import { at, Broker, tradingDayEnd } from './broker';
 
 let system: TestSystem;
@@ -94,4 +95,54 @@ test('the schedule books a night once, although its worker freezes while it post
   expect(await client.amounts()).toEqual(['-7.2', '-10.42']);
   const { out } = await runTekil(registerNight, ['night', 'show', '--day', day, '--database-url', url]);
   expect(out).toMatch(/US500 {2}5000 \(operator\).*USD {2}swaps 17.62/s);
+});
+
+test('the schedule closes each day once, although its worker is killed, and the gauges name what waits', async () => {
+  const { pool } = system.database;
+  const [day, last] = [-2, -1].map((back) => nextDay(todayOf({ tradingDayEnd }), back)) as [string, string];
+  const broker = new Broker(pool, day);
+  const closer = new Closer(broker);
+  await closer.choose({ awaits: ['TEST'] });
+  await closer.holder('trader', at(day));
+  const schedule = temporal.client.schedule.getHandle(`${system.taskQueue}-close-days`);
+  const night = temporal.client.schedule.getHandle(`${system.taskQueue}-night`);
+  for (const each of [day, last]) await broker.givePrices(each, { EURUSD: '1.1' }, { allowFar: true });
+
+  const doomed = await system.start('order-worker');
+  await waitFor(
+    'the gauge of the day',
+    async () => (await doomed.metric('tekil_day_waiting_seconds', { day })) > 3_600,
+  );
+  await inTransaction(pool, async (blocker) => {
+    await blocker.query('lock table day_events in share mode');
+    await waitFor('the worker to store a statement', async () => {
+      await Promise.all([blocker.query('select'), night.trigger(), schedule.trigger()]);
+      const { rowCount } = await pool.query(`
+        select from pg_stat_activity
+        where datname = current_database() and wait_event_type = 'Lock' and query like '%insert into day_events%'`);
+      return rowCount === 1;
+    });
+    await doomed.kill();
+  });
+  expect(await closer.closed()).toEqual([]);
+  // Temporal would wait for two minutes without a heartbeat.
+  for (const { workflow } of (await schedule.describe()).info.runningActions)
+    await temporal.client.workflow.getHandle(workflow.workflowId).terminate();
+
+  const worker = await system.start('order-worker');
+  const missing = () => worker.metric('tekil_statement_missing_seconds', { source: 'TEST', day });
+  await waitFor('only the statement to be missing', async () => {
+    await schedule.trigger();
+    return (await missing()) > 3_600 && (await worker.metric('tekil_day_waiting_seconds')) === 0;
+  });
+  expect(await closer.closed()).toHaveLength(2);
+  await closer.choose();
+  await waitFor('the events', async () => {
+    await schedule.trigger();
+    return (
+      (await pool.query('select from day_events where number > 0')).rowCount === 4 && (await missing()) === 0
+    );
+  });
+  await worker.stop();
+  expect((await pool.query(`select from audit_log where action = 'close day'`)).rowCount).toBe(4);
 });

@@ -33,11 +33,13 @@ const ALLOWED: Record<BackendRight, string[]> = {
       POST /v1/positions/{symbol}/close, GET /v1/fills, GET /v1/profits, GET /v1/unrealised-profits,
       GET /v1/account, GET /v1/balances, GET /v1/balances/{currency}/entries, GET /v1/margin, GET /v1/margin/history,
       GET /v1/limits/{symbol}, GET /v1/order-cost, GET /v1/days/{day}, GET /v1/months/{month},
-      GET /v1/events, GET /v1/margin/events, GET /v1/money/events`),
+      GET /v1/events, GET /v1/margin/events, GET /v1/money/events, GET /v1/day-events`),
   ),
   accounts: routes('POST /v1/operator/accounts, POST /v1/operator/accounts/{accountId}/close'),
   payments: routes('POST /v1/operator/transfers'),
-  events: routes('GET /v1/operator/events, GET /v1/operator/margin/events, GET /v1/operator/money/events'),
+  events: routes(
+    'GET /v1/operator/events, GET /v1/operator/margin/events, GET /v1/operator/money/events, GET /v1/operator/day-events',
+  ),
 };
 
 const OPERATIONS = SUBJECTS.flatMap((subject) => Object.values(subject));

@@ -19,7 +19,14 @@ describe('the scheduled cleanup', () => {
     await applySchedules(operator.client, { taskQueue, prefix });
   });
   afterAll(async () => {
-    for (const id of ['dedup-cleanup', 'positions-verify', 'statements', 'redelivery', 'night']) {
+    for (const id of [
+      'dedup-cleanup',
+      'positions-verify',
+      'statements',
+      'redelivery',
+      'night',
+      'close-days',
+    ]) {
       await operator.client.schedule.getHandle(prefix + id).delete();
     }
     await operator.close();

@@ -22,7 +22,7 @@ describe('the schedules', () => {
   });
 
   const ids = () =>
-    ['dedup-cleanup', 'positions-verify', 'statements', 'redelivery', 'night'].map(
+    ['dedup-cleanup', 'positions-verify', 'statements', 'redelivery', 'night', 'close-days'].map(
       (id) => options.prefix + id,
     );
   const apply = (change: Partial<ScheduleOptions> = {}) =>

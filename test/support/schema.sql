@@ -104,6 +104,24 @@ comment on column audit_log.input is 'What is needed to apply the action again a
 comment on column audit_log.same_account is 'True for a four-eyes approval with two API keys of one account';
 comment on column audit_log.repeats is 'Set if a recovery has written the entry: the id of the lost action that it repeats, or "restrictions"';
 
+create table auto_close (
+  is_only_row boolean not null default true,
+  after_minutes integer,
+  awaits text[] not null default '{}'::text[],
+  first_day date,
+  begun_day date,
+  seen text not null default ''::text,
+  constraint auto_close_pkey PRIMARY KEY (is_only_row),
+  constraint auto_close_after_minutes_check CHECK ((after_minutes >= 0)),
+  constraint auto_close_check CHECK (((after_minutes IS NULL) = (first_day IS NULL))),
+  constraint auto_close_is_only_row_check CHECK (is_only_row)
+);
+comment on table auto_close is 'The choice of "tekil statement auto-close", and how far its schedule has got';
+comment on column auto_close.after_minutes is 'Null if it is off';
+comment on column auto_close.awaits is 'The sources whose statements the accounts wait for';
+comment on column auto_close.begun_day is 'The last day whose accounts were put into due_closings';
+comment on column auto_close.seen is 'Changes when a night is revised, a statement is imported or the awaited sources change';
+
 create table balances (
   account_id text not null,
   currency text not null,
@@ -254,6 +272,20 @@ CREATE UNIQUE INDEX currency_pairs_currencies ON public.currency_pairs USING btr
 comment on table currency_pairs is 'The instrument that converts between two currencies, in either direction';
 comment on column currency_pairs.chosen_at is 'The start of the transaction that has chosen it. Null if an operator has';
 
+create table day_events (
+  account_id text not null,
+  day date not null,
+  statement_id text not null,
+  month text,
+  is_reissued boolean not null,
+  number bigint not null default 0,
+  constraint day_events_pkey PRIMARY KEY (account_id, day),
+  constraint day_events_account_id_day_fkey FOREIGN KEY (account_id, day) REFERENCES day_reports(account_id, day) ON DELETE CASCADE
+);
+CREATE INDEX day_events_number ON public.day_events USING btree (number);
+comment on table day_events is 'One row for each stored report, written in its transaction';
+comment on column day_events.number is 'Place in the stream; 0 until order-worker has given it one';
+
 create table day_prices (
   day date not null,
   symbol text not null,
@@ -286,6 +318,20 @@ create table display_names (
   constraint display_names_pkey PRIMARY KEY (account_id)
 );
 comment on column display_names.display_name is 'Null after it was removed';
+
+create table due_closings (
+  account_id text not null,
+  day date not null,
+  due_at timestamp with time zone not null default '-infinity'::timestamp with time zone,
+  reason text,
+  source text,
+  waits_since timestamp with time zone,
+  constraint due_closings_pkey PRIMARY KEY (account_id)
+);
+CREATE INDEX due_closings_due ON public.due_closings USING btree (due_at, day, account_id);
+comment on table due_closings is 'The first day that the schedule still has to close for an account';
+comment on column due_closings.reason is 'Why it waits. Null until it has been tried';
+comment on column due_closings.source is 'The source whose statement it waits for';
 
 create table duplicates (
   account_id text not null,

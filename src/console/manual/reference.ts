@@ -74,7 +74,7 @@ const OPERATOR_SUBJECTS: readonly (Tag & { readonly resources: readonly string[]
   {
     name: 'Operator: Days and months',
     description: "Clients' statements, and closing a trading day",
-    resources: ['days', 'open-days', 'months', 'unresolved'],
+    resources: ['days', 'day-events', 'open-days', 'months', 'unresolved'],
   },
   {
     name: 'Operator: Reconciliation',

@@ -1,11 +1,12 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
+import { choiceText, waitText } from '../../domain/closing-days';
 import { nextDay } from '../../domain/trading-day';
 import { accountColumn } from '../tables/account-column';
 import { dayPath } from '../frame/address';
 import { Action } from '../actions/action';
 import { api, readAll, useLive, usePages } from '../api/api';
-import { usePeople } from '../api/books';
+import { useNightState, usePeople } from '../api/books';
 import { boundsOf, useToday } from '../api/clock';
 import { DayFilter, useDay } from '../tables/filters';
 import { useAwaited } from '../frame/known';
@@ -34,6 +35,7 @@ export function DaysPage(): ReactElement {
   return (
     <>
       <Title>End of day</Title>
+      <AutoClose />
       <Card title="Open days" size={4}>
         <Data of={useOpenDays()}>
           {({ days }) => (
@@ -56,6 +58,31 @@ export function DaysPage(): ReactElement {
       </Card>
       <Reports />
     </>
+  );
+}
+
+function AutoClose(): ReactElement {
+  return (
+    <Card title="Auto-close">
+      <Data of={useNightState()}>
+        {({ autoClose }) =>
+          autoClose === undefined ? (
+            <p className="quiet">
+              Off: no day closes by itself. <code>tekil statement auto-close</code> turns it on.
+            </p>
+          ) : (
+            <>
+              <p className={autoClose.waits.length === 0 ? 'dot' : 'quiet'}>On: {choiceText(autoClose)}.</p>
+              {autoClose.waits.map((wait) => (
+                <p key={waitText(wait)} className="late">
+                  {waitText(wait)}.
+                </p>
+              ))}
+            </>
+          )
+        }
+      </Data>
+    </Card>
   );
 }
 

@@ -11,6 +11,7 @@ import {
   useOverview,
   useRisks,
 } from '../api/books';
+import { serverTimeMs } from '../api/clock';
 import { useOrderColumns } from '../tables/columns';
 import { causeTasks, faultTasks } from '../trading/faults';
 import { quantityText } from '../format/figures';
@@ -18,7 +19,15 @@ import { useAwaited } from '../frame/known';
 import { Age, Card, Data, Figure, Title } from '../frame/parts';
 import type { Schemas } from '../api/schemas';
 import { ShortTable } from '../tables/rows';
-import { CALLS, closedAccountTasks, nightTasks, readTasks, RISKS, riskTasks } from '../trading/tasks';
+import {
+  CALLS,
+  closedAccountTasks,
+  dayTasks,
+  nightTasks,
+  readTasks,
+  RISKS,
+  riskTasks,
+} from '../trading/tasks';
 import { LastHour } from './last-hour';
 
 type RiskKind = Schemas['Risk']['kind'];
@@ -85,7 +94,7 @@ function Tasks(): ReactElement {
     ...causeTasks(checks),
     ...found.flatMap(riskTasks),
     ...closedAccountTasks(closedAccounts),
-    ...(night.data === undefined ? [] : nightTasks(night.data)),
+    ...(night.data === undefined ? [] : [...nightTasks(night.data), ...dayTasks(night.data, serverTimeMs())]),
     ...(others.data?.filter(({ path }) => !stops.some((stop) => stop.path === path)) ?? []),
     ...faultTasks(checks, useKnownQuotes()),
   ];

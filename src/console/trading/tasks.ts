@@ -1,3 +1,4 @@
+import { THE_SCHEDULE, waitText } from '../../domain/closing-days';
 import { accountPath, decisionPath, orderPath, positionPath } from '../frame/address';
 import { api, dataOf } from '../api/api';
 import type { Task } from './faults';
@@ -119,6 +120,21 @@ export function nightTasks({
     path: `/night?day=${day}`,
     about: `${day} lacks the closing price of ${namesText(missingPrices.filter((each) => each.day === day).map(({ symbol }) => symbol))}`,
   }));
+}
+
+/** A day that only needs its turn is no task until this much later. */
+const USUAL_TURN_MS = 3_600_000;
+
+export function dayTasks({ autoClose }: Schemas['NightState'], nowMs: number): readonly Task[] {
+  return (autoClose?.waits ?? [])
+    .filter(({ reason, since }) => reason !== THE_SCHEDULE || nowMs - Date.parse(since) > USUAL_TURN_MS)
+    .slice(0, OF_EACH_KIND)
+    .map((wait) => ({
+      title: wait.source === undefined ? 'A day stays open' : "A venue's statement has not come",
+      about: waitText(wait),
+      path: `/days?day=${wait.day}`,
+      since: wait.since,
+    }));
 }
 
 /** Shows the margin that the equity has fallen below. */

@@ -1,6 +1,6 @@
 import type { MoneyEvent } from '../../contracts/balances';
 import { inBatches } from '../../platform/repeat';
-import type { EventFeed } from '../event-feed';
+import { CLOCK_NUMBER, type EventFeed } from '../event-feed';
 import { takesTurn, TURNS } from '../locks';
 import { allRows, firstRow, type Pool, type Queryable } from '../pool';
 import { inTransaction } from '../transaction';
@@ -8,8 +8,6 @@ import { entryColumns } from './entries';
 
 const ENTRIES_PER_BATCH = 5_000;
 const MAX_BATCHES = 10;
-/** Far more than Tekil books, so the numbers don't stay ahead of the clock. */
-const NUMBERS_PER_MS = 100;
 
 /**
  * A restored database has forgotten its latest numbers, and may book the lost entries in other parts. The clock keeps it from using
@@ -24,7 +22,7 @@ const NUMBER_BATCH = `
   )
   update money_entries e
   set number = place + (
-    select greatest(max(number), (extract(epoch from statement_timestamp()) * 1000)::bigint * ${NUMBERS_PER_MS})
+    select greatest(max(number), ${CLOCK_NUMBER})
     from money_entries where number > 0)
   from batch where e.ctid = batch.address`;
 

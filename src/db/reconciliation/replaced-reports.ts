@@ -1,6 +1,5 @@
 import { hash } from 'node:crypto';
 import { clientReport, type DayReport } from '../../contracts/day-report';
-import type { PublishedAction } from '../../contracts/published';
 import { allRows, rfc3339, type Queryable } from '../pool';
 
 /** A restore can lose a report that a client has got. The digest in its audit entry shows if the new one says the same. */
@@ -43,23 +42,28 @@ export function subjectOfDay({ accountId, day }: Pick<DayReport, 'accountId' | '
 
 /**
  * Returns a function that names in a report the lost ones of its day that differ, whether their closing was applied, was dismissed or still waits.
- * Releases up to 0.7.0 have published no digest, so theirs count as different.
+ * Of the schedule's closings, a recovery restores the audit entries instead. Releases up to 0.7.0 have published no digest, so theirs count as different.
  */
 export async function findReplaced(
   queryable: Queryable,
   reports: readonly DayReport[],
 ): Promise<(report: DayReport, digest: string) => DayReport> {
   // No day is closed before it has begun, so the index of `done_at` skips earlier restores.
-  const lost = await allRows<{ entry: PublishedAction; closedAt: string }>(queryable, {
+  const lost = await allRows<{ subject: string; digest: string | null; closedAt: string }>(queryable, {
     text: `
-      select entry as "entry", ${rfc3339('done_at')} as "closedAt" from lost_actions
-      where done_at >= $1::timestamptz and case action when 'close day' then entry ->> 'subject' end = any ($2::text[])
+      select subject as "subject", digest as "digest", ${rfc3339('done_at')} as "closedAt" from (
+        select entry ->> 'subject' as subject, entry -> 'input' ->> 'digest' as digest, done_at from lost_actions
+        where done_at >= $1::timestamptz and action = 'close day' and entry ->> 'subject' = any ($2::text[])
+        union
+        select a.subject, input ->> 'digest', done_at
+        from unnest($2::text[]) s (subject), lateral (select * from audit_log where subject = s.subject offset 0) a
+        where action = 'close day') lost
       order by done_at`,
     values: [reports.map(({ from }) => from).toSorted()[0], reports.map(subjectOfDay)],
   });
   return (report, digest) => {
     const replaces = lost
-      .filter(({ entry }) => entry.subject === subjectOfDay(report) && entry.input?.['digest'] !== digest)
+      .filter((each) => each.subject === subjectOfDay(report) && each.digest !== digest)
       .map(({ closedAt }) => ({ day: report.day, closedAt }));
     return replaces.length === 0 ? report : { ...report, replaces };
   };

@@ -10,6 +10,7 @@ import { bookBeforeClosing, findUnbooked, type AccountsDay } from '../nights/run
 import { allRows, firstRow, rfc3339, type PoolClient, type Queryable } from '../pool';
 import { findTradingDays } from '../trading-days';
 import { atomically, type Database } from '../transaction';
+import { storeDayEvents } from './day-events';
 import { findAllLastClosed, makeReports, REPORT_SNAPSHOT, type MadeReport } from './make-reports';
 import { digestOf, findReplaced, subjectOfDay } from './replaced-reports';
 
@@ -152,6 +153,7 @@ async function insertReports(
       select ${rfc3339('now()')} as "at"`,
     values: [JSON.stringify(final.map(({ report, places }) => ({ report, places }))), by, reason],
   });
+  await storeDayEvents(connection, final);
   await recordActions(
     connection,
     final.map((draft) => actionOf(draft, { by, reason })),

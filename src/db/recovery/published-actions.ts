@@ -85,12 +85,19 @@ export async function findUnknownActions(
 }
 
 /** Stores a lost audit entry with its own id and time. */
-export async function restoreEntry(queryable: Queryable, entry: PublishedAction): Promise<void> {
-  const { id, at, action, subject, reason, by, before, after, input } = entry;
+export function restoreEntry(queryable: Queryable, entry: PublishedAction): Promise<void> {
+  return restoreEntries(queryable, [entry]);
+}
+
+export async function restoreEntries(
+  queryable: Queryable,
+  entries: readonly PublishedAction[],
+): Promise<void> {
   await queryable.query({
     text: `
       insert into audit_log (id, done_at, action, subject, reason, done_by, old_value, new_value, input, is_published)
-      values ($1::uuid, $2::timestamptz, $3::text, $4::text, $5::text, $6::text, $7::jsonb, $8::jsonb, $9::jsonb, true)`,
-    values: [id, at, action, subject, reason, by, before, after, input],
+      select *, true from json_to_recordset($1::json)
+        e (id uuid, at timestamptz, action text, subject text, reason text, by text, before jsonb, after jsonb, input jsonb)`,
+    values: [JSON.stringify(entries)],
   });
 }

@@ -24,6 +24,7 @@ import { decideDifference } from '../reconciliation/differences';
 import { withdrawStatement } from '../reconciliation/statements';
 import { changeInstrumentNames } from '../trading/instrument-names';
 import { LostActionRefusedError } from './lost-actions';
+import { requireEarlierClosings } from './lost-closings';
 
 /**
  * How each lost action that isn't a setting is applied again: unchanged, and in the names of those who did it. The operator who
@@ -252,6 +253,7 @@ async function closeAgain({ connection, entry, author, tradingDayEnd }: Context,
     throw new LostActionRefusedError(
       `apply or dismiss number ${earlier.number} first, which belongs in the report`,
     );
+  await requireEarlierClosings(connection, key);
   await closeDay(connection, key, tradingDayEnd, author);
 }
 

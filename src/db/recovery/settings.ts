@@ -25,6 +25,7 @@ import { importHolidays, listHolidays } from '../trading/holidays';
 import { importInstruments, listInstruments, removeInstruments } from '../trading/instruments';
 import { applyVenueChange, findVenueTerms, lockRouting } from '../venues/venues';
 import { accountName } from './name-setting';
+import { autoClose } from './lost-closings';
 import { defaultPlan, planTerms } from './lost-plans';
 import { convertingInstrument, operatorPrice } from './price-settings';
 import { tradingRule } from './rule-setting';
@@ -53,6 +54,7 @@ const SETTINGS: ReadonlyMap<string, (action: PublishedAction) => Setting> = new 
     'change plan commission': commission,
     'change plan': planTerms,
     'set default plan': defaultPlan,
+    'set auto-close': autoClose,
   }),
 );
 

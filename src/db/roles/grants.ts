@@ -14,6 +14,7 @@ const DELETABLE: readonly string[] = [
   'content_trades',
   'corrected_accounts',
   'currency_pairs',
+  'due_closings',
   'duplicates',
   'early_cancels',
   'fill_blocks',

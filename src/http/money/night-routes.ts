@@ -8,6 +8,7 @@ import {
   swapRatesBody,
   swapRatesQuery,
 } from '../../contracts/nights';
+import { findAutoClose } from '../../db/closing-days/waits';
 import { importJudgedSwaps, setJudgedPrices } from '../../db/nights/judge-revision';
 import { findNight, findNightState } from '../../db/nights/night-state';
 import { todayOf, type Calendar } from '../../db/nights/nights';
@@ -74,9 +75,13 @@ export const NIGHT_OPERATIONS = {
   getNightState: operation({
     route: 'GET /v1/operator/nights',
     permission: 'observe',
-    summary: 'Show how far the nights are booked, and what waits',
+    summary: 'Show how far the nights are booked, and what they and the closing of days wait for',
     answer: { schema: nightStateBody },
-    handle: async ({ pool, tradingDayEnd }) => findNightState(pool, await calendar(pool, tradingDayEnd)),
+    async handle({ pool, tradingDayEnd }) {
+      const days = await calendar(pool, tradingDayEnd);
+      const autoClose = await findAutoClose(pool, days);
+      return { ...(await findNightState(pool, days)), ...(autoClose && { autoClose }) };
+    },
   }),
   runNight: operation({
     route: 'POST /v1/operator/nights',

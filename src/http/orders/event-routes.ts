@@ -1,6 +1,7 @@
 import type { Request, Response } from 'express';
 import { z } from 'zod';
 import { moneyEvent } from '../../contracts/balances';
+import { dayEvent } from '../../contracts/closing-days';
 import { operatorEventQuery, streamedEvent } from '../../contracts/event-stream';
 import { marginEvent } from '../../contracts/margin';
 import { accountOf, releaseRequest } from '../authentication';
@@ -88,6 +89,23 @@ const MONEY_STREAM = {
   },
 };
 
+const DAY_STREAM = {
+  description:
+    'Like `GET /v1/events`, but the `data` is a `DayEvent`, with numbers of its own. After a restore, the stream goes on, and repeats the days that are closed again.',
+  headers: position,
+  answer: {
+    ...STREAM.answer,
+    schema: dayEvent,
+    example: {
+      number: 177_499_800_000_001,
+      accountId: 'acme',
+      day: '2026-03-31',
+      statementId: '5d41402abc4b2a76b9719d911017c592',
+      month: '2026-03',
+    },
+  },
+};
+
 export const EVENT_OPERATIONS = {
   streamEvents: operation({
     route: 'GET /v1/events',
@@ -109,6 +127,13 @@ export const EVENT_OPERATIONS = {
     summary: 'Receive the entries of all balances as they are booked',
     ...MONEY_STREAM,
     respond: (deps, { request, response }) => stream(deps, accountOf(response), request, response, 'money'),
+  }),
+  streamDayEvents: operation({
+    route: 'GET /v1/day-events',
+    permission: 'read',
+    summary: 'Receive an event for each statement that becomes final',
+    ...DAY_STREAM,
+    respond: (deps, { request, response }) => stream(deps, accountOf(response), request, response, 'days'),
   }),
 };
 
@@ -141,6 +166,15 @@ export const OPERATOR_EVENT_OPERATIONS = {
     ...MONEY_STREAM,
     respond: (deps, { query, request, response }) =>
       stream(deps, query.accountId, request, response, 'money'),
+  }),
+  streamAllDayEvents: operation({
+    route: 'GET /v1/operator/day-events',
+    permission: 'observe',
+    backend: 'events',
+    summary: 'Receive an event for each statement of any account that becomes final',
+    query: operatorEventQuery,
+    ...DAY_STREAM,
+    respond: (deps, { query, request, response }) => stream(deps, query.accountId, request, response, 'days'),
   }),
 };
 

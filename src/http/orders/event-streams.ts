@@ -4,6 +4,7 @@ import { MARGIN_FEED } from '../../db/margin/history';
 import { MONEY_FEED } from '../../db/money/money-events';
 import { ORDER_FEED } from '../../db/orders/event-stream';
 import type { Queryable } from '../../db/pool';
+import { DAY_FEED } from '../../db/reconciliation/day-events';
 import type { Logger } from '../../platform/logger';
 import type { Metrics } from '../../platform/metrics';
 import { repeat, type Repetition } from '../../platform/repeat';
@@ -17,7 +18,7 @@ const PAGE_EVENTS = 200;
 /** Proxies close connections on which nothing is sent for a minute. */
 const HEARTBEAT_INTERVAL_MS = 15_000;
 
-const FEEDS = { orders: ORDER_FEED, margin: MARGIN_FEED, money: MONEY_FEED };
+const FEEDS = { orders: ORDER_FEED, margin: MARGIN_FEED, money: MONEY_FEED, days: DAY_FEED };
 export type FeedName = keyof typeof FEEDS;
 
 /** A client that listens to the events of an account, or of all. */
@@ -110,7 +111,7 @@ export class EventStreams {
   async #checkCursor(feed: FeedName, lastNumber: number): Promise<number> {
     await this.#requireKept(feed, lastNumber);
     const latest = await FEEDS[feed].lastNumber(this.#queryable);
-    if (lastNumber > latest) {
+    if (lastNumber > ((await FEEDS[feed].highestCursor?.(this.#queryable)) ?? latest)) {
       // Waiting for it would hide all events until then, for example after the database was restored from a backup.
       throw invalidRequest([
         { field: 'Last-Event-ID', message: `must not be above ${latest}, the latest event` },

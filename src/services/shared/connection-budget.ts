@@ -30,7 +30,7 @@ export const POOLS = {
   'order-api readiness': { programs: ['order-api'], size: 1 },
   'console readiness': { programs: ['console'], size: 1 },
   // Each activity uses one connection, and one replaces a broken one. The verification reads a page of fills in one statement.
-  maintenance: { programs: ['order-worker'], size: 7, kept: 0, statementTimeoutMs: 60_000 },
+  maintenance: { programs: ['order-worker'], size: 8, kept: 0, statementTimeoutMs: 60_000 },
   repairs: { programs: ['order-worker'], size: 2, ...WHILE_IN_TURN },
   'protection check': { programs: ['order-worker'], size: 1, ...WHILE_IN_TURN },
   margin: { programs: ['order-worker'], size: 2 },

@@ -2,11 +2,12 @@
 import { Client as PostgresClient } from 'pg';
 import type { Config } from '../../config/config';
 import { givenText } from '../../config/given';
+import { findChoice } from '../../db/closing-days/auto-close';
 import { listMarkets, listSessions, readTermFacts } from '../../db/operators/safety-facts';
 import type { Pool } from '../../db/pool';
 import { listVenues } from '../../db/venues/venues';
 import { judgeLink, judgeQuoteSenders, judgeSessions, type Link } from '../../domain/safety/deployment';
-import type { Finding } from '../../domain/safety/finding';
+import { noteIf, type Finding } from '../../domain/safety/finding';
 import { judgeQuotes, judgeVenue } from '../../domain/safety/market';
 import { judgeTerms } from '../../domain/safety/terms';
 import { venueTopics } from '../../kafka/topics';
@@ -34,6 +35,11 @@ export async function judgeInstallation(config: Config, pool: Pool, journals: Po
   ]);
   return [
     ...judgeTerms(terms),
+    ...noteIf(
+      (await findChoice(pool)) === undefined,
+      'days',
+      'none closes by itself; "tekil statement auto-close --after 2h --reason TEXT" turns that on',
+    ),
     ...judgeQuotes(markets, quotes),
     ...venues,
     ...judgeSessions([...sessions, ...adapters]),

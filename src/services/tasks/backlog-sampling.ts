@@ -1,4 +1,6 @@
 import type { Config } from '../../config/config';
+import type { DayWait } from '../../contracts/closing-days';
+import { findAutoClose } from '../../db/closing-days/waits';
 import { countLevels } from '../../db/margin/levels';
 import type { GaugeValues } from '../../db/operators/measurements';
 import { countJumpedPrices } from '../../db/valuation/prices';
@@ -26,6 +28,7 @@ import { countStuckOrders } from '../../db/recovery/overdue-orders';
 import type { Pool } from '../../db/pool';
 import { countFailingAccounts } from '../../db/task-failures';
 import { REASON_LABELS } from '../../domain/attention';
+import { groupBy } from '../../domain/groups';
 import { HELD_STATES } from '../../domain/repair';
 import type { Metrics } from '../../platform/metrics';
 import { startSampler, type Sample } from '../../platform/sampler';
@@ -83,6 +86,7 @@ function samplesOf(pool: Pool, m: Metrics, config: Config): SharedSample[] {
     ],
     ['terms', [m.accountsWithoutTerms], async () => [(await countHoldersWithoutTerms(pool)).count]],
     ['night', [m.nightWaitingSeconds], () => night(pool, config)],
+    ['days', [m.dayWaitingSeconds, m.statementMissingSeconds], () => days(pool, config)],
     [
       'backpressure',
       [m.backpressure],
@@ -147,6 +151,17 @@ async function margin(pool: Pool): Values {
 async function night(pool: Pool, config: Config): Values {
   const since = await findWaitingSince(pool, { tradingDayEnd: config.TRADING_DAY_END });
   return [since === null ? 0 : Math.max(0, Date.now() - Date.parse(since)) / 1_000];
+}
+
+/** Each cause has one gauge, and names only its oldest day, so that it raises one alert. */
+async function days(pool: Pool, config: Config): Values {
+  const { waits = [] } = (await findAutoClose(pool, { tradingDayEnd: config.TRADING_DAY_END })) ?? {};
+  const oldest = (all: readonly DayWait[], labels = {}): GaugeValues =>
+    all.slice(0, 1).map(({ day, since }) => [{ ...labels, day }, (Date.now() - Date.parse(since)) / 1_000]);
+  return [
+    oldest(waits.filter(({ source }) => source === undefined)),
+    [...groupBy(waits, ({ source }) => source)].flatMap(([source, own]) => oldest(own, { source })),
+  ];
 }
 
 /** PostgreSQL hides when the transactions of other users began, so this measures how long the oldest one stays the same. */

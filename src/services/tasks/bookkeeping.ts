@@ -5,6 +5,7 @@ import { numberMoneyEntries } from '../../db/money/money-events';
 import { copyNextBatch, retryFailedMembers } from '../../db/plans/members';
 import { storeDayEnd } from '../../db/trading-days';
 import { purgePlan, retentionReader } from '../shared/maintenance';
+import { numberDayEvents } from '../../db/reconciliation/day-events';
 import { defineTask } from './task';
 
 /** The tasks that only make a call or two. */
@@ -29,6 +30,16 @@ export const moneyEvents = defineTask({
   alert: 'ticket',
   awaits: [WORK.moneyEvents],
   run: ({ pool }) => numberMoneyEntries(pool),
+});
+
+export const dayEvents = defineTask({
+  process: 'order-worker',
+  work: 'number the events of closed statements',
+  pauseMs: 1_000,
+  maxPauseMs: 8_000,
+  alert: 'ticket',
+  awaits: [WORK.dayEvents],
+  run: ({ pool }) => numberDayEvents(pool),
 });
 
 export const lateFills = defineTask({

@@ -1,6 +1,6 @@
 import { answerTimes } from './answer-times';
 import { bookingHeartbeats } from './booking-heartbeats';
-import { dedupWindow, lateFills, moneyEvents, planChanges, settings } from './bookkeeping';
+import { dayEvents, dedupWindow, lateFills, moneyEvents, planChanges, settings } from './bookkeeping';
 import { expiries, massCancels } from './cancels';
 import { operatorActions, orderEvents } from './event-publisher';
 import { fillPrices } from './fill-prices';
@@ -41,6 +41,7 @@ export const TASKS = {
   'order-events': orderEvents,
   'operator-actions': operatorActions,
   money_events: moneyEvents,
+  day_events: dayEvents,
   workflow_failures: workflowFailures,
   repairs,
   // It handles all overdue orders. Users' dashboards and alerts have this name as a label.
