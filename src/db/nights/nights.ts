@@ -6,7 +6,7 @@ import type { Night, NightSymbol } from '../../domain/nights/closing-prices';
 import { isFarPrice } from '../../domain/nights/doubts';
 import { REVISED_NIGHTS } from '../../domain/nights/night';
 import { isCurrencyPair } from '../../domain/nights/swap-units';
-import { unixMsOf } from '../../domain/time-zone';
+import { firstUnixMsOf } from '../../domain/time-zone';
 import { nextDay, startOfTradingDay, tradingDayOf } from '../../domain/trading-day';
 import { namesOf } from '../../domain/names-of';
 import { recordAction, type Action } from '../audit-log';
@@ -193,7 +193,7 @@ const LAST_OPEN = `(
 
 /** The last moment at which a day's close can be taken. A market may close after the end of the trading day. */
 function latestCloseMs(day: string, calendar: Calendar): number {
-  const midnightMs = unixMsOf(Date.parse(nextDay(day)), calendar.tradingDayEnd.timeZone) ?? 0;
+  const midnightMs = firstUnixMsOf(Date.parse(nextDay(day)), calendar.tradingDayEnd.timeZone);
   return Math.max(endOf(day, calendar).getTime(), midnightMs) - 1;
 }
 
