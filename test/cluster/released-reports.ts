@@ -25,3 +25,16 @@ export async function loadReportsOf(root: string, queryable: Queryable): Promise
     ...(load('./month-report.js') as typeof MonthReports),
   };
 }
+
+/** Trades have got these members since 0.10.0. */
+const NEW_MEMBERS = new Set(['cause', 'groupId', 'realisedProfit', 'profitCurrency']);
+
+/** Copies reports, or rows that contain them, without what the release doesn't know. */
+export function asReleased<T>(reports: T): T {
+  const known = (trade: object): object =>
+    Object.fromEntries(Object.entries(trade).filter(([name]) => !NEW_MEMBERS.has(name)));
+  const text = JSON.stringify(reports, (name, value: unknown) =>
+    name === 'trades' && Array.isArray(value) ? value.map(known) : value,
+  );
+  return JSON.parse(text) as T;
+}

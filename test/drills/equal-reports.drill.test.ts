@@ -6,7 +6,7 @@ import { findDayReport } from '../../src/db/reconciliation/day-reports';
 import { findMonthReport } from '../../src/db/reconciliation/month-report';
 import type { TradingDayEnd } from '../../src/domain/deadlines';
 import { nextDay } from '../../src/domain/trading-day';
-import { loadReportsOf, type ReleasedReports } from '../cluster/released-reports';
+import { asReleased, loadReportsOf, type ReleasedReports } from '../cluster/released-reports';
 import { buildRelease } from '../cluster/versions';
 import { walk } from '../money/model/walk';
 import { World } from '../money/model/world';
@@ -37,11 +37,11 @@ afterEach(async () => {
 async function listStored(queryable: Queryable, day: string): Promise<unknown[]> {
   const { rows } = await queryable.query({
     text: `
-      select report, places, old_value, new_value, input from day_reports
+      select report, places, old_value, new_value, input - 'digest' as input from day_reports
       join audit_log on action = 'close day' and subject = day || ' of ' || account_id where day = $1 order by account_id`,
     values: [day],
   });
-  return rows;
+  return asReleased(rows);
 }
 
 /** Returns what the release would store. */
@@ -60,9 +60,9 @@ async function closeAsReleased(accountIds: readonly string[], day: string): Prom
 
 async function compareShown(accountId: string, days: readonly string[], end: TradingDayEnd): Promise<void> {
   for (const key of days.map((day) => ({ accountId, day })))
-    expect(await findDayReport(pool, key, end)).toEqual(await released.findDayReport(releasedPool, key, end));
+    expect(asReleased(await findDayReport(pool, key, end))).toEqual(await released.findDayReport(releasedPool, key, end));
   for (const key of ['2026-02', '2026-03'].map((month) => ({ accountId, month })))
-    expect(await findMonthReport(pool, key, end)).toEqual(
+    expect(asReleased(await findMonthReport(pool, key, end))).toEqual(
       await released.findMonthReport(releasedPool, key, end),
     );
 }
