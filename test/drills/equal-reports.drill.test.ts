@@ -37,7 +37,7 @@ afterEach(async () => {
 async function listStored(queryable: Queryable, day: string): Promise<unknown[]> {
   const { rows } = await queryable.query({
     text: `
-      select report, places, old_value, new_value, input - 'digest' as input from day_reports
+      select report, places, old_value, new_value, input from day_reports
       join audit_log on action = 'close day' and subject = day || ' of ' || account_id where day = $1 order by account_id`,
     values: [day],
   });
@@ -60,10 +60,12 @@ async function closeAsReleased(accountIds: readonly string[], day: string): Prom
 
 async function compareShown(accountId: string, days: readonly string[], end: TradingDayEnd): Promise<void> {
   for (const key of days.map((day) => ({ accountId, day })))
-    expect(asReleased(await findDayReport(pool, key, end))).toEqual(await released.findDayReport(releasedPool, key, end));
+    expect(asReleased(await findDayReport(pool, key, end))).toEqual(
+      asReleased(await released.findDayReport(releasedPool, key, end)),
+    );
   for (const key of ['2026-02', '2026-03'].map((month) => ({ accountId, month })))
     expect(asReleased(await findMonthReport(pool, key, end))).toEqual(
-      await released.findMonthReport(releasedPool, key, end),
+      asReleased(await released.findMonthReport(releasedPool, key, end)),
     );
 }
 
