@@ -7,7 +7,7 @@ export type Lookup<Item, Result> = (item: Item) => Result;
 
 type ColumnType = 'text' | 'bigint' | 'boolean' | 'timestamptz' | 'jsonb';
 
-export interface ItemStatement<Item> {
+interface ItemStatement<Item> {
   /** The values of an item, by names and types such as `account_id text`. */
   readonly columns: Readonly<Record<`${string} ${ColumnType}`, (item: Item) => unknown>>;
   /** A query that finds the rows of the item `s`. */

@@ -14,7 +14,7 @@ export interface FillRange extends PositionKey {
   readonly at: Date | '-infinity';
 }
 
-export interface TimedTrade {
+interface TimedTrade {
   readonly step: NumberedTrade;
   readonly atMs: number;
 }
