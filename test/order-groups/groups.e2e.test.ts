@@ -16,6 +16,7 @@ import type { ServiceProcess } from '../support/service-process';
 import { startSystem, SYMBOL, type TestSystem } from '../support/system';
 import { temporalClient, type OperatorClient } from '../support/temporal-client';
 import { waitFor } from '../support/wait-for';
+import { changeExitsTwice } from './restored-changes';
 
 /** Only order-worker runs workflows here, so that a test can kill all of them. The test plays the venue, and judges by what that gets. */
 
@@ -288,7 +289,7 @@ async function closeAPart(group: Awaited<ReturnType<typeof setup>>) {
   };
 }
 
-test('groups and closes that a restore has removed come back with their answers, cancels and orders', async () => {
+test('groups and closes that a restore has removed come back with their answers, changes, cancels and orders', async () => {
   const { pool } = system.database;
   const twap = await setup({ twap: { slices: 4, intervalSeconds: 600 } });
   const cancelled = await setup({ twap: { slices: 4, intervalSeconds: 600 } });
@@ -296,8 +297,10 @@ test('groups and closes that a restore has removed come back with their answers,
   const refused = await setup({ ...BRACKET, stopLoss: { stopPrice: '105' } });
   const groups = [twap, cancelled, bracket, refused];
   const stopped = await setup({ ...BRACKET, takeProfit: undefined });
+  const changed = await setup({ ...BRACKET, takeProfit: undefined });
   const backup = await backUp(system.database);
   const closed = await closeAPart(stopped);
+  const expectChanges = await changeExitsTwice(changed);
   const answerOf = (group: typeof twap) =>
     waitFor('an answer', async () => {
       const { status, body } = await group.submit();
@@ -332,6 +335,7 @@ test('groups and closes that a restore has removed come back with their answers,
 
   expect(await Promise.all(groups.map(answerOf))).toEqual(first);
   await closed.expectOneSale();
+  await expectChanges();
   await Promise.all([twap.until({ filledQuantity: '25' }), bracket.until({ protectedQuantity: '40' })]);
   await Promise.all([twap.pass(600), cancelled.pass(600), bracket.fill('entry:1', '60')]);
   await Promise.all([twap.got('slice:2'), bracket.confirmReplacement('sl:1', 1)]);

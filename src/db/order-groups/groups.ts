@@ -117,7 +117,18 @@ export async function insertGroup(
 /** Lists the orders of a group. The first one is that with which it was accepted. */
 export async function listChildren(queryable: Queryable, key: GroupKey): Promise<OrderRow[]> {
   const orders = await listOrdersOfGroup(queryable, key);
-  return inSequence(orders.flatMap(({ role, ...order }) => (role === null ? [] : [{ ...order, role }])));
+  const children = orders.flatMap(({ role, ...order }) => (role === null ? [] : [{ ...order, role }]));
+  const roles = new Set(children.map(({ role }) => role));
+  const isEitherFirst = !roles.has('entry') && roles.has('stopLoss') && roles.has('takeProfit');
+  return inSequence(children, isEitherFirst ? await findFirstRequest(queryable, key) : undefined);
+}
+
+async function findFirstRequest(queryable: Queryable, key: GroupKey): Promise<GroupRequest | undefined> {
+  const row = await firstRow<{ request: GroupRequest }>(queryable, {
+    text: `select coalesce(g.first_request, g.request) as "request" from ${BY_KEY}`,
+    values: [key.accountId, key.groupId],
+  });
+  return row?.request;
 }
 
 /** A group with its orders, as the API shows it. */

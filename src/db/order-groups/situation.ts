@@ -16,7 +16,7 @@ import { cancellingSince } from '../orders/open-orders';
 import { routeOf } from '../orders/orders';
 import { firstRow, millisecondsOf, type Queryable } from '../pool';
 import { announcedOfExits, heldForExits } from './held';
-import { isLive, type GroupRow } from './groups';
+import { isLive, linkOf, type GroupRow } from './groups';
 import { isStopUnfunded } from './unfunded';
 import { findKept, hasCashCheck, lockRoom } from './unreserved';
 
@@ -161,7 +161,7 @@ export async function readSituation(
   });
   assert(row !== undefined, 'groups are never deleted');
   const { instrument, history, awaited, unclaimed, isClosing, ...facts } = row;
-  const children = inSequence(row.children);
+  const children = inSequence(row.children, linkOf(group).request);
   return completed(queryable, isOutOfStep, {
     ...facts,
     held: heldBy(request.groupId, row.held, history),

@@ -1,7 +1,7 @@
 import { decimal, largest, ZERO, type Decimal } from '../decimal';
 import { isAcknowledged, isTerminal, type OrderStatus, type ReplacementStatus } from '../order';
 import { type VenueReports } from '../order-state';
-import { childNumber, ROLES, type Role } from './group';
+import { childNumber, ROLES, type GroupRequest, type Role } from './group';
 
 /** An order of a group, as planners see it. Decimals are canonical text. */
 export interface Child {
@@ -54,12 +54,18 @@ export interface Replacement {
 /** The `replaceId` of a group's own replacements begins like this. */
 export const OWN_REPLACEMENT = 'group-';
 
-/** Sorts by role and number. The first one is the order with which the group was accepted. */
-export function inSequence<C extends Pick<Child, 'clientOrderId' | 'role'>>(children: readonly C[]): C[] {
+/**
+ * Sorts by role and number. The first one is the order with which the group was accepted.
+ * @param accepted the group's first request. A stop loss that was added later follows the take profit
+ */
+export function inSequence<C extends Pick<Child, 'clientOrderId' | 'role'>>(
+  children: readonly C[],
+  accepted?: Pick<GroupRequest, 'stopLoss'>,
+): C[] {
+  const isStopAdded = accepted !== undefined && accepted.stopLoss === undefined;
+  const placeOf = ({ role }: C): number => (role === 'stopLoss' && isStopAdded ? ROLES.length : ROLES.indexOf(role));
   return children.toSorted(
-    (a, b) =>
-      ROLES.indexOf(a.role) - ROLES.indexOf(b.role) ||
-      childNumber(a.clientOrderId) - childNumber(b.clientOrderId),
+    (a, b) => placeOf(a) - placeOf(b) || childNumber(a.clientOrderId) - childNumber(b.clientOrderId),
   );
 }
 
