@@ -63,7 +63,8 @@ export function inSequence<C extends Pick<Child, 'clientOrderId' | 'role'>>(
   accepted?: Pick<GroupRequest, 'stopLoss'>,
 ): C[] {
   const isStopAdded = accepted !== undefined && accepted.stopLoss === undefined;
-  const placeOf = ({ role }: C): number => (role === 'stopLoss' && isStopAdded ? ROLES.length : ROLES.indexOf(role));
+  const placeOf = ({ role }: C): number =>
+    role === 'stopLoss' && isStopAdded ? ROLES.length : ROLES.indexOf(role);
   return children.toSorted(
     (a, b) => placeOf(a) - placeOf(b) || childNumber(a.clientOrderId) - childNumber(b.clientOrderId),
   );
