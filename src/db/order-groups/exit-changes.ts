@@ -16,7 +16,6 @@ export async function findExitChange(
   changeId: string,
 ): Promise<DecidedChange | undefined> {
   const row = await firstRow<{ decision: DecidedChange }>(queryable, {
-    name: 'find-exit-change',
     text: `select c.decision as "decision" from ${BY_KEY}`,
     values: [accountId, groupId, changeId],
   });
@@ -56,7 +55,6 @@ export async function isChangePublished(
   changeId: string,
 ): Promise<boolean> {
   const row = await firstRow(queryable, {
-    name: 'is-change-published',
     text: `
       select from ${BY_KEY} and (c.last_sequence is null or (
         select e.number from order_events e
