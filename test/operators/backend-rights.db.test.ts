@@ -1,5 +1,7 @@
 import { numberMoneyEntries } from '../../src/db/money/money-events';
 import { bookMovements } from '../../src/db/executions/movements';
+import { numberDayEvents } from '../../src/db/reconciliation/day-events';
+import { closeDay } from '../../src/db/reconciliation/day-reports';
 import { inTransaction } from '../../src/db/transaction';
 import { openAccount } from '../../src/db/operators/open-account';
 import { numberEvents } from '../../src/db/orders/event-stream';
@@ -91,7 +93,9 @@ async function aClient(digits: string): Promise<HttpClient> {
   ];
   expect(answers).toMatchObject([{ status: 201 }, { status: 201 }]);
   await market.hold({ EURUSD: '1.09' });
-  await Promise.all([numberEvents(api.pool), numberMoneyEntries(api.pool)]);
+  const key = { accountId: account.accountId, day: '2020-01-02' };
+  await closeDay(api.pool, key, DEADLINE_RULES.tradingDayEnd, TESTER);
+  await Promise.all([numberEvents(api.pool), numberMoneyEntries(api.pool), numberDayEvents(api.pool)]);
   return own;
 }
 
