@@ -8,7 +8,7 @@ import type { ServiceProcess } from '../support/service-process';
 import { startSystem, SYMBOL, type ServiceName } from '../support/system';
 import { startTcpRelay, type TcpRelay } from '../support/tcp-relay';
 import { temporalClient } from '../support/temporal-client';
-import { withinLimit } from '../torture/venue/exchange';
+import { withinLimit } from '../torture/venue/market';
 
 export const ACCOUNT = 'demo';
 export const TASK_QUEUE = 'tekil-submissions';

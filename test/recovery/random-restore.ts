@@ -18,7 +18,7 @@ import { TESTER } from '../support/author';
 import { seeded } from '../support/seeded';
 import { aBody, startSystem, SYMBOL } from '../support/system';
 import { waitFor } from '../support/wait-for';
-import { withinLimit } from '../torture/venue/exchange';
+import { withinLimit } from '../torture/venue/market';
 import { LedgerVenue, type LedgerOrder } from './ledger-venue';
 import { backUp } from './restores';
 

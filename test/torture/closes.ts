@@ -99,7 +99,10 @@ async function openPosition(
 }
 
 /** Waits until the entry has ended and the exits rest. Tekil's own rows only set the pace. */
-async function awaitOrders({ system, signal }: Parts, { accountId }: ApiClient): Promise<void> {
+export async function awaitOrders(
+  { system, signal }: Pick<Parts, 'system' | 'signal'>,
+  { accountId }: ApiClient,
+): Promise<void> {
   const unsettled = `
     select from orders where account_id = $1
       and (status in ('PENDING_NEW', 'UNACKNOWLEDGED') or status in ('NEW', 'PARTIALLY_FILLED') and client_order_id like '%entry%')

@@ -23,6 +23,7 @@ export const SHORT_RUN = {
     thirdSlices: 1,
     closeOuts: 1,
     closes: 1,
+    movedStops: 1,
   },
   sharesServers: true,
 };
@@ -39,6 +40,7 @@ export const LONG_RUN = {
     thirdSlices: 2,
     closeOuts: 2,
     closes: 2,
+    movedStops: 2,
   },
   sharesServers: false,
 };

@@ -12,6 +12,7 @@ import { idAtVenue, OPEN } from './checker/judge';
 import { countLoneTicks } from './checker/readings';
 import { readTrace, startTrace } from './checker/trace';
 import type { MarginRun } from './checker/valuation';
+import { changeAfterRestore } from './exits-after-restore';
 import { FaultRunner } from './fault-runner';
 import { faultsOf, type Arena } from './faults';
 import { FILL_AIM_MS, fillWaits, lengthOf } from './fill-waits';
@@ -209,6 +210,10 @@ async function judge(
   const lateFills = await explainLateFills(operator.client, waits, fillLimitMs ?? FILL_AIM_MS);
   await saveHistories(operator.client, [...violations, ...lateFills], folder);
   const night = await scene.night.judge({ evidence, ledger, violations });
+  const restored =
+    night.coverage['restores'] === 1
+      ? await changeAfterRestore(scene, addressesOf(scene.system, scene.reports.topic))
+      : [];
   return {
     night: night.coverage,
     longestFillWaitMs: waits[0] === undefined ? 0 : lengthOf(waits[0]),
@@ -222,6 +227,7 @@ async function judge(
       ...runner.failures,
       ...violations,
       ...night.violations,
+      ...restored,
       ...scene.reports.violations(),
       ...(fillLimitMs === undefined ? [] : lateFills),
       ...(ledger.orders.length === 0 ? [NOTHING_TRADED] : []),
@@ -317,7 +323,9 @@ async function awaitRest(
 
 function liveOrders({ orders }: Evidence, ledger: Ledger): string[] {
   const live = new Set(ledger.orders.filter(({ status }) => status === 'LIVE').map(({ id }) => id));
-  return orders.map(({ order = '' }) => order).filter((order) => live.has(idAtVenue(order)));
+  // The groups whose exits are changed stay for the restore.
+  const names = orders.map(({ order = '' }) => order).filter((order) => !order.includes('/moved:'));
+  return names.filter((order) => live.has(idAtVenue(order)));
 }
 
 /** The clients cancel every order that is still live, and the venue no longer misses or refuses that. Prices recover. */

@@ -13,6 +13,8 @@ export interface Traffic {
   readonly closeOuts: number;
   /** The closes whose sale was filled. */
   readonly closes: number;
+  /** The stops that the venue has moved for a change of exits. */
+  readonly movedStops: number;
 }
 
 /** @param orders Tekil's orders, each named as `account/clientOrderId` */
@@ -29,6 +31,9 @@ export function trafficOf(orders: readonly string[], ledger: Ledger): Traffic {
     thirdSlices: named(/:slice:3$/).length,
     closeOuts: named(/\/close-out:/).length,
     closes: named(/\/close:\w+:1$/).filter(({ status }) => status === 'FILLED').length,
+    movedStops: named(/\/moved:sl:/).filter(({ terms, states }) =>
+      states?.some(({ stopPrice }) => stopPrice !== terms.stopPrice),
+    ).length,
   };
 }
 

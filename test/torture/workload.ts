@@ -2,10 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { seeded } from '../support/seeded';
 import { SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import type { ClientAnswer } from './checker/check';
+import type { Exits } from './checker/exits';
 import type { Payment } from './checker/money';
 import type { Halt } from './checker/readings';
 import type { MarginAccount } from './checker/valuation';
 import { closePositions } from './closes';
+import { changeExits, type ExitChanger } from './exits';
 import { tradeGroups } from './groups';
 import type { RunLog } from './log';
 import { tradeOnMargin } from './margin';
@@ -27,7 +29,8 @@ export interface Workload {
   readonly workflowIds: readonly string[];
   /** Stops sending new orders, and resolves when every order has its answer and every answer was requested again. */
   finish(): Promise<void>;
-  /** Cancels all groups, and these orders, each named as `account/clientOrderId`. */
+  readonly exits: Pick<ExitChanger, 'goOn'>;
+  /** Cancels these orders, and all groups but those whose exits are changed. Orders are named as `account/clientOrderId`. */
   cancel(orders: readonly string[]): Promise<void>;
   /** The orders that a mass cancel has to end, each named as `account/clientOrderId`. */
   readonly massCancelled: ReadonlySet<string>;
@@ -80,7 +83,9 @@ export async function startWorkload(
     }: { readonly clientOrderId: string; readonly isDifferent?: boolean },
   ): Promise<number | undefined> => {
     const close = 'closeId' in body ? { close: body as { closeId: string } } : {};
-    const request = { method, path, order: `${client.accountId}/${clientOrderId}`, isDifferent, ...close };
+    const exits = path.endsWith('/exits') || 'groupId' in body ? { exits: body as Exits } : {};
+    const order = `${client.accountId}/${clientOrderId}`;
+    const request = { method, path, order, isDifferent, sentMs: Date.now(), ...close, ...exits };
     try {
       const answer = await client.request(method, path, body);
       answers.push({ ...request, status: answer.status, body: answer.body, atMs: Date.now() });
@@ -198,6 +203,7 @@ export async function startWorkload(
     },
   };
   const closes = closePositions({ system, enter, signal, answers, ...desk });
+  const exits = changeExits({ system, enter, signal });
   const running = [
     tradeOnMargin({
       system,
@@ -211,6 +217,7 @@ export async function startWorkload(
     }),
     groups.finished,
     closes.finished,
+    exits.finished,
     movePayments(accountIds, payments, pay, () => signal.aborted),
     // The ledgers, with which quantities by venue are compared, know no splits.
     adjustPositions(operators, accountIds, enter, () => signal.aborted, !hasTwoVenues),
@@ -222,6 +229,7 @@ export async function startWorkload(
   return {
     ...massCancelsOf(clients, operators[0], answers, enter),
     desk,
+    exits,
     answers,
     payments,
     marginAccounts,

@@ -1,12 +1,14 @@
 import type { Ledger } from '../venue/ledger';
 import { checkCloses } from './closes';
 import type { Evidence, Message, Row } from './evidence';
+import { checkExits, type Exits } from './exits';
 import { checkGroups } from './groups';
-import { idAtVenue, OPEN, VENUE_RULES, waitsForPerson, type Case } from './judge';
+import { idAtVenue, VENUE_RULES, waitsForPerson, type Case } from './judge';
 import { checkMargin } from './margin';
 import { checkMoney, type Payment } from './money';
 import { fold, inOrder, PROFIT_PLACES, unitsOf, type Adjustment, type Trade } from './positions';
 import { checkRoutes } from './routes';
+import { checkRuns } from './runs';
 import { EMPTY_TRACE } from './trace';
 import type { MarginRun } from './valuation';
 
@@ -20,6 +22,9 @@ export interface ClientAnswer {
   readonly isDifferent: boolean;
   /** The request, if it closes a position. */
   readonly close?: { readonly closeId: string; readonly quantity?: string };
+  /** The request, if it has exits. */
+  readonly exits?: Exits;
+  readonly sentMs?: number;
   readonly status?: number;
   readonly body?: string;
   /** When the answer arrived. */
@@ -70,6 +75,7 @@ export function check(evidence: Evidence, observations: Observations): Violation
     ...checkRoutes(evidence, cases, observations.ledger),
     ...checkGroups(evidence, cases, answers),
     ...checkCloses(cases, answers),
+    ...checkExits(cases, answers),
     ...observations.deaths.map((detail) => ({ rule: 'no process ends by itself', detail })),
     ...checkAnswers(evidence, observations.answers),
     ...checkErrors(observations),
@@ -377,24 +383,4 @@ function outcomeOf(events: readonly Message[]): { ending: string | undefined; fi
     ending: ends.find((end = '') => ENDINGS.includes(end) || (isAmended && end === 'FILLED')),
     filled: sumOf([...fills.values()].map((fill) => fill['quantity'])),
   };
-}
-
-function checkRuns({ runs, orders }: Evidence): Violation[] {
-  const open = runs
-    .filter(({ workflowId, status }) => status === 'RUNNING' && !workflowId.startsWith('group:'))
-    .map(({ workflowId }) => workflowId);
-  const live = orders
-    .filter(({ status = '' }) => OPEN.has(status))
-    .map(({ order = '' }) => `order:${order.replace('/', ':')}`);
-  const failed = runs.filter(({ status }) => status === 'FAILED' || status === 'TIMED_OUT');
-  const differences = [
-    ...open.filter((id) => !live.includes(id)).map((id) => ({ id, detail: 'open, but the order has ended' })),
-    ...live.filter((id) => !open.includes(id)).map((id) => ({ id, detail: 'not open' })),
-    ...failed.map(({ workflowId, status }) => ({ id: workflowId, detail: status })),
-  ];
-  return differences.map(({ id, detail }) => ({
-    rule: 'an order has an open run exactly while it is live',
-    detail: `${id}: ${detail}`,
-    order: id.split(':').slice(1).join('/'),
-  }));
 }

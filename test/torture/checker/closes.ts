@@ -19,9 +19,9 @@ interface Close {
   readonly finals: readonly ClientAnswer[];
 }
 
-const ENTRY = /\/(entry|held:entry:1)$/;
-const PURCHASES = /\/(entry|held:entry:1|again)$/;
-const EXITS = /\/(stop|held:(sl|tp):\d+)$/;
+const ENTRY = /\/(entry|\w+:entry:1)$/;
+const PURCHASES = /\/(entry|\w+:entry:1|again)$/;
+const EXITS = /\/(stop|\w+:(sl|tp):\d+)$/;
 const SALES = /^[^/]+\/close:\w+:\d+$/;
 /** The venue trades parts of a lot, for which no stop is expected. */
 const LOT = unitsOf('1');

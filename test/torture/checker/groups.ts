@@ -46,6 +46,8 @@ export const restingOf = (entries: readonly LedgerOrder[]): bigint =>
 export const textOf = (units: bigint): string => String(Number(`${units}e-18`));
 const callsPerson = ({ row, orders }: Group): boolean =>
   [row, ...orders.map((order) => order.row)].some(({ attention }) => attention !== '');
+const hasChangedExits = ({ answers }: Group): boolean =>
+  answers.some(({ exits }) => exits?.changeId !== undefined);
 
 /** Each rule returns how a group breaks it, or undefined. */
 const GROUP_RULES: Readonly<Record<string, (group: Group) => string | undefined>> = {
@@ -82,8 +84,8 @@ const GROUP_RULES: Readonly<Record<string, (group: Group) => string | undefined>
 
   'a position has its stop or needs attention': (group) => {
     const { row, answers } = group;
-    // The rules for closes judge that stop.
-    if (answers.some(({ close }) => close !== undefined)) return undefined;
+    // The rules for closes and for changes judge that stop.
+    if (answers.some(({ close }) => close !== undefined) || hasChangedExits(group)) return undefined;
     const isCancelled = answers.some(({ path, status = 0 }) => path.endsWith('/cancel') && status < 300);
     if (row['hasStop'] !== 'true' || isCancelled || callsPerson(group)) return undefined;
     const [entries, stops, profits] = ['entry', 'sl', 'tp'].map((role) => entriesOf(group, role)) as [
@@ -97,6 +99,7 @@ const GROUP_RULES: Readonly<Record<string, (group: Group) => string | undefined>
   },
 
   'a TWAP ends': (group) => {
+    if (hasChangedExits(group)) return undefined;
     const { hasStop, status } = group.row;
     return hasStop === 'false' && status === 'OPEN' && !callsPerson(group) ? 'it is OPEN' : undefined;
   },

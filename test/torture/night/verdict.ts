@@ -87,13 +87,13 @@ export function startNight(stage: Stage, services: Arena['services'], folder: st
   };
 }
 
-/** The adapters stay down, so the ledger stays as it was judged. */
+/** The adapters stay down until the night is judged again, so the ledger stays as it was. */
 async function restore(
   office: Office,
   { adapter, mainAdapter }: Arena['services'],
   backup: Backup,
 ): Promise<void> {
-  await Promise.all([adapter.close(), mainAdapter?.close()]);
+  await Promise.all([adapter.kill(), mainAdapter?.kill()]);
   await backup.restore();
   // It must post nothing.
   await insist(office, 'a run before the recovery', () => runHere(office));

@@ -1,14 +1,7 @@
 import Big from 'big.js';
 import type { Habit, Habits, Quirk, Traits } from './habits';
-import {
-  MARGIN_SYMBOLS,
-  type Act,
-  type Ledger,
-  type LedgerOrder,
-  type LedgerTrade,
-  type Silence,
-  type Terms,
-} from './ledger';
+import type { Act, Ledger, LedgerOrder, LedgerTrade, OrderState, Prices, Silence, Terms } from './ledger';
+import { isMarketable, isNear, priceOf, withinLimit } from './market';
 
 export interface Order extends LedgerOrder {
   readonly venueOrderId: string;
@@ -18,8 +11,9 @@ export interface Order extends LedgerOrder {
   quantity: string;
   /** What it had traded when the venue began to count from 0 again. Reports leave it out. */
   uncounted: string;
-  /** The price of all its trades. */
-  readonly price: string;
+  /** The price of its trades. */
+  price: string;
+  readonly states: OrderState[];
 }
 
 export interface Report {
@@ -41,13 +35,10 @@ export interface Report {
 /** The outcome of a cancel or replacement. */
 export type Outcome = 'done' | 'missed' | 'refused' | 'unknown';
 
-const MARKET_PRICE = '1.08';
 /** Longer than Tekil waits in a torture run before it asks, and shorter than an order may be sent. */
 const SLOW_ENTRY_MS = 8_000;
 /** Longer than a close-out waits before it turns to the next holding. */
 const SILENCE_MS = 8_000;
-/** The market reaches a price that is this near after some time. */
-const NEAR = '0.05';
 const MAX_REACH_MS = 3_000;
 const MAX_ENTRY_MS = 200;
 const MAX_FILL_PAUSE_MS = 500;
@@ -100,6 +91,7 @@ export class Exchange {
       ...{ id, currentId: id, uncounted: '0', venueOrderId: `V${this.#orders.length + 1}` },
       ...{ terms, quantity: terms.quantity, price: priceOf(terms, this.habits.upTo(9)) },
       ...{ status: 'ENTERING', trades: [], traded: '0', cancelsReceived: 0, isCancelRefused: false },
+      states: [],
     };
     this.#orders.push(order);
     this.#byId.set(id, order);
@@ -154,7 +146,7 @@ export class Exchange {
     this.#byId.get(id)!.isFillSkipped = true;
   }
 
-  replace(id: string, requestId: string, quantity: string): Outcome {
+  replace(id: string, requestId: string, { quantity, ...prices }: Prices & { quantity: string }): Outcome {
     const order = this.#find(id);
     if (order === undefined) return 'unknown';
     if (order.status !== 'LIVE' || Big(quantity).lte(order.traded)) return 'refused';
@@ -173,6 +165,7 @@ export class Exchange {
       this.#tell(cancelled);
     }
     order.quantity = Big(quantity).plus(order.uncounted).toFixed();
+    this.#move(order, prices);
     this.#rename(order, requestId);
     this.#tell(this.#reportOf(order, isRenewed ? 'NEW' : 'REPLACED'));
     return 'done';
@@ -236,6 +229,30 @@ export class Exchange {
     this.#byId.set(id, order);
   }
 
+  /** The market soon reaches an order that comes near it. */
+  #move(order: Order, prices: Prices): void {
+    const before = { ...order.terms, ...order.states.at(-1) };
+    this.#record(order, prices);
+    const after = { ...order.terms, ...order.states.at(-1) };
+    order.price = withinLimit(
+      after,
+      after.limitPrice === before.limitPrice ? order.price : priceOf(after, 1),
+    );
+    if (isNear(after) && !isNear(before)) this.#reach(order);
+  }
+
+  #record(order: Order, { limitPrice, stopPrice }: Prices = order.states.at(-1) ?? order.terms): void {
+    const { status, quantity, traded } = order;
+    const resting = status === 'LIVE' ? Big(quantity).minus(traded).toFixed() : '0';
+    order.states.push({ atMs: Date.now(), resting, traded, limitPrice, stopPrice });
+  }
+
+  #reach(order: Order): void {
+    this.later(this.habits.upTo(MAX_REACH_MS), () => {
+      this.#fill(order, this.habits.upTo(MAX_PIECES));
+    });
+  }
+
   #open(order: Order): void {
     const { symbol, timeInForce } = order.terms;
     const showsIn = (own: string, habit: Habit): boolean =>
@@ -245,6 +262,7 @@ export class Exchange {
       return;
     }
     order.status = 'LIVE';
+    this.#record(order);
     if (showsIn('LEAD', 'is silent about each ioc order in LEAD')) {
       this.later(SILENCE_MS, () => {
         this.#fill(order, 1);
@@ -254,15 +272,13 @@ export class Exchange {
     if (!this.habits.shows('sends no acknowledgement')) this.#tell(this.#reportOf(order, 'NEW'));
     if (isMarketable(order.terms)) this.#fill(order, this.habits.upTo(MAX_PIECES));
     else if (['ioc', 'fok'].includes(order.terms.timeInForce)) this.#end(order, 'CANCELLED');
-    else if (isNear(order.terms))
-      this.later(this.habits.upTo(MAX_REACH_MS), () => {
-        this.#fill(order, this.habits.upTo(MAX_PIECES));
-      });
+    else if (isNear(order.terms)) this.#reach(order);
   }
 
   #end(order: Order, status: 'CANCELLED' | 'REJECTED'): void {
     order.status = status;
     order.endedAtMs = Date.now();
+    if (status === 'CANCELLED') this.#record(order);
     this.#tell(this.#reportOf(order, status));
   }
 
@@ -288,6 +304,7 @@ export class Exchange {
     trades.push({ id, atMs: Date.now(), quantity, price, fee });
     order.traded = Big(order.traded).plus(quantity).toFixed();
     if (Big(order.traded).eq(order.quantity)) order.status = 'FILLED';
+    this.#record(order);
     const isPriceGarbled = this.habits.shows('garbles a price');
     const report = this.#reportOf(order, 'FILL');
     const at = new Date(
@@ -350,28 +367,4 @@ export class Exchange {
     this.#clockMs = Math.max(this.#clockMs + 1, Date.now());
     return new Date(this.#clockMs).toISOString();
   }
-}
-
-/** Margin symbols trade at an order's limit, so that a fill can confirm a gap of their feed. */
-function priceOf(terms: Terms, lastDigit: number): string {
-  const own = MARGIN_SYMBOLS.includes(terms.symbol) ? terms.limitPrice : undefined;
-  return own ?? withinLimit(terms, `${MARKET_PRICE}0${lastDigit}`);
-}
-
-/** The price, unless it is worse than the order's limit. */
-export function withinLimit(
-  { side, limitPrice }: { side: string; limitPrice?: string | undefined },
-  price: string,
-): string {
-  if (limitPrice === undefined) return price;
-  return (side === 'buy' ? Big(price).gt(limitPrice) : Big(price).lt(limitPrice)) ? limitPrice : price;
-}
-
-function isMarketable({ side, limitPrice = MARKET_PRICE, stopPrice = MARKET_PRICE }: Terms): boolean {
-  const [low, high] = side === 'buy' ? [stopPrice, limitPrice] : [limitPrice, stopPrice];
-  return Big(low).lte(MARKET_PRICE) && Big(high).gte(MARKET_PRICE);
-}
-
-function isNear({ limitPrice, stopPrice = limitPrice }: Terms): boolean {
-  return stopPrice !== undefined && Big(stopPrice).minus(MARKET_PRICE).abs().lte(NEAR);
 }

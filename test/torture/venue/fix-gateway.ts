@@ -55,9 +55,10 @@ export class FixGateway {
 
   #receive(message: Fields): void {
     const { 35: type, 11: id = '', 41: original = '', 38: quantity = '' } = message;
+    const terms = { quantity, limitPrice: message[44], stopPrice: message[99] };
     if (type === 'D') this.#enter(id, quantity, message);
     if (type === 'F') this.#answer(message, this.#exchange.cancel(original, id));
-    if (type === 'G') this.#answer(message, this.#exchange.replace(original, id, quantity));
+    if (type === 'G') this.#answer(message, this.#exchange.replace(original, id, terms));
     if (type !== 'H' || !this.#exchange.answersAbout(id)) return;
     const status = this.#exchange.answer(id);
     const unknown = { 6: '0', 11: id, 14: '0', 17: '0', 37: 'NONE', 39: '8', 103: '5', 150: 'I', 151: '0' };

@@ -19,6 +19,17 @@ export interface LedgerTrade {
   fee: string;
 }
 
+export type Prices = Pick<Terms, 'limitPrice' | 'stopPrice'>;
+
+/** An order in the book, from a time on. */
+export interface OrderState extends Prices {
+  readonly atMs: number;
+  /** What it can still trade. */
+  readonly resting: string;
+  /** Before busts and corrections. */
+  readonly traded: string;
+}
+
 export interface LedgerOrder {
   /** The id that the adapter gave it. */
   readonly id: string;
@@ -30,6 +41,8 @@ export interface LedgerOrder {
   readonly trades: LedgerTrade[];
   /** The sum of its trades before busts and corrections. */
   traded: string;
+  /** Oldest first. An order that never was in the book has none. */
+  readonly states?: OrderState[];
   /** When it was cancelled or rejected. */
   endedAtMs?: number;
   cancelsReceived: number;

@@ -59,7 +59,7 @@ export class RestGateway {
     if (request.method === 'GET') return this.#status(id);
     const body = JSON.parse(await text(request)) as Body;
     if (request.method === 'POST') return this.#enter(body);
-    if (request.method === 'PATCH') return this.#answerOf(this.#exchange.replace(id, body.id, body.quantity));
+    if (request.method === 'PATCH') return this.#answerOf(this.#exchange.replace(id, body.id, body));
     const outcome = this.#exchange.cancel(id, body.id);
     if (outcome === 'refused') this.#exchange.noteRefusedCancel(id);
     return this.#answerOf(outcome);
