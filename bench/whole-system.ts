@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { AGED_DEFAULTS, measureAged } from './support/aged';
+import { measureAppCalls } from './support/app-calls';
 import { measureBackendKey } from './support/backend-key';
 import { BAD_DAY, DEFAULT_LIMITS, measureBadDay, type BadDayOptions } from './support/bad-day';
 import { rootsOf } from './support/builds';
@@ -110,6 +111,7 @@ const PARTS: Readonly<Record<string, (bench: Bench) => Promise<unknown>>> = {
   memory: async (bench) =>
     measureMemory(bench.tekil, (await highestRate(bench, bench.tekil)) / 2, bench.minutes),
   groups,
+  'app-calls': ({ tekil, rounds }) => measureAppCalls(tekil, rounds),
   new: (bench) => beside(bench, [PEERS.temporal]),
   engines: (bench) => beside({ ...bench, builds: [bench.tekil] }, [PEERS.dbos, PEERS.restate, PEERS.express]),
   retries,

@@ -23,6 +23,7 @@ These parts run alone, and take none of these options, except that "floods" and 
   ${PROGRAMS.join(', ')}
 
 "aged" counts buffers with no history, a month and a year. Its defaults are --orders 300000 --seconds 30.
+"app-calls" times changes of exits, positions, fills and the statement, on an account with 2 groups and on one with 5,000.
 "retail" compares plain orders with those of margin accounts that pay a commission.
 "cost" divides the processor time of a filled order among the processes, and that of PostgreSQL among its users.
 "tracing" compares filled orders with tracing off and with every order traced.

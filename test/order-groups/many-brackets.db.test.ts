@@ -1,10 +1,12 @@
 import { countLiveGroups, lockGroup } from '../../src/db/order-groups/groups';
+import { withExits } from '../../src/db/order-groups/position-exits';
 import { checkProtection } from '../../src/db/order-groups/protection';
 import { readSituation } from '../../src/db/order-groups/situation';
 import { wakeByCorrections, wakeByPositions } from '../../src/db/order-groups/wakes';
 import type { Pool, PoolClient } from '../../src/db/pool';
 import { inTransaction } from '../../src/db/transaction';
 import { DEADLINE_RULES } from '../support/orders';
+import { copyGroup, copyRows } from './copied-groups';
 import { Desk } from './desk';
 import { BRACKET } from './played-venues';
 
@@ -14,44 +16,8 @@ let desk: Desk;
 beforeEach(async () => (desk = await Desk.open()));
 afterEach(() => desk.close());
 
-/** Copies a group with its orders and fills, and adds what the copies hold to the position. */
-async function copy(groupId: string, count: number): Promise<void> {
-  const { pool, accountId } = desk.tekil;
-  const own = `account_id = '${accountId}'`;
-  const renamed = (column: string) => `n || '-' || ${column}`;
-  const last = `(select last_sequence from positions where ${own})`;
-  const ofGroup = `${own} and client_order_id like '${groupId}:%'`;
-  const ids = { group_id: renamed('group_id'), client_order_id: renamed('client_order_id') };
-  const request = `request || jsonb_build_object('groupId', ${ids.group_id})`;
-  await copyRows(pool, 'order_groups', `${own} and group_id = '${groupId}'`, count, { ...ids, request });
-  await copyRows(pool, 'orders', ofGroup, count, ids);
-  await copyRows(pool, 'fills', ofGroup, count, {
-    ...{ ...ids, execution_id: renamed('execution_id') },
-    position_sequence: `${last} + row_number() over (order by n, position_sequence)`,
-  });
-  await pool.query(`
-    update positions set (quantity, last_sequence) = (
-      select sum(case side when 'buy' then quantity else -quantity end), max(position_sequence) from fills where ${own})
-    where ${own}`);
-}
-
-async function copyRows(
-  pool: Pool,
-  table: string,
-  condition: string,
-  count: number,
-  changes: Record<string, string>,
-): Promise<void> {
-  const { rows } = await pool.query<{ name: string }>(
-    `select attname as "name" from pg_attribute
-     where attrelid = $1::regclass and attnum > 0 and not attisdropped and attidentity = '' and attgenerated = ''`,
-    [table],
-  );
-  await pool.query(`
-    insert into ${table} (${rows.map(({ name }) => name).join()}) select ${rows.map(({ name }) => changes[name] ?? name).join()}
-    from ${table}, generate_series(1, ${count}) n where ${condition}`);
-  await pool.query(`analyze ${table}`);
-}
+const copy = (groupId: string, count: number) =>
+  copyGroup(desk.tekil.pool, desk.tekil.accountId, groupId, count);
 
 /** Counts the groups, orders and fills that PostgreSQL reads. */
 function rowsReadBy(work: (connection: PoolClient) => Promise<unknown>): Promise<number> {
@@ -140,4 +106,19 @@ test('the checks read the fills since a half-closed bracket only when its positi
   await desk.amend(sale);
   await rowsReadBy(turn);
   expect([await desk.tekil.woken(), (await desk.tekil.read()).unprotectedQuantity]).toEqual([['g'], '50']);
+});
+
+test('a position lists its oldest 100 brackets, and reads neither ended groups nor the orders of further ones', async () => {
+  const list = (connection: PoolClient) =>
+    withExits(connection, [{ symbol: 'ACME' }], () => desk.tekil.accountId);
+  await desk.enter({ ...BRACKET, groupId: 'ended' });
+  await desk.fill('ended:tp:1');
+  await desk.enter(BRACKET);
+  await copy('ended', COPIES * 2);
+  expect(await rowsReadBy(list)).toBeLessThan(50);
+  await copy('g', COPIES * 2);
+
+  const [position] = await inTransaction(desk.tekil.pool, list);
+  expect(position).toMatchObject({ hasMoreExits: true, exits: { length: 100, 0: { groupId: 'g' } } });
+  expect(await rowsReadBy(list)).toBeLessThan(COPIES * 2 + 100 * 12);
 });
