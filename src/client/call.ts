@@ -3,7 +3,14 @@ import type { RequestOptions, Schemas } from './operations';
 import { Outcome, type Answer, type NoAnswer } from './outcome';
 import { KEYED_ROUTES } from './result-members';
 
+/** Their 202 says that a restore could still undo the change, so they are repeated until the 200. */
+const EXIT_CHANGES = [
+  'POST /v1/order-groups/{groupId}/exits',
+  'POST /v1/operator/order-groups/{accountId}/{groupId}/exits',
+];
+
 const ROUTES_WITH_OWN_ID = [
+  ...EXIT_CHANGES,
   'POST /v1/operator/accounts',
   'POST /v1/operator/transfers',
   'POST /v1/operator/charges',
@@ -37,7 +44,8 @@ export async function call<T>(
   if (isKeyed) outcome.idempotencyKey = ownsKey ? (unansweredKey ?? newId()) : idempotencyKey;
   else if (!ownsKey && message.method !== 'GET') outcome.idempotencyKey = idempotencyKey;
   const take = (answer: Answer | NoAnswer): number | undefined => {
-    const waitMs = outcome.take(answer);
+    const isPending = EXIT_CHANGES.includes(route) && 'status' in answer && answer.status === 202;
+    const waitMs = outcome.take(isPending ? { ...answer, body: { outcome: 'pending' } } : answer);
     if (waitMs !== undefined) onRetry?.(answer, outcome.isRefused);
     return waitMs;
   };

@@ -64,8 +64,8 @@ export interface CallOptions {
   /** How long a request is repeated while its outcome is unknown. Default: 30 seconds. */
   readonly timeoutMs?: number;
   /**
-   * Calls of one operation with the same key have at most one effect. It is also the id of an order, a replacement or a `cancelAll`
-   * that has none. Default: a new key, where one is required.
+   * Calls of one operation with the same key have at most one effect. It is also the id of an order, a replacement, a change of
+   * exits or a `cancelAll` that has none. Default: a new key, where one is required.
    */
   readonly idempotencyKey?: string | undefined;
 }

@@ -1,3 +1,4 @@
+import { isMissing } from './misuse';
 import type { CallOptions, Filter, Method, Output, PathOf, Rest, Schemas } from './operations';
 import { dataOf, type Answered } from './outcome';
 import { pages } from './pages';
@@ -57,6 +58,28 @@ export abstract class Reads {
       const params = { query: { ...query, ...page } };
       const { orders, nextCursor } = dataOf(await this.request('GET', '/v1/orders', { params }, options));
       return [orders, nextCursor];
+    });
+  }
+
+  /** Reads a group with its orders; undefined if it doesn't exist. @throws {RefusalError | OutcomeUnknownError} */
+  async group(groupId: string, options?: CallOptions): Promise<Schemas['OrderGroup'] | undefined> {
+    if (isMissing(groupId)) return undefined;
+    const params = { path: { groupId } };
+    const answer = await this.request('GET', '/v1/order-groups/{groupId}', { params }, options);
+    return answer.refusal?.code === 'ORDER_NOT_FOUND' ? undefined : dataOf(answer);
+  }
+
+  /** Yields the groups of the account without their orders, newest first. @throws {RefusalError | OutcomeUnknownError} */
+  groups(
+    query: Filter<'/v1/order-groups'> = {},
+    options?: CallOptions,
+  ): AsyncIterable<Schemas['OrderGroupOutline']> {
+    return pages(async (page) => {
+      const params = { query: { ...query, ...page } };
+      const { groups, nextCursor } = dataOf(
+        await this.request('GET', '/v1/order-groups', { params }, options),
+      );
+      return [groups, nextCursor];
     });
   }
 

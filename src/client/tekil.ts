@@ -8,7 +8,6 @@ import type {
   AnyInput,
   CallOptions,
   ErrorCode,
-  Filter,
   Method,
   NewOrder,
   Output,
@@ -20,7 +19,6 @@ import type {
 } from './operations';
 import { readUntilEnd, StillOpenError } from './order-end';
 import { dataOf, named, OutcomeUnknownError, RefusalError, type Answered, type Outcome } from './outcome';
-import { pages } from './pages';
 import { streamQuotes, type QuoteOptions } from './quote-stream';
 import { Reads } from './reads';
 import type { EventType, TypedEvent } from './typed-events';
@@ -68,10 +66,12 @@ export type BatchResult =
 /** A change of an order. Without a `replaceId`, it gets a new one. */
 export type Replacement = Omit<Schemas['ReplaceRequest'], 'replaceId'> & { readonly replaceId?: string };
 
+/** A change of a group's exits. Without a `changeId`, it gets a new one. */
+export type ExitChange = Omit<Schemas['ExitChangeRequest'], 'changeId'> & { readonly changeId?: string };
+
 const DEFAULT_TIMEOUT_MS = 30_000;
 const TRANSFERS = '/v1/operator/transfers';
 const CHARGES = '/v1/operator/charges';
-const GROUPS = '/v1/order-groups';
 
 /**
  * Calls the API of Tekil. A request is repeated, always with the same content, until its outcome is known. What Tekil
@@ -251,8 +251,25 @@ export class Tekil extends Reads {
     body: Schemas['OrderGroupRequest'],
     options?: CallOptions,
   ): Promise<GroupAnswer & { readonly replayed: boolean }> {
-    const outcome = await this.#call('POST', GROUPS, { body }, options);
+    const outcome = await this.#call('POST', '/v1/order-groups', { body }, options);
     return { ...named('group', outcome.result()), replayed: outcome.replayed };
+  }
+
+  /**
+   * Adds, moves or removes (null) the stop loss and the take profit of a group, once for its `changeId`. The group's `exitChanges` says
+   * when the venue has done it.
+   * @throws {OutcomeUnknownError}
+   */
+  async changeExits(
+    groupId: string,
+    change: ExitChange,
+    options?: CallOptions,
+  ): Promise<Answered<'change', Schemas['ExitChange']>> {
+    const input = {
+      params: { path: { groupId } },
+      body: { ...change, changeId: change.changeId ?? idOf(options) },
+    };
+    return named('change', await this.request('POST', '/v1/order-groups/{groupId}/exits', input, options));
   }
 
   /** Cancels a group and its open orders. Its position stays, without exits. @throws {OutcomeUnknownError} */
@@ -260,26 +277,6 @@ export class Tekil extends Reads {
     const params = { path: { groupId } };
     const answer = await this.request('POST', '/v1/order-groups/{groupId}/cancel', { params }, options);
     return named('group', answer);
-  }
-
-  /** Reads a group with its orders; undefined if it doesn't exist. @throws {RefusalError | OutcomeUnknownError} */
-  async group(groupId: string, options?: CallOptions): Promise<Schemas['OrderGroup'] | undefined> {
-    if (isMissing(groupId)) return undefined;
-    const params = { path: { groupId } };
-    const answer = await this.request('GET', '/v1/order-groups/{groupId}', { params }, options);
-    return answer.refusal?.code === 'ORDER_NOT_FOUND' ? undefined : dataOf(answer);
-  }
-
-  /** Yields the groups of the account without their orders, newest first. @throws {RefusalError | OutcomeUnknownError} */
-  groups(
-    query: Filter<typeof GROUPS> = {},
-    options?: CallOptions,
-  ): AsyncIterable<Schemas['OrderGroupOutline']> {
-    return pages(async (page) => {
-      const params = { query: { ...query, ...page } };
-      const { groups, nextCursor } = dataOf(await this.request('GET', GROUPS, { params }, options));
-      return [groups, nextCursor];
-    });
   }
 
   /**

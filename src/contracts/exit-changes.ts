@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { ExitsRequest } from '../domain/order-groups/group';
 import { type ErrorCode } from './error-codes';
+import { expectedField } from './expected-values';
 import { amountField, groupIdField, reasonField } from './fields';
 import {
   exitChangesBody,
@@ -40,7 +41,7 @@ export const exitChangeRequestBody = z
   .meta({ id: 'ExitChangeRequest' });
 
 export const operatorExitChangeBody = exitChangeRequestBody
-  .safeExtend({ reason: reasonField })
+  .safeExtend({ expected: expectedField('exits'), reason: reasonField })
   .meta({ id: 'OperatorExitChangeRequest' });
 
 export const exitChangeBody = z

@@ -7,6 +7,7 @@ import { ORDER_LIMITS } from '../domain/trading-rules';
 /** The values that a change of each subject can expect. */
 const EXPECTED = {
   order: ['quantity', 'limitPrice', 'stopPrice'],
+  exits: ['stopLoss', 'stopLimit', 'trailingDistance', 'trailingStep', 'takeProfit'],
   rule: [
     'state',
     'stateReason',

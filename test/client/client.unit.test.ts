@@ -55,11 +55,29 @@ describe('the client', () => {
       bodies.push(JSON.parse(body));
       problem(403, 'NOT_PERMITTED')(response, body);
     };
-    server.steps.push(refuse, refuse, refuse);
+    server.steps.push(refuse, refuse, refuse, refuse);
     await tekil.submit(ORDER, options);
     await tekil.replace('order', { quantity: '1' }, options);
     await tekil.cancelAll({}, options);
-    expect(bodies).toMatchObject([{ clientOrderId: 'mine' }, { replaceId: 'mine' }, { cancelId: 'mine' }]);
+    await tekil.changeExits('g', { takeProfit: null }, options);
+    const ids = ['clientOrderId', 'replaceId', 'cancelId', 'changeId'];
+    expect(bodies).toMatchObject(ids.map((id) => ({ [id]: 'mine' })));
+  });
+
+  test('repeats a change of exits with one id until a restore would keep it', async () => {
+    const change = { groupId: 'g', changeId: 'its own', takeProfit: null };
+    server.steps.push(cut, answer(202, change), answer(200, change));
+    expect(await tekil.changeExits('g', { takeProfit: null })).toEqual({ change });
+    const [first = '', ...others] = server.requests.map(({ body }) => body);
+    expect([JSON.parse(first), others]).toEqual([
+      { takeProfit: null, changeId: expect.any(String) as unknown },
+      [first, first],
+    ]);
+  });
+
+  test('takes a revoked key for no refusal of a change of exits that may have arrived', async () => {
+    server.steps.push(cut, problem(401, 'UNAUTHENTICATED'));
+    await expect(tekil.changeExits('g', { takeProfit: null })).rejects.toThrow(OutcomeUnknownError);
   });
 
   test.each<[string, Step]>([

@@ -281,13 +281,49 @@ testWithBrowser('a short position gets exits for the part that has none', async 
   await desk.submit();
   await dialog.getByRole('alert').getByText('The take profit 1.14 is not below the market').waitFor();
   await dialog.getByLabel('Take profit').fill('');
-  await see('Open orders already buy 400 of it');
   expect(await dialog.locator('dl div').allTextContents()).toEqual(['Loss at the stop−42.00 USD']);
   await dialog.getByRole('button', { name: `Protect 600 ${SYMBOL}` }).waitFor();
   await finish();
   await page.getByRole('heading', { name: `Short 600 ${SYMBOL}, stop loss 1.15` }).waitFor();
   const stop = await system.venue.awaitCommand(`${page.url().split('/').at(-1)}:sl:1`, 'NEW_ORDER');
   expect(stop).toMatchObject({ side: 'buy', quantity: '600', stopPrice: '1.15' });
+});
+
+testWithBrowser('Protect starts with the present exits, and sends only what was changed', async () => {
+  const { desk, client, accountId, report, submitGroup } = await setup();
+  const { page, open, begin, finish, see, dialog } = desk;
+  await client.submit(aBody({ clientOrderId: 'bought', side: 'buy', quantity: '1000' }));
+  await report('bought', 'FILL', { quantity: '1000' });
+  await open(`/positions/${accountId}/${SYMBOL}`);
+  await page.getByRole('heading', { name: `1,000 ${SYMBOL}` }).waitFor();
+  await submitGroup('all', { side: 'buy', quantity: '1000', stopLoss: { stopPrice: '1.02' } });
+  await report('all:sl:1', 'NEW');
+  const shows = (text: RegExp) =>
+    page.getByRole('region', { name: 'Exits' }).getByRole('row', { name: text }).waitFor();
+  await shows(/all 1,000 1.020 none/);
+  await begin('Protect', { 'Take profit': '1.15' });
+  await see('Adds a take profit at 1.15.');
+  expect(await dialog.getByLabel('Stop loss').inputValue()).toBe('1.02');
+  await client.request('POST', '/v1/order-groups/all/exits', {
+    changeId: 'own',
+    stopLoss: { stopPrice: '1.03' },
+  });
+  await desk.submit();
+  await see('Stop loss: 1.02 → 1.03');
+  const sent = page.waitForRequest(/\/exits$/);
+  await finish();
+  expect((await sent).postDataJSON()).not.toHaveProperty('stopLoss');
+  await shows(/1.020, being changed 1.150, unconfirmed/);
+  await report('all:sl:1', 'REPLACED', { attempt: 1 });
+  await report('all:tp:1', 'NEW');
+  await shows(/1.030 1.150$/);
+  await begin('Protect', { 'Stop loss': '' });
+  await see('Removes the stop loss.');
+  await finish('Nothing then limits the loss');
+  await system.venue.awaitCommand('all:sl:1', 'CANCEL');
+  await open(`/orders/${accountId}/all:sl:1`);
+  await see('Exits changed: take profit 1.15');
+  await see('Exits changed: no stop loss');
 });
 
 /** The badges and the ends of ids that are cut, or beyond the edge of their table. */

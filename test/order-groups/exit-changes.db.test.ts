@@ -278,6 +278,25 @@ test('what cannot work is refused with its field or its reason, and cancel-all i
   expect(await exits()).toEqual([]);
 });
 
+test("an operator's change that expects other terms is refused, also before the venue has moved the stop", async () => {
+  const { desk, change, exits } = await setup(STOP_ONLY);
+  const operator = await api.client('desk', 'operator');
+  const path = `/v1/operator/order-groups/${desk.tekil.accountId}/g/exits`;
+  const body = { changeId: 'desk', ...stopAt('94'), reason: 'asked for' };
+  const send = (stopLoss: string) =>
+    operator.call('POST', path, {
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ ...body, expected: { stopLoss, takeProfit: null } }),
+    });
+  const changes = [{ name: 'stopLoss', expected: '95', present: '97' }];
+  await change(stopAt('97'));
+  expect(await send('95')).toMatchObject({ json: { code: 'CHANGED_MEANWHILE', changes } });
+  expect(await exits()).toEqual(['g:sl:1 100 at 97']);
+  expect(await send('95')).toMatchObject({ json: { code: 'CHANGED_MEANWHILE', changes } });
+  expect([(await send('97.0')).status, (await send('97.0')).status]).toEqual([202, 202]);
+  expect(await exits()).toEqual(['g:sl:1 100 at 94']);
+});
+
 test("an operator's change is in the audit log once, and the timeline says who has asked and why", async () => {
   const { desk, exits } = await setup(BRACKET);
   const { accountId } = desk.tekil;

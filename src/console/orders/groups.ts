@@ -73,6 +73,16 @@ export function partsText({
     .join(', ');
 }
 
+/** A change of exits, such as `stop loss 97, no take profit`. */
+export function exitsText({ stopLoss, takeProfit }: Partial<Schemas['ExitChangeRequest']>): string {
+  return [
+    stopLoss === null ? 'no stop loss' : stopLoss && partsText({ stopLoss }),
+    takeProfit === null ? 'no take profit' : takeProfit && partsText({ takeProfit }),
+  ]
+    .filter((part) => part !== undefined)
+    .join(', ');
+}
+
 /** What an open group can still do to its position. */
 export function outlookText(group: GroupOutline): string {
   const { side, quantity, filledQuantity, openQuantity, entry, twap } = group;

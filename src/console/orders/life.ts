@@ -8,7 +8,7 @@ import {
   roundedPrice,
   type Instrument,
 } from '../format/figures';
-import { groupStatusName } from './groups';
+import { exitsText, groupStatusName } from './groups';
 import { levelLabel } from '../positions/margin';
 import type { Schemas } from '../api/schemas';
 import { inWords, plainWords, refusalText, reportNoun, setAsideText, timesText } from '../format/words';
@@ -285,6 +285,13 @@ const WORDS: Readonly<Record<string, (event: OrderEvent, story: Story) => Words>
   GROUP_CHANGED: ({ detail }) => ({
     title: `Its group: ${groupStatusName(textAt(detail, 'status')).toLowerCase()}`,
     detail: `${quantityText(textAt(detail, 'filledQuantity'))} filled, ${quantityText(textAt(detail, 'openQuantity'))} open`,
+  }),
+  EXITS_CHANGED: (event) => ({ title: `Exits changed: ${exitsText(event.detail)}`, ...whoAsked(event) }),
+  EXITS_REFUSED: (event) => ({
+    kind: 'warn',
+    title: `A change of the exits was refused: ${exitsText(event.detail)}`,
+    detail: inWords(textAt(event.detail, 'refusal', 'detail')),
+    ...(askerOf(event) && { origin: `asked ${whoAsked(event).detail ?? ''}` }),
   }),
   MARGIN_CHANGED: ({ detail }, { order }) => {
     const [level, currency] = [textAt(detail, 'level'), textAt(detail, 'currency')];

@@ -70,6 +70,17 @@ export function groupChange(
   return api.POST('/v1/operator/order-groups', { body: { ...order, ...parts, groupId, reason } }, PATIENT);
 }
 
+export function exitsChange(
+  path: Pick<Schemas['OrderGroup'], 'accountId' | 'groupId'>,
+  body: Schemas['OperatorExitChangeRequest'],
+): Change<Schemas['ExitChange']> {
+  return api.POST(
+    '/v1/operator/order-groups/{accountId}/{groupId}/exits',
+    { params: { path }, body },
+    PATIENT,
+  );
+}
+
 export type Placed = Order | Schemas['OrderGroup'];
 
 /** Returns a function that opens the page of an order or a group. */

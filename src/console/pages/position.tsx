@@ -8,6 +8,7 @@ import { currencyOf, isZero, openProfit, quantityText, roundedPrice } from '../f
 import { fillColumns } from '../orders/fill-columns';
 import { DayFilter, useDay } from '../tables/filters';
 import { GROUP_COLUMNS } from '../orders/group-columns';
+import { Exits } from '../positions/exits';
 import { useOpenWork } from '../positions/open-work';
 import { Card, Data, Money, SignedQuantity, Title } from '../frame/parts';
 import { PriceChart } from '../quotes/price-chart';
@@ -41,6 +42,7 @@ export function PositionPage(key: PositionKey): ReactElement {
               {venues === undefined ? <PositionActions position={position} /> : null}
             </Summary>
             {venues === undefined ? null : <VenueQuantities position={position} venues={venues} />}
+            <Exits position={position} />
             <OpenGroupsAndOrders position={key} />
             <EntriesAndExits symbol={key.symbol} fills={fills} />
           </>

@@ -1,9 +1,14 @@
-import type { ReactElement } from 'react';
+import { useLayoutEffect, useState, type ReactElement } from 'react';
 import { MAIN_VENUE } from '../../domain/venue';
-import { Action, amountIn, filledIn } from '../actions/action';
+import { Action, amountIn, filledIn, textIn } from '../actions/action';
+import { useDialog } from '../actions/dialog-context';
+import type { Change } from '../actions/sender';
+import { Stored } from '../actions/stored';
+import { startIn, textsOf } from '../actions/stored-values';
 import { useInstruments, useOwnRules, type Position } from '../api/books';
 import { useCloseOutPrice } from '../api/client';
-import { Amount } from '../actions/fields';
+import type { Schemas } from '../api/schemas';
+import { Amount, Options } from '../actions/fields';
 import {
   difference,
   isAmount,
@@ -16,19 +21,22 @@ import {
 import { partsText, type Parts } from '../orders/groups';
 import { useAwaited } from '../frame/known';
 import { marketPrice, marketText } from '../quotes/market';
+import {
+  changeText,
+  EXIT_AMOUNTS,
+  exitChangeOf,
+  exitValuesOf,
+  expectedNames,
+  type ExitChange,
+  type ExitValues,
+  type GroupExits,
+} from './exit-changes';
 import { useOpenWork } from './open-work';
 import { Preview } from '../actions/preview';
 import { ExitFields } from '../orders/ticket';
-import { exitFacts, exitsOf, GROUP_AMOUNTS, workingQuantity, type Fact } from '../orders/tickets';
-import { groupChange, useMarket, useShowPlaced } from '../orders/trade';
-import {
-  cautionsAbout,
-  isTyped,
-  priceQuestion,
-  takeProfitDoubt,
-  type Deal,
-  type Terms,
-} from '../orders/trades';
+import { exitFacts, exitsOf, workingQuantity, type Fact } from '../orders/tickets';
+import { exitsChange, groupChange, useMarket, useShowPlaced } from '../orders/trade';
+import { cautionsAbout, isTyped, priceQuestion, takeProfitDoubt, type Terms } from '../orders/trades';
 
 export interface Held {
   readonly position: Position;
@@ -36,96 +44,166 @@ export interface Held {
   readonly venue?: string;
 }
 
-function exitsIn(form: FormData): Parts | string {
-  return exitsOf(filledIn(form, GROUP_AMOUNTS, amountIn));
+/** The groups that have exits for what is held, and the quantity that neither they nor other orders close. */
+interface Cover {
+  readonly groups: readonly GroupExits[];
+  readonly free: string;
 }
 
-function takeProfitDoubts(form: FormData, side: string, market: string | undefined): string[] {
-  const doubt = takeProfitDoubt({ side, takeProfit: amountIn(form, 'takeProfit') }, market, 'the market');
-  return doubt === undefined ? [] : [doubt];
-}
-
-function protection({ quantity, symbol }: Pick<Terms, 'quantity' | 'symbol'>): Deal | undefined {
-  return isAmount(quantity) ? { text: `Protect ${quantityText(quantity)} ${symbol}`, side: '' } : undefined;
-}
-
-function useWorkingQuantity({ position, venue: at }: Held, side: string): string {
+function useCover({ position, venue: at }: Held, closing: string): Cover {
   const orders = useAwaited(useOpenWork(position))?.orders ?? [];
-  return workingQuantity(
-    orders.filter(({ venue = MAIN_VENUE }) => at === undefined || venue === at),
-    side,
+  const elsewhere = orders.filter(({ venue = MAIN_VENUE }) => at !== undefined && venue !== at);
+  const groups = (position.exits ?? []).filter(
+    (group) => !elsewhere.some(({ groupId }) => groupId === group.groupId),
   );
+  const others = orders.filter(
+    (order) => !elsewhere.includes(order) && !groups.some(({ groupId }) => groupId === order.groupId),
+  );
+  const rest = difference(position.quantity.replace('-', ''), workingQuantity(others, closing));
+  const free = groups.reduce((left, { openQuantity }) => difference(left, openQuantity), rest);
+  return { groups, free: isNegative(free) ? '0' : free };
 }
 
-/** Places a stop loss, a take profit or both for what an account holds. It suggests the quantity that no open order closes yet. */
+/** What a form asks for. */
+interface Wish {
+  /** Empty for a new group. */
+  readonly groupId: string;
+  readonly quantity: string;
+  /** The exits to send. Undefined if the form is incomplete. */
+  readonly exits?: ExitChange;
+  /** What that does, or what is missing. */
+  readonly text: string;
+}
+
+function wishIn(form: FormData, { groups }: Cover, { accountId }: Position): Wish {
+  const [groupId, typed] = [textIn(form, 'groupId'), filledIn(form, EXIT_AMOUNTS, amountIn)];
+  if (groupId === '') {
+    const [exits, quantity] = [exitsOf(typed), amountIn(form, 'quantity')];
+    if (typeof exits === 'string') return { groupId, quantity, text: exits };
+    return { groupId, quantity, exits, text: `Places exits for ${accountId}: ${partsText(exits)}.` };
+  }
+  const group = groups.find((each) => each.groupId === groupId);
+  const before = Object.fromEntries(Object.entries(startIn(form).texts).filter(([, text]) => text !== ''));
+  const [exits, quantity] = [exitChangeOf({ before, typed, group }), group?.openQuantity ?? ''];
+  if (typeof exits === 'string') return { groupId, quantity, text: exits };
+  return { groupId, quantity, exits, text: changeText({ before, typed, group }, exits) };
+}
+
+/** Adds, moves or removes the exits of one of a position's groups, or places a new group for the quantity that has none. */
 export function ProtectPosition({ position, ...atVenue }: Held): ReactElement {
   const { accountId, symbol, quantity, averagePrice } = position;
-  const market = useMarket(position);
+  const [market, show] = [useMarket(position), useShowPlaced()];
   const [side, closing] = isNegative(quantity) ? ['sell', 'buy'] : ['buy', 'sell'];
-  const working = useWorkingQuantity({ position, ...atVenue }, closing);
-  const free = difference(quantity.replace('-', ''), working);
-  const heldIn = (form: FormData) => ({
-    accountId,
-    symbol,
-    side,
-    quantity: amountIn(form, 'quantity'),
-    ...atVenue,
-  });
-  const stopIn = (form: FormData): Terms => {
-    const stopPrice = amountIn(form, 'stopLoss');
+  const price = marketPrice(closing, market.quote);
+  const cover = useCover({ position, ...atVenue }, closing);
+  const read = (form: FormData) => {
+    const wish = wishIn(form, cover, position);
+    const held = { accountId, symbol, side, quantity: wish.quantity, ...atVenue };
     return {
-      ...heldIn(form),
-      side: closing,
-      timeInForce: 'gtc',
-      ...(isTyped(stopPrice) ? { stopPrice } : {}),
+      ...wish,
+      held,
+      stop: stopOrderOf({ ...held, side: closing }, wish),
+      doubts: doubtsAbout(wish, side, price),
     };
   };
-  const doubtsIn = (form: FormData): string[] =>
-    takeProfitDoubts(form, side, marketPrice(closing, market.quote));
   const effect = (form: FormData): string => {
-    const [exits, stop] = [exitsIn(form), stopIn(form)];
+    const { text, stop, doubts } = read(form);
     const now = marketText(closing, market.quote, market.nowMs, market.instrument) ?? 'unknown';
-    return [
-      typeof exits === 'string' ? exits : `Places exits for ${accountId}: ${partsText(exits)}.`,
-      `The position is ${quantityText(quantity)}, and the market is at ${now}.`,
-      ...(isZero(working)
-        ? []
-        : [
-            `Open orders already ${closing} ${quantityText(working)} of it. To move a stop, open it and press Change.`,
-          ]),
-      ...cautionsAbout(stop, market),
-      ...doubtsIn(form),
-    ].join(' ');
+    const state = `The position is ${quantityText(quantity)}, and the market is at ${now}.`;
+    return [text, state, ...cautionsAbout(stop, market), ...doubts].join(' ');
   };
   const factsIn = (form: FormData): Fact[] => {
-    const exits = exitsIn(form);
-    const exposure = { ...heldIn(form), price: averagePrice ?? undefined, instrument: market.instrument };
-    return typeof exits === 'string' ? [] : exitFacts(exposure, exits, marketPrice(closing, market.quote));
+    const exits = exitsOf(filledIn(form, EXIT_AMOUNTS, amountIn));
+    const exposure = { ...read(form).held, price: averagePrice ?? undefined, instrument: market.instrument };
+    return typeof exits === 'string' ? [] : exitFacts(exposure, exits, price);
   };
   return (
     <Action
       name="Protect"
       effect={effect}
       preview={(form) => <Figures position={position} facts={factsIn(form)} form={form} />}
-      question={(form) => priceQuestion(stopIn(form), market, doubtsIn(form))}
-      deal={(form) => protection(heldIn(form))}
-      onDone={useShowPlaced()}
-      run={(reason, form, { id }) => {
-        const exits = exitsIn(form);
-        if (typeof exits === 'string') throw new Error('nothing was sent; see above');
-        return groupChange(heldIn(form), exits, reason, id);
+      question={(form) => priceQuestion(read(form).stop, market, read(form).doubts)}
+      deal={(form) => ({ text: buttonText(read(form), symbol), side: '' })}
+      onDone={(done: Schemas['OrderGroup' | 'ExitChange']) => {
+        if ('orders' in done) show(done);
+      }}
+      run={(reason, form, { id }): Change<Schemas['OrderGroup' | 'ExitChange']> => {
+        const { groupId, exits, held } = read(form);
+        if (exits === undefined) throw new Error('nothing was sent; see above');
+        if (groupId === '') return groupChange(held, exits as Parts, reason, id);
+        return exitsChange(
+          { accountId, groupId },
+          { ...exits, expected: startIn(form).expected, changeId: id, reason },
+        );
       }}
     >
-      <div className="filters">
-        <Amount
-          label="Quantity"
-          name="quantity"
-          initial={isZero(free) || isNegative(free) ? '' : free}
-          required
-        />
-      </div>
-      <ExitFields />
+      {(form) => <Fields {...cover} form={form} />}
     </Action>
+  );
+}
+
+function stopOrderOf(held: Omit<Terms, 'timeInForce'>, { exits }: Wish): Terms {
+  const stopPrice = exits?.stopLoss?.stopPrice;
+  return { ...held, timeInForce: 'gtc', ...(isTyped(stopPrice) ? { stopPrice } : {}) };
+}
+
+function doubtsAbout({ exits }: Wish, side: string, market: string | undefined): string[] {
+  return [
+    takeProfitDoubt({ side, takeProfit: exits?.takeProfit?.limitPrice ?? '' }, market, 'the market'),
+    exits?.stopLoss === null ? 'Nothing then limits the loss of this quantity.' : undefined,
+  ].filter((doubt) => doubt !== undefined);
+}
+
+function buttonText({ groupId, quantity }: Wish, symbol: string): string {
+  if (groupId !== '') return 'Change the exits';
+  return isAmount(quantity) ? `Protect ${quantityText(quantity)} ${symbol}` : 'Protect';
+}
+
+/** It begins with what has no exits, or else with the oldest group. Only the operator changes that choice. */
+function Fields({ groups, free, form }: Cover & { readonly form: FormData }): ReactElement {
+  const [first] = useState(isZero(free) ? (groups[0]?.groupId ?? '') : '');
+  const groupId = form.has('groupId') ? textIn(form, 'groupId') : first;
+  const groupOf = (id: string) => groups.find((each) => each.groupId === id);
+  const { reread } = useDialog();
+  useLayoutEffect(reread, [reread, groupId]);
+  const nameOf = (id: string): string => `${id}: ${quantityText(groupOf(id)?.openQuantity ?? '0')}`;
+  return (
+    <>
+      <div className="filters">
+        {groups.length === 0 && groupId === '' ? null : (
+          <Options
+            label="Group"
+            name="groupId"
+            none="a new one"
+            options={groups.map((each) => each.groupId)}
+            initial={first}
+            nameOf={nameOf}
+          />
+        )}
+        {groupId === '' ? (
+          <Amount label="Quantity" name="quantity" initial={isZero(free) ? '' : free} required />
+        ) : null}
+      </div>
+      {groupId === '' ? <ExitFields /> : <PresentExits key={groupId} group={groupOf(groupId)} />}
+    </>
+  );
+}
+
+function PresentExits({ group }: { readonly group: GroupExits | undefined }): ReactElement {
+  const [shown] = useState<ExitValues>(group === undefined ? {} : exitValuesOf(group));
+  return (
+    <Stored
+      names={expectedNames(shown)}
+      shown={shown}
+      texts={(values) => textsOf(values, [...EXIT_AMOUNTS, 'trailingStep'])}
+    >
+      <ExitFields />
+      {shown.stopLimit === undefined ? null : (
+        <div className="filters">
+          <Amount label="Stop limit" name="stopLimit" />
+        </div>
+      )}
+    </Stored>
   );
 }
 

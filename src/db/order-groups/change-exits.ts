@@ -2,6 +2,7 @@ import type { ChangeRefusal, DecidedChange } from '../../contracts/exit-changes'
 import type { Sender } from '../../contracts/order-messages';
 import { assert } from '../../domain/assert';
 import { decimal, decimalText, largest, ZERO } from '../../domain/decimal';
+import type { Values } from '../../domain/expected-values';
 import {
   findChangeFaults,
   findObstacle,
@@ -12,10 +13,12 @@ import {
 import { withChange } from '../../domain/order-groups/exit-changes';
 import type { ExitsRequest, GroupKey } from '../../domain/order-groups/group';
 import { quantitiesOf } from '../../domain/order-groups/open-quantity';
+import { presentExits } from '../../domain/order-groups/present-exits';
 import { quoteOf, type GateVerdict } from '../../domain/quote-gate';
 import { describeBrokenRule, type BrokenRule } from '../../domain/trading-rules';
 import { recordOnce, type Author } from '../audit-log';
 import { findBooksState } from '../books';
+import { requireExpected } from '../expected-values';
 import { gateRefusal } from '../orders/accept-order';
 import { withClosedHours } from '../orders/explain-refusal';
 import { firstRow, type PoolClient } from '../pool';
@@ -39,17 +42,20 @@ export interface Asker {
   readonly sentBy: Sender;
   /** The operator who asks; undefined for the account itself. */
   readonly author?: Author | undefined;
+  /** The terms that the operator has read. */
+  readonly expected?: Values | undefined;
 }
 
 /**
  * Accepts or refuses a change of the exits of a group that exists. A known `changeId` gets its first decision. The group's next plan
  * takes the steps, so this needs neither Temporal nor Kafka.
+ * @throws {ChangedMeanwhileError} and stores nothing
  */
 export function changeExits(
   { pool, askGate, rules }: GroupParts,
   key: GroupKey,
   request: ExitsRequest,
-  { sentBy, author }: Asker,
+  { sentBy, author, expected }: Asker,
 ): Promise<ChangeOutcome> {
   return withQuotes(pool, askGate, async (connection, verdictOf): Promise<ChangeOutcome> => {
     const [group, earlier, books] = await together([
@@ -67,6 +73,8 @@ export function changeExits(
       readFacts(connection, key),
     ]);
     const obstacle = findObstacle(situation, request, group.hasMadeRoom);
+    if (obstacle === undefined)
+      await requireExpected(expected, () => Promise.resolve(presentExits(situation)));
     const refusal: ChangeRefusal | undefined =
       obstacle === undefined
         ? await judgeTerms(connection, situation, request, facts, verdict)
@@ -95,7 +103,6 @@ interface Facts {
 
 async function readFacts(connection: PoolClient, { accountId, groupId }: GroupKey): Promise<Facts> {
   const row = await firstRow<Facts>(connection, {
-    name: 'read-change-facts',
     text: `
       select (not i.is_sample) is true as "checksTicks", coalesce(string_to_array(i.stop_orders, ' '), '{}') as "stopOrders",
              coalesce(

@@ -93,8 +93,9 @@ export const OPERATOR_EXIT_OPERATIONS = {
       example: { ...EXAMPLE_REQUEST, ...OPERATOR_ACTION.body.example },
     },
     ...ANSWERS,
-    async respond(deps, { params, body: { reason, ...request }, response }) {
-      const asker = { sentBy: senderOf(response), author: authorOf(response, reason) };
+    errors: [...ANSWERS.errors, 'CHANGED_MEANWHILE'],
+    async respond(deps, { params, body: { reason, expected, ...request }, response }) {
+      const asker = { sentBy: senderOf(response), author: authorOf(response, reason), expected };
       send(response, await answerChange(deps, params, request, asker));
     },
   }),

@@ -74,6 +74,25 @@ export const TRADING_CASES: Cases = {
       given: async (scene) => ({ ...(await aPosition(scene)), fields: { 'Stop loss': '1.02' } }),
       meanwhile: 'recorded',
     },
+    {
+      name: 'Protect',
+      of: 'with exits',
+      isVariant: true,
+      async given(scene) {
+        const { path } = await aPosition(scene);
+        const terms = {
+          accountId: scene.accountId,
+          groupId: 'g',
+          symbol: 'EURUSD',
+          side: 'buy',
+          quantity: '10',
+        };
+        await scene.colleague('POST order-groups', { ...terms, stopLoss: { stopPrice: '1.02' } });
+        return { path, fields: { 'Stop loss': '1.03', 'Take profit': '1.15' } };
+      },
+      wrong: [{ 'Stop loss': '1.0300001' }, /multiple|tick/],
+      meanwhile: 'refused',
+    },
   ],
   'trading/cancel-progress.tsx': [
     {
