@@ -45,7 +45,7 @@ export const dayEvent = z
     }),
     month: monthField.optional().meta({ description: 'The month whose statement is final now.' }),
     reissued: z
-      .literal(true)
+      .boolean()
       .optional()
       .meta({ description: 'It differs from a statement of this day that a restore has lost.' }),
   })

@@ -105,7 +105,7 @@ export const POSITION_EXIT_FIELDS = {
     .meta({
       description: `The oldest ${MAX_LISTED_EXITS} brackets of the position. Left out if there is none, and for a past time.`,
     }),
-  hasMoreExits: z.literal(true).optional().meta({ description: 'List the order groups for the others.' }),
+  hasMoreExits: z.boolean().optional().meta({ description: 'List the order groups for the others.' }),
 };
 
 export type PositionExits = z.output<z.ZodObject<typeof POSITION_EXIT_FIELDS>>;

@@ -6,9 +6,7 @@ export class ChangedMeanwhileError extends Error {
   readonly changes: readonly ChangedValue[];
 
   constructor(changes: readonly ChangedValue[], done = 'nothing was done') {
-    super(
-      `the values were changed meanwhile, so ${done}; check the new ones, and send the change again`,
-    );
+    super(`the values were changed meanwhile, so ${done}; check the new ones, and send the change again`);
     this.changes = changes;
   }
 }

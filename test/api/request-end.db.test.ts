@@ -80,13 +80,13 @@ test.each([
 test('a lost connection frees the places of the requests that wait behind another one', async () => {
   const { limits, ask, places, ended } = await setup();
   const socket = ask('/v1/api-key', ...STREAMS, '/v1/api-key');
-  await waitFor('the first answer', () => limits.begun === 6 && ended().length === 1);
+  await waitFor('the first answer', () => limits.begun === STREAMS.length + 2 && ended().length === 1);
   await waitFor('the streams', async () => (await places()).requests === 1);
-  expect(await places()).toEqual({ event: 3, quote: 1, requests: 1 });
+  expect(await places()).toEqual({ event: 4, quote: 1, requests: 1 });
   socket.destroy();
   await waitFor('the hang-up', () => ended().length > 1);
   expect(await places()).toEqual(NONE);
-  expect(ended()).toEqual(['200', 'gone', 'gone', 'gone', 'gone', 'gone']);
+  expect(ended()).toEqual(['200', ...STREAMS.map(() => 'gone'), 'gone']);
 });
 
 test('a stream whose cursor is refused keeps no place', async () => {

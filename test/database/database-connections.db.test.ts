@@ -26,7 +26,7 @@ test('a process warns at its start if the server allows too few connections', as
     expect(warn).not.toHaveBeenCalled();
     await start(1_000);
     expect(warn.mock.calls).toEqual([
-      [expect.objectContaining({ needed: 6_098 }), expect.stringContaining('raise max_connections')],
+      [expect.objectContaining({ needed: 6_100 }), expect.stringContaining('raise max_connections')],
     ]);
   } finally {
     await database.drop();

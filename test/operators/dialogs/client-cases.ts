@@ -115,6 +115,13 @@ export const CLIENT_CASES: Cases = {
       meanwhile: 'refused',
     },
   ],
+  'pages/plan-limits.tsx': [
+    {
+      name: 'Set limits',
+      given: async (scene) => ({ ...(await aPlan(scene)), fields: { 'Max position': '200' } }),
+      meanwhile: 'refused',
+    },
+  ],
   'pages/plans.tsx': [
     {
       name: 'Change terms',
