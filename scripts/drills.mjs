@@ -8,7 +8,7 @@ import { jobOf, runJobs } from './lib/test-jobs.mjs';
 import { runCommand, runJob, testFiles, withTotals } from './lib/test-run.mjs';
 import { withTestServers } from './lib/test-servers.mjs';
 
-// `npm run drills` runs the long tests that haven't passed on this code. CONTRIBUTING.md has the arguments.
+// `npm run drills` runs the long tests that haven't passed on this code. docs/testing.md has the arguments.
 
 const TEST_TIMEOUT_MS = 7_200_000;
 const SLOTS = { computing: 1, waiting: 4 };

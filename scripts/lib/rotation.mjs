@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { changedFiles, filesOfTest, git } from './changes.mjs';
 import { isRotated } from './suites.cjs';
 
-/** A landing runs one of three parts of the slowest test files. CONTRIBUTING.md has the rules. */
+/** A landing runs one of three parts of the slowest test files. docs/testing.md has the rules. */
 
 const PARTS = [1, 2, 3];
 /** Chosen so that the parts take about the same time. Change it only with a release, which runs all of them. */

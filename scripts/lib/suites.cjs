@@ -10,7 +10,7 @@ const SYSTEM = ['fault', 'e2e', 'browser', 'outside'];
 
 const KINDS = ['drill', ...SYSTEM, ...WITH_SERVERS, ...WITHOUT_SERVERS];
 
-/** The words that a file may have in its first line, as in `// runs: system, waiting`. CONTRIBUTING.md explains them. */
+/** The words that a file may have in its first line, as in `// runs: system, waiting`. docs/testing.md explains them. */
 const MARKS = ['npm-test', 'system', 'every-landing', 'waiting', 'alone'];
 
 const kindOf = (name) => name.split('.').at(-1);

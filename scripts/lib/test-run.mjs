@@ -95,7 +95,7 @@ export function testFiles(suites, words = []) {
 }
 
 /**
- * Does what the command line asks of some suites; CONTRIBUTING.md has the arguments.
+ * Does what the command line asks of some suites; docs/testing.md has the arguments.
  * @param {(runFiles: (options: { node: string, addresses: Record<string, string> }) => Promise<void>, hasChecks: boolean) => Promise<void>} withSetUp
  *   `hasChecks` is true if the checks of the whole repository belong to this run
  */

@@ -37,7 +37,7 @@ export const orderSettings = {
   WORKFLOW_TASK_TIMEOUT_MS: positiveInt.default(5_000),
   /** The file with the bundled workflow code; the default is the one that `npm run build` creates. */
   WORKFLOW_BUNDLE_PATH: z.string().optional(),
-  /** `lean` makes Temporal's SDK faster by changing its internals; `standard` runs it unmodified. See CONTRIBUTING.md. */
+  /** `lean` makes Temporal's SDK faster by changing its internals; `standard` runs it unmodified. See docs/recipes.md#the-workflow-sandbox. */
   WORKFLOW_SANDBOX: z.enum(['lean', 'standard']).default('lean'),
   /** Maximum number of workflows that an order worker keeps in memory. docs/scaling.md has a rule. */
   WORKER_MAX_CACHED_WORKFLOWS: positiveInt.min(100).default(2_000),

@@ -1,6 +1,6 @@
 import type { OrderRequest } from './order';
 
-/** How each field of an order's request is hashed and published. To add one, see CONTRIBUTING.md. */
+/** How each field of an order's request is hashed and published. To add one, see docs/recipes.md. */
 
 export type RequestField = keyof OrderRequest;
 

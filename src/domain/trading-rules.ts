@@ -5,7 +5,7 @@ export const TRADING_STATES = ['ACTIVE', 'REDUCE_ONLY', 'HALTED'] as const;
 
 export type TradingState = (typeof TRADING_STATES)[number];
 
-/** The limits of a trading rule. To add one, see CONTRIBUTING.md. */
+/** The limits of a trading rule. To add one, see docs/recipes.md. */
 export const ORDER_LIMITS = [
   'maxOrderQuantity',
   'maxOrderValue',

@@ -84,7 +84,7 @@ const skipUnrecorded = (skip: (name: string, body: () => undefined) => void) => 
   skip(`${name} ${LACKS_RECORDING}`, () => undefined);
 };
 
-/** Defines a test that is skipped if the machine lacks something. CONTRIBUTING.md says when that fails `.ci/run`. */
+/** Defines a test that is skipped if the machine lacks something. docs/testing.md says when that fails `.ci/run`. */
 export function testWith(...needs: readonly Need[]): jest.It {
   if (arePresent(needs)) return test;
   if (!arePresent(needs.filter((need) => need !== 'recordings'))) return test.skip;
