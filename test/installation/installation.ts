@@ -292,8 +292,8 @@ export function testInstallation(installation: Installation): void {
       await terminal.follow([...tutorial.slice(0, endOfDay), ...orders]);
     });
 
-    test('closes an account out as the page about margin shows', async () => {
-      const commands = tutorialCommands('docs/margin.md');
+    test('closes an account out and sets a price as the pages about margin and prices show', async () => {
+      const commands = ['docs/margin.md', 'docs/prices.md'].flatMap(tutorialCommands);
       expect(commands.length).toBeGreaterThan(0);
       await terminal.run('TUTORIAL_KEY=$KEY');
       try {
