@@ -79,7 +79,7 @@ describe('docs/quote-gate.md', () => {
   });
 
   test.each([
-    ['quote-feed.md', '## When the gate closes'],
+    ['quote-gate.md', '## When the gate closes'],
     ['operations.md', '### Orders are refused with a quote code'],
   ])('links to %s, which explains exactly the codes', (file, heading) => {
     const table = read(file).split(`${heading}\n`)[1]?.split(/^##/m)[0] ?? '';

@@ -38,9 +38,9 @@ describe('a quote message', () => {
     expect(decode(vector('snapshot'))).toEqual(aSnapshot);
   });
 
-  test('opens the gate when the sender in docs/quote-feed.md sends it', () => {
+  test('opens the gate when the sender in docs/quotes.md sends it', () => {
     const sender = codeBlocks().find(
-      ({ place, info }) => place.startsWith('docs/quote-feed.md') && info === 'js',
+      ({ place, info }) => place.startsWith('docs/quotes.md') && info === 'js',
     );
     const rules = { kind: 'full', heartbeatSequence: 'next' } as const;
     const now = () => ({ monotonicMs: performance.now(), wallMs: Date.now() });

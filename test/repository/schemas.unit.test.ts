@@ -41,7 +41,7 @@ describe('the pages about the topics', () => {
   const pages = {
     'execution-event.schema.json': 'executions.md',
     'order-event.schema.json': 'events.md',
-    'venue-command.schema.json': 'venue-adapters.md',
+    'venue-command.schema.json': 'venue-commands.md',
   };
 
   test.each(Object.entries(pages))('%s: docs/%s mentions every field and value', (name, page) => {
