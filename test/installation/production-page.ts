@@ -3,10 +3,12 @@ import { codeBlocks } from '../support/documentation';
 /** A line, with its continuations and its here-document. */
 const COMMAND = /^(?:.*\\\n)*(?:.*<<'END'\n[^]*?^END|.+)$/gm;
 
-/** The code blocks of docs/production.md that are marked with this word. */
-export function stepsOf(word: 'install' | 'upgrade'): string[] {
+const PAGES = { install: 'docs/production.md', upgrade: 'docs/upgrading.md' } as const;
+
+/** The code blocks that are marked with this word, on its page. */
+export function stepsOf(word: keyof typeof PAGES): string[] {
   return codeBlocks()
-    .filter(({ place, info }) => place.startsWith('docs/production.md') && info === `sh ${word}`)
+    .filter(({ place, info }) => place.startsWith(PAGES[word]) && info === `sh ${word}`)
     .map(({ text }) => text);
 }
 

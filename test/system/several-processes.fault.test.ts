@@ -17,7 +17,7 @@ afterAll(() => system.stop());
 test('the pools of each program add up to what the warning and the manual count', async () => {
   const size = loadConfig(system.env).DATABASE_POOL_SIZE;
   const budget = connectionsOf(size);
-  const manual = readPage('docs/production.md');
+  const manual = readPage('docs/processes.md');
   const env = {
     CONSOLE_PORT: String(await freeTestPort()),
     // It takes one more connection. Any address that answers will do.
