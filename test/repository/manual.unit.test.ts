@@ -2,9 +2,10 @@ import { tekilProgram } from '../../src/cli/program';
 import { CONFIG_VARIABLES } from '../../src/config/config';
 import { HELP } from '../../src/console/frame/help';
 import { buildManual } from '../../src/console/manual/build';
-import { addressOf, MENU } from '../../src/console/manual/contents';
+import { addressOf, CONTRIBUTOR_PAGES, MENU } from '../../src/console/manual/contents';
 import { renderPage } from '../../src/console/manual/render';
 import { createSearch, excerptOf, summaryOf, type Entry } from '../../src/console/manual/search';
+import { SYNONYMS } from '../../src/console/manual/synonyms';
 import { ERROR_CODES } from '../../src/contracts/error-codes';
 import { packageRoot } from '../../src/platform/package-root';
 import { commandsOf } from '../support/commands';
@@ -26,8 +27,8 @@ function exists(address: string, from = ''): boolean {
 }
 
 describe('the manual in the browser', () => {
-  test('has every page in the menu of src/console/manual/contents.ts', () => {
-    const listed = Object.values(MENU).flatMap((names) => Object.keys(names));
+  test("has every page in the menu, or among the contributors' pages, in src/console/manual/contents.ts", () => {
+    const listed = [...Object.values(MENU).flatMap((names) => Object.keys(names)), ...CONTRIBUTOR_PAGES];
     expect(documentationPages().filter((page) => !listed.includes(page))).toEqual([]);
   });
 
@@ -106,14 +107,17 @@ describe('the search', () => {
     expect(questions.filter(([question, address]) => placeOf(question!, address!) !== 0)).toEqual([]);
   });
 
-  test.each(['how to answer the alert FillsWait', 'upgrading from an older release', 'migration', 'fixed'])(
-    'lists the changelog last for "%s"',
-    (query) => {
-      const isChange = search(query).map(({ address }) => address.includes('CHANGELOG'));
-      expect(isChange.slice(0, 1)).toEqual([false]);
-      expect(isChange).toEqual(isChange.toSorted());
-    },
-  );
+  test.each([
+    'how to answer the alert FillsWait',
+    'upgrading from an older release',
+    'migration',
+    'fixed',
+    'What has changed in the last release?',
+  ])('lists the changelog last for "%s"', (query) => {
+    const isChange = search(query).map(({ address }) => address.includes('CHANGELOG'));
+    expect(isChange.slice(0, 1)).toEqual([false]);
+    expect(isChange).toEqual(isChange.toSorted());
+  });
 
   test('words that only the changelog has together hide neither it nor the manual', () => {
     const entry = { place: '', heading: 'Section', alerts: [] };
@@ -133,7 +137,7 @@ describe('the search', () => {
     ['database locked', '/docs/operations.md#a-session-holds-a-lock'],
     ['trading set', '/docs/commands.md#tekil-trading-set'],
     ['npx tekil status', '/docs/commands.md#tekil-status'],
-    ['How do I rotate the password?', '/docs/operations.md#rotate-the-databases-password'],
+    ['How do I rotate the password?', '/docs/secrets.md#rotate-the-databases-password'],
   ])('finds "%s" among the first three', (query, expected) => {
     expect(
       search(query)
@@ -145,11 +149,71 @@ describe('the search', () => {
   test.each([
     ['helm', '/docs/production.md#what-does-your-platform-expect'],
     ['worker versioning', '/docs/production.md#what-does-your-platform-expect'],
-    ['rolling upgrade', '/docs/production.md#upgrading'],
-    ['rds iam', '/docs/security.md#how-to-change-a-databases-password-without-a-restart'],
-    ['log format', '/docs/production.md#log-format'],
+    ['rolling upgrade', '/docs/upgrading.md#upgrading'],
+    ['rds iam', '/docs/secrets.md#how-to-change-a-databases-password-without-a-restart'],
+    ['log format', '/docs/processes.md#log-format'],
   ])('answers a platform team\'s "%s" first', (query, expected) => {
     expect(search(query)[0]?.address).toBe(expected);
+  });
+
+  test.each([
+    [
+      "What latency should I expect from a client's order to the venue?",
+      'order-steps.md#latency-of-each-step',
+    ],
+    ['Does the FIX connection to a venue support mTLS?', 'fix-reference.md#settings'],
+    ['How do I upgrade to a new version without downtime?', 'upgrading.md#upgrading'],
+    ['How does a client get a monthly statement?', 'console.md#send-a-client-its-statement'],
+    ['How many orders per second can it handle?', 'scaling.md#how-large-must-an-installation-be'],
+    ['What happens if Kafka goes down?', 'operations.md#kafka-is-down'],
+    [
+      'What happens to open orders when the database fails over?',
+      'reliability.md#how-long-does-a-failover-pause-trading',
+    ],
+    ['How do I stop all trading in an emergency?', 'limits.md#halt-trading'],
+    ['How do I avoid a duplicate order when a request times out?', 'retries.md#retries-and-idempotency-keys'],
+    ['latency', 'order-steps.md#order-latency-and-timeline'],
+    ['mTLS', 'security.md#checklist-for-production'],
+    ['PnL', 'positions.md#positions-and-pl'],
+  ])('has the answer to "%s" among the first three', (query, expected) => {
+    expect([0, 1, 2]).toContain(placeOf(query, `/docs/${expected}`));
+  });
+
+  const sections = (...texts: string[]) =>
+    createSearch(texts.map((text, n) => ({ address: `/${n}`, place: '', heading: '', alerts: [], text })));
+
+  test('finds each synonym by every other one of its row', () => {
+    const pairs = SYNONYMS.flatMap((row) =>
+      row.flatMap((typed) => row.map((text) => [typed, text] as const)),
+    );
+    expect(pairs.filter(([typed, text]) => summaryOf(typed, sections(text)(typed)) !== '1 result')).toEqual(
+      [],
+    );
+  });
+
+  test('marks the synonym that it has found, and prefers the word that was typed', () => {
+    const found = sections('use client certificates', 'use mTLS here', 'a client has no certificate')('mTLS');
+    expect(found.map(({ terms }) => terms)).toEqual([['mtls'], ['client', 'certificates']]);
+  });
+
+  test('takes no row of synonyms for a typing error of another', () => {
+    expect(sections(...SYNONYMS.slice(1).flat())(SYNONYMS[0]![0]!)).toEqual([]);
+  });
+
+  test.each([
+    ['cancelled', 'cancels'],
+    ['retries', 'retry'],
+    ['closing', 'close'],
+    ['monthly', 'month'],
+    ['tradin', 'trading'],
+  ])('finds for "%s" the form "%s"', (typed, text) => {
+    expect(sections(text)(typed)).toMatchObject([{ match: 'all', terms: [text] }]);
+  });
+
+  test('answers a question with a section that lacks some of its words, without calling that a miss', () => {
+    const question = 'Can I see the swaps of yesterday?';
+    const found = sections('swaps', 'Can I have the rest of it?')(question);
+    expect([found.map(({ text }) => text), summaryOf(question, found)]).toEqual([['swaps'], '1 result']);
   });
 
   test.each([

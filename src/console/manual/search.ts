@@ -1,18 +1,21 @@
-import MiniSearch, { type SearchOptions } from 'minisearch';
-import { addressOf } from './contents';
+import MiniSearch, { type Query, type SearchOptions } from 'minisearch';
+import { addressOf, CONTRIBUTOR_PAGES, SETTINGS } from './contents';
+import { isSynonym, phrasesOf, termOf, termsOf, tokensOf, wordsOf } from './terms';
 
 const MAX_RESULTS = 20;
 const EXCERPT_LENGTH = 220;
 const EXCERPT_LEAD = 40;
-/** The changelog and the pages for developers mention everything, but rarely have a user's answer. */
-const WEIGHT_OUTSIDE_DOCS = 0.3;
+/** The pages for contributors mention everything, but rarely have a user's answer. */
+const CONTRIBUTOR_WEIGHT = 0.3;
+/** Lists of names have short sections, which score high. A question is usually better answered by a guide. */
+const LIST_WEIGHT = 0.5;
+const LISTS = ['docs/commands.md', 'docs/errors.md', 'docs/metrics.md', 'docs/glossary.md', SETTINGS];
 /** The changelog comes last, but keeps a few places, because it may be all that has the words. */
 const CHANGELOG_PLACES = 3;
-const FILLERS = new Set(
-  'a about an and are can do does how i in is it my npx of should the to we what when where which why'.split(
-    ' ',
-  ),
-);
+/** A word from the table of synonyms is the subject of its question, more than "order" or "venue" is. */
+const SYNONYM_BOOST = 4;
+const BOOST = { heading: 3, place: 2 };
+const QUESTION = /^\s*(how|what|when|where|which|who|why|can|do|does|is|are)\s|\?\s*$/i;
 
 /** A section that the search can find. */
 export interface Entry {
@@ -28,31 +31,60 @@ export interface Entry {
 export interface Result extends Entry {
   /** The words that have matched, in lower case. They have only letters and digits. */
   readonly terms: readonly string[];
-  /** The kind of match: all words of the query, similar words, or only some of them. */
-  readonly match: 'all' | 'similar' | 'some';
+  /** The kind of match: all words of the query, the most telling words of a question, similar words, or only some words. */
+  readonly match: 'all' | 'question' | 'similar' | 'some';
 }
 
 export type Search = (query: string) => Result[];
 
+type Way = readonly [Result['match'], SearchOptions];
+
 /** If one way finds nothing, the next one allows typing errors, and the last one missing words. */
-const WAYS: readonly (readonly [Result['match'], SearchOptions])[] = [
+const WAYS: readonly Way[] = [
   ['all', { combineWith: 'AND' }],
-  ['similar', { combineWith: 'AND', fuzzy: 0.2 }],
+  ['similar', { combineWith: 'AND', fuzzy: fuzzinessOf }],
   ['some', { combineWith: 'OR' }],
 ];
 
-function wordsOf(text: string): string[] {
-  return text.match(/[\p{L}\p{N}]+/gu) ?? [];
+/** An answer rarely has every word of its question, while a long section can have them all by chance. */
+const QUESTION_WAYS: readonly Way[] = [
+  [
+    'question',
+    { combineWith: 'OR', boost: BOOST, boostDocument: (address: string) => weightOf(address, LIST_WEIGHT) },
+  ],
+  ['similar', { combineWith: 'OR', fuzzy: fuzzinessOf }],
+];
+
+/** The terms of two rows of synonyms differ in one character, which is no typing error. */
+function fuzzinessOf(term: string): number | false {
+  return !isSynonym(term) && 0.2;
 }
 
-function termOf(word: string): string | null {
-  const term = word.toLowerCase();
-  return FILLERS.has(term) ? null : term;
+function weightOf(address: string, listWeight = 1): number {
+  const isOn = (file: string): boolean => address.startsWith(`${addressOf(file)}#`);
+  if (address.startsWith('/docs/files/') || CONTRIBUTOR_PAGES.some(isOn)) return CONTRIBUTOR_WEIGHT;
+  return LISTS.some(isOn) ? listWeight : 1;
 }
 
-/** `ProcessDown` is also found by each of its parts. */
-function termsOf(word: string): string[] {
-  return [...new Set([word, ...word.split(/(?<=[a-z])(?=[A-Z])/)])].flatMap((part) => termOf(part) ?? []);
+/** Asks for each word or its synonym. The last word may be half typed, unless a question mark follows it. */
+function queriesOf(query: string): Query[] {
+  const phrases = phrasesOf(query).filter((phrase) => tokensOf(phrase).some((word) => termOf(word) !== null));
+  return phrases.map(({ words, synonym }, place) => {
+    const prefix = place === phrases.length - 1 && !query.includes('?');
+    const typed: Query = { combineWith: 'AND', queries: [...words], prefix };
+    return synonym === undefined ? typed : { combineWith: 'OR', queries: [typed, synonym] };
+  });
+}
+
+/** Returns the words of a section that were indexed under one of the terms. */
+function wordsMatching({ heading, alerts, place, text }: Entry, terms: readonly string[]): string[] {
+  const isMatch = (word: string): boolean => termsOf(word).some((term) => terms.includes(term));
+  const words = phrasesOf([heading, ...alerts, place, text].join(' ')).flatMap((phrase) =>
+    phrase.synonym !== undefined && terms.includes(phrase.synonym)
+      ? phrase.words.filter((word) => termOf(word) !== null)
+      : phrase.words.filter(isMatch),
+  );
+  return [...new Set(words.map((word) => word.toLowerCase()))];
 }
 
 /** Ignores case and punctuation, and the program's name before a command. */
@@ -86,7 +118,7 @@ function findMentioned(entries: readonly Entry[], query: string): Result[] {
         .map((name) => ({ entry, name })),
     )
     .toSorted((a, b) => b.name.length - a.name.length)
-    .map(({ entry, name }) => ({ ...entry, terms: wordsOf(name.toLowerCase()), match: 'all' }));
+    .map(({ entry, name }) => ({ ...entry, terms: wordsOf(name).flatMap(termsOf), match: 'all' }));
 }
 
 const isChange = ({ address }: Entry): boolean => address.startsWith(addressOf('CHANGELOG.md'));
@@ -95,21 +127,23 @@ export function createSearch(entries: readonly Entry[]): Search {
   const index = new MiniSearch<Entry>({
     idField: 'address',
     fields: ['heading', 'alerts', 'place', 'text'],
-    tokenize: wordsOf,
+    tokenize: (text) => phrasesOf(text).flatMap(tokensOf),
     processTerm: termsOf,
     searchOptions: {
+      tokenize: (word) => [word],
       processTerm: termOf,
-      prefix: true,
-      boost: { heading: 3, alerts: 3 },
-      boostDocument: (address: string) => (address.startsWith('/docs/files/') ? WEIGHT_OUTSIDE_DOCS : 1),
+      boost: { ...BOOST, alerts: 3 },
+      boostTerm: (term) => (isSynonym(term) ? SYNONYM_BOOST : 1),
+      boostDocument: (address: string) => weightOf(address),
     },
   });
   index.addAll(entries);
   const byAddress = new Map<unknown, Entry>(entries.map((entry) => [entry.address, entry]));
   return (query) => {
     let [answers, changes]: [Result[], Result[]] = [[], []];
-    for (const [match, way] of WAYS) {
-      const results = index.search(query, way).flatMap(({ id, terms }) => {
+    const queries = queriesOf(query);
+    for (const [match, way] of QUESTION.test(query) ? QUESTION_WAYS : WAYS) {
+      const results = index.search({ ...way, queries }).flatMap(({ id, terms }) => {
         const entry = byAddress.get(id);
         return entry === undefined ? [] : { ...entry, terms, match };
       });
@@ -123,21 +157,23 @@ export function createSearch(entries: readonly Entry[]): Search {
       .slice(0, 2 * MAX_RESULTS)
       .filter((result, place, all) => all.findIndex(({ address }) => address === result.address) === place);
     const places = MAX_RESULTS - Math.min(changes.length, CHANGELOG_PLACES);
-    return [...ranked.slice(0, places), ...changes].slice(0, MAX_RESULTS);
+    return [...ranked.slice(0, places), ...changes]
+      .slice(0, MAX_RESULTS)
+      .map((result) => ({ ...result, terms: wordsMatching(result, result.terms) }));
   };
 }
 
 /** The line above the results. It says so if they are not for the words that were typed. */
 export function summaryOf(query: string, results: readonly Result[]): string {
-  if (query === '') return 'Type an alert, an error code, a setting, a command or any words.';
+  if (query === '') return 'Type an alert, an error code, a setting, a command or a question.';
   const nothing = `Nothing was found for “${query}”.`;
   const [first] = results;
   if (first === undefined) return nothing;
   const count = results.length === 1 ? '1 result' : `${results.length} results`;
-  if (results.some(({ match }) => match === 'all')) return count;
+  if (results.some(({ match }) => match === 'all' || match === 'question')) return count;
   if (first.match === 'some') return `${nothing} Showing ${count} with some of these words.`;
   const typed = wordsOf(query).flatMap((word) => termOf(word) ?? []);
-  const similar = first.terms.find((term) => !typed.some((word) => term.startsWith(word)));
+  const similar = first.terms.find((term) => !typed.some((word) => term.startsWith(word))) ?? first.terms[0];
   return `${nothing} Showing ${count} for similar words, such as “${similar}”.`;
 }
 
