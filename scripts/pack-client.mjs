@@ -19,6 +19,7 @@ const FILES = [
   'docs/openapi.json',
   'docs/retries.md',
   'docs/temporal.md',
+  'docs/temporal-reference.md',
   'docs/examples/backend.mjs',
   'docs/examples/temporal',
   'LICENSE',

@@ -1,5 +1,5 @@
 # One cause gives one page. Replace the four webhooks with your own pager, tracker and dead man's switch.
-# docs/operations.md#set-up-paging explains the rest, and how each alert gets a link to its runbook.
+# docs/paging.md#set-up-paging explains the rest, and how each alert gets a link to its runbook.
 
 receivers:
   - name: page

@@ -360,7 +360,7 @@ groups:
         annotations:
           summary: 'The prices of {{ $value }} symbols have jumped, and count after a fill near them or five minutes'
           action: Find them with `tekil price list`, and halt each symbol whose price is wrong.
-          runbook: docs/margin.md#a-price-has-jumped
+          runbook: docs/prices.md#a-price-has-jumped
 
       - alert: PricesLate
         expr: max by (installation) (max_over_time(tekil_price_age_seconds[1m])) > 2.4
@@ -396,7 +396,7 @@ groups:
         annotations:
           summary: 'Swaps or conversions have waited for {{ $value | humanizeDuration }}'
           action: See why with `tekil night show`, and give missing prices with `tekil night prices`.
-          runbook: docs/plans.md#a-night-waits
+          runbook: docs/swaps.md#a-night-waits
 
       - alert: DayWaiting
         expr: max by (installation, day) (tekil_day_waiting_seconds) > 3600
@@ -405,7 +405,7 @@ groups:
         annotations:
           summary: 'The day {{ $labels.day }} was due to close {{ $value | humanizeDuration }} ago, and is still open'
           action: See for which accounts and why with `tekil night show`.
-          runbook: docs/positions.md#a-day-stays-open
+          runbook: docs/close-day.md#a-day-stays-open
 
       - alert: StatementMissing
         expr: max by (installation, source, day) (tekil_statement_missing_seconds) > 3600

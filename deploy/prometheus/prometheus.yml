@@ -1,6 +1,6 @@
 # Scrapes the six processes of Tekil and evaluates the rules. The targets are those of docker-compose.yml; replace them
 # for other installations. Each process has a job with its name, because the rules and the dashboard group by `job`.
-# docs/operations.md#set-up-paging adds Alertmanager, watchdog.yml and the label `installation`.
+# docs/paging.md#set-up-paging adds Alertmanager, watchdog.yml and the label `installation`.
 
 global:
   scrape_interval: 15s

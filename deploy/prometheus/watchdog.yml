@@ -10,4 +10,4 @@ groups:
         annotations:
           summary: Prometheus and Alertmanager work
           action: If this alert stops arriving, check both; until then, nobody is paged.
-          runbook: docs/operations.md#set-up-paging
+          runbook: docs/paging.md#set-up-paging

@@ -196,7 +196,7 @@ export const COMMAND_LIST: Readonly<Record<string, readonly ListedCommand[]>> = 
     },
     {
       term: 'run <process...>',
-      description: 'run processes in the foreground, configured by the environment; docs/production.md',
+      description: 'run processes in the foreground, configured by the environment; docs/processes.md',
       load: () => require('./run').registerRun as typeof registerRun,
     },
     {

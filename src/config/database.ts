@@ -6,7 +6,7 @@ export const databaseSettings = {
   DATABASE_URL: postgresUrl,
   /** The file with DATABASE_URL, in its place; it is read at the start. */
   DATABASE_URL_FILE: secretFile,
-  /** The file with the password for DATABASE_URL, which then has none; it is read for each new connection, see docs/security.md. */
+  /** The file with the password for DATABASE_URL, which then has none; it is read for each new connection, see docs/secrets.md. */
   DATABASE_PASSWORD_FILE: secretFile,
   /** The owner of that database, for `tekil bootstrap` and `tekil migrate` alone; the default is DATABASE_URL. */
   DATABASE_OWNER_URL: postgresUrl.optional(),

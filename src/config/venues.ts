@@ -75,7 +75,7 @@ export const venueAdapterSettings = {
 
 /** fix-adapter, which connects a venue that speaks FIX. */
 export const fixAdapterSettings = {
-  /** The file with the address, the names and the dialect of the FIX session, see docs/fix.md. */
+  /** The file with the address, the names and the dialect of the FIX session, see docs/fix-reference.md. */
   FIX_SETTINGS_FILE: textFile.optional(),
   /** The user name in the logon, if the venue wants one. */
   FIX_USERNAME: z.string().min(1).optional(),

@@ -13,7 +13,7 @@ import {
 
 /**
  * A message of the topic `venue-commands`. Its key is the order's workflow id. A command may be delivered more than
- * once: venue adapters act on each (accountId, clientOrderId, command, attempt) once. See docs/venue-adapters.md.
+ * once: venue adapters act on each (accountId, clientOrderId, command, attempt) once. See docs/venue-commands.md.
  */
 export const venueCommand = z
   .strictObject({

@@ -1,4 +1,4 @@
-/** How many new orders Tekil takes while it books the venue's reports late. docs/operations.md has the rules for operators. */
+/** How many new orders Tekil takes while it books the venue's reports late. docs/overload.md has the rules for operators. */
 
 /** Booking is late from this delay on. Closes allow twice as much, so new risk stops first. */
 export const LATE_AFTER_MS = 2_500;

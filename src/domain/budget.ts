@@ -1,6 +1,6 @@
 /**
  * The budget of the work that can wait. Fills, cancels, stops and new orders go first, and this rule says what is left. Nobody knows the
- * capacity in advance, so a rate grows slowly while Tekil keeps up, and is halved when it doesn't. docs/operations.md has the rules for
+ * capacity in advance, so a rate grows slowly while Tekil keeps up, and is halved when it doesn't. docs/overload.md has the rules for
  * operators.
  */
 

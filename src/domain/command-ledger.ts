@@ -12,7 +12,7 @@ import {
 
 /**
  * The ledger of the commands that an order's workflow sends to the venue. It decides what to send, when to give up and
- * what that means for the order. docs/venue-adapters.md describes the same rules for venue adapters.
+ * what that means for the order. docs/venue-commands.md describes the same rules for venue adapters.
  */
 
 /** The latest attempt of one command. Attempt 0 means that the command was never wanted. */

@@ -1,7 +1,7 @@
 import { faultOfQuote, type Quote } from './price';
 import { suspectSince, type FeedState, type SymbolState } from './quote-health';
 
-/** The reasons for which the gate is closed. docs/quote-feed.md explains each. */
+/** The reasons for which the gate is closed. docs/quote-gate.md explains each. */
 export const GATE_CODES = [
   'NO_QUOTE',
   'STALE_QUOTE',

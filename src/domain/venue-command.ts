@@ -1,6 +1,6 @@
 import { ORDER_TYPES, type OrderType } from './order';
 
-/** The commands that Tekil sends to venue adapters, and the life of one attempt. See docs/venue-adapters.md. */
+/** The commands that Tekil sends to venue adapters, and the life of one attempt. See docs/venue-commands.md. */
 export const VENUE_COMMANDS = ['NEW_ORDER', 'CANCEL', 'REPLACE', 'STATUS_REQUEST'] as const;
 
 export type CommandName = (typeof VENUE_COMMANDS)[number];

@@ -171,7 +171,7 @@ describe('unexpected executions', () => {
       }),
     );
 
-    // With an id for each leg, as docs/venue-adapters.md requires, both are booked and the position crosses zero.
+    // With an id for each leg, as docs/venue-commands.md requires, both are booked and the position crosses zero.
     await apply(flip, { ...closing, executionId: `${closing.executionId}:2`, quantity: '3', price: '1.2' });
     expect(await rowsOf(flip)).toMatchObject({ positions: [{ quantity: '3', average_price: '1.2' }] });
   });

@@ -5,6 +5,7 @@ import { parseSync } from '@swc/core';
 import type { Command } from 'commander';
 import { tekilProgram } from '../../src/cli/program';
 import { CONFIG_VARIABLES } from '../../src/config/config';
+import { CONTRIBUTOR_PAGES, MENU } from '../../src/console/manual/contents';
 import { ERROR_CODES } from '../../src/contracts/error-codes';
 import { packageRoot } from '../../src/platform/package-root';
 import { commandReference, COMMANDS_PAGE } from './command-reference';
@@ -97,13 +98,28 @@ describe('the documentation', () => {
     expect(broken.map(([link]) => link)).toEqual([]);
   });
 
-  test('has a link from the README to every page', () => {
-    const readme = readPage('README.md');
-    expect(pages.filter((page) => page.startsWith('docs/') && !readme.includes(`(${page})`))).toEqual([]);
+  test("has the menu's six parts in the README, with the same pages in the same order", () => {
+    const rows = readPage('README.md')
+      .split('## The manual')[1]!
+      .matchAll(/^\| (.+?) +\| (\[.+)$/gm);
+    const parts = [...rows].map(([, part, links]) => [part, links!.match(/(?<=\]\()[^)]+/g)]);
+    expect(parts).toHaveLength(6);
+    expect(parts).toEqual(
+      Object.entries(MENU).map(([part, names]) => [
+        part,
+        Object.keys(names).filter((file) => file !== 'README.md'),
+      ]),
+    );
+  });
+
+  test('has a link from CONTRIBUTING.md to every other page for contributors', () => {
+    const text = readPage('CONTRIBUTING.md');
+    expect(CONTRIBUTOR_PAGES.filter((page) => !text.includes(`(${page})`))).toEqual(['CONTRIBUTING.md']);
   });
 
   test.each([
     { part: 'README.md', maxWords: 1_000 },
+    { part: 'CONTRIBUTING.md', maxWords: 1_100 },
     { part: 'ARCHITECTURE.md', maxWords: 3_000 },
   ])('$part stays short enough to be read', ({ part, maxWords }) => {
     const text = pages

@@ -2,7 +2,7 @@ import type { CloseLink } from '../closes/close';
 import type { Reason } from '../attention';
 import { isClientOrderId, type OrderRequest, type Side } from '../order';
 
-/** An order group is a parent that places ordinary orders in one symbol. docs/order-groups.md has the rules. */
+/** An order group is a parent that places ordinary orders in one symbol. docs/order-group-rules.md has the rules. */
 
 /** The idempotency key of a group. The client chooses `groupId`, which is unique within the account. */
 export interface GroupKey {

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { extraFields } from '../../fix/fix-message';
 import { lineSettings, sessionSettings, withProfile } from '../../fix/session-settings';
 
-/** A FIX session for quotes. docs/fix.md explains each setting. */
+/** A FIX session for quotes. docs/fix-reference.md explains each setting. */
 const quoteSettings = z.strictObject({
   ...sessionSettings,
   ...lineSettings,

@@ -5,7 +5,7 @@ import { VENUE_ORDER_TYPES } from '../../domain/venue-command';
 import { extraFields } from '../../fix/fix-message';
 import { lineSettings } from '../../fix/session-settings';
 
-/** What a venue's FIX line expects, and how it differs from others. docs/fix.md explains each setting. */
+/** What a venue's FIX line expects, and how it differs from others. docs/fix-reference.md explains each setting. */
 
 export const dialectSettings = {
   ...lineSettings,

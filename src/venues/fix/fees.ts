@@ -5,7 +5,7 @@ import type { Dialect } from './dialect';
 import { notionalOf, valueOfPoint, type ValuedTrade } from './notional';
 import { bookedFills, inUnits, type TradeContext } from './trades';
 
-/** Reads Commission (12) and MiscFees (136). docs/fix.md has the same table. */
+/** Reads Commission (12) and MiscFees (136). docs/fix-reference.md has the same table. */
 
 type Report = Partial<VenueReport>;
 type Basis = 'absolute' | 'unit' | 'fraction' | 'points' | 'basis points';

@@ -28,7 +28,7 @@ import {
   type TradeContext,
 } from './trades';
 
-/** Translates the venue's messages about an order. docs/fix.md has the same tables. */
+/** Translates the venue's messages about an order. docs/fix-reference.md has the same tables. */
 
 export interface OrderContext extends TradeContext, TermsContext {
   /** The command whose id the message names. */

@@ -2,7 +2,7 @@ import type { VenueCommand } from '../../contracts/venue-command';
 import { decimal, ZERO, type Decimal } from '../../domain/decimal';
 import { executionIdentityText, type Execution, type ExecutionType } from '../../domain/execution';
 
-/** The duties of docs/venue-adapters.md, as checks that any venue adapter can run through. */
+/** The duties of docs/venue-commands.md, as checks that any venue adapter can run through. */
 
 /** A connection to the venue adapter under test. */
 export interface AdapterProbe {

@@ -89,7 +89,7 @@ const PRUNING = {
 type Stop = () => Promise<void>;
 
 /**
- * Connects a venue to Tekil. Does every duty of docs/venue-adapters.md but the conversation with the venue.
+ * Connects a venue to Tekil. Does every duty of docs/venue-commands.md but the conversation with the venue.
  * @throws if an option is invalid, a server can't be reached, the journal is pinned to another address, or the adapter is `exclusive` and another one is trading
  */
 export async function startVenueAdapter(options: VenueAdapterOptions): Promise<RecordingKit> {
