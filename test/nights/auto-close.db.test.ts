@@ -14,6 +14,7 @@ import { finalMonth } from '../../src/domain/closing-days';
 import { nextDay, tradingDayOf } from '../../src/domain/trading-day';
 import { aTransfer } from '../operators/action-cases';
 import { listenForEvents } from '../orders/event-listener';
+import { runTask } from '../plans/write-off-model';
 import { TESTER } from '../support/author';
 import { startHttpApi, type HttpApi } from '../support/http-api';
 import { runTekil } from '../support/run-tekil';
@@ -164,6 +165,28 @@ describe('the schedule', () => {
     ]);
     await importFills('all.csv', `account_id <> 'acme'`);
     expect([await closer.run(), await closer.waits()]).toEqual([2, []]);
+  });
+
+  test('states no debt that is about to be written off, and waits for no check of a later day', async () => {
+    await setup();
+    await closer.choose();
+    await api.pool.query(`insert into plan_write_offs values ('retail', $1, true)`, [at(MON, '08:00')]);
+    for (const [name, day] of Object.entries({ acme: MON, birch: TUE })) {
+      const client = await closer.saver(name, at(MON, '08:00'));
+      await client.join('retail', at(MON, '08:00'));
+      await client.trade('US500', '100', '1000', at(day, '10:00'));
+      await client.trade('US500', '-100', '860', at(day, '11:00'));
+    }
+    await broker.night(MON);
+    await closer.run();
+    expect(await closer.waits()).toEqual([`${MON} of acme waits for its pending write-off`]);
+
+    await runTask(api.pool);
+    await closer.run();
+    const { rows } = await api.pool.query(
+      `select report #>> '{balances,0,closing}' as closing from day_reports order by account_id`,
+    );
+    expect(rows).toEqual([{ closing: '0' }, { closing: '10000' }]);
   });
 
   test('closes nothing while the books may be incomplete', async () => {

@@ -4,6 +4,7 @@ import type { TradingDays } from '../../domain/trading-day';
 import { unresolvedText } from '../../domain/unresolved';
 import { ARE_BOOKS_COMPLETE } from '../books';
 import { listUnopenedDays, type Calendar } from '../nights/nights';
+import { listPendingWriteOffs } from '../plans/write-offs';
 import { allRows, firstRow, type Queryable } from '../pool';
 import { listUnresolved } from '../reconciliation/unresolved';
 import { findTradingDays } from '../trading-days';
@@ -53,6 +54,8 @@ export async function listAccountWaits(
   days: TradingDays,
 ): Promise<AccountWait[]> {
   const waits = new Map<string, AccountWait>();
+  for (const accountId of await listPendingWriteOffs(queryable, page.accountIds, days.endOf(page.day)))
+    waits.set(accountId, { accountId, reason: 'its pending write-off' });
   for (const { accountId, ...counts } of await listUnresolved(queryable, page.accountIds)) {
     // An order's attention changes no figure, and can last for as long as the order rests.
     const text = unresolvedText({ ...counts, accountId, orders: 0 });

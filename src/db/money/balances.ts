@@ -26,12 +26,15 @@ export interface PayableFunds extends Funds {
   readonly missing: string | null;
 }
 
+/** SQL for a row of `write_off_checks`. One that only awaits a closing price isn't pending. */
+export const IS_PENDING_CHECK = '(not is_checked or waits_for is not null)';
+
 /** A write-off that isn't settled may still add to a balance. One that is booked may be taken back, so nothing is payable meanwhile. */
 const PENDING_WRITE_OFF = `
   select 'its pending write-off' || coalesce(', which waits for ' || max(waits_for), '') as missing, exists (
     select from current_movements where account_id = $1::text and source = '${FIRM_SOURCE}' and kind = 'CORRECTION' and amount <> 0
       and occurred_at >= min(coalesce(c.since, '-infinity'))) as may_shrink
-  from write_off_checks c where account_id = $1::text and (not is_checked or waits_for is not null) having count(*) > 0`;
+  from write_off_checks c where account_id = $1::text and ${IS_PENDING_CHECK} having count(*) > 0`;
 
 /** Finds what an account can spend. To spend it, call `lockAccounts` first. */
 export async function findFunds(

@@ -8,6 +8,7 @@ import {
   type WriteOffRevision,
 } from '../../domain/write-offs';
 import { ARE_BOOKS_COMPLETE } from '../books';
+import { IS_PENDING_CHECK } from '../money/balances';
 import { postFirmMovements, type FirmMovement } from '../money/firm-movements';
 import { isUnconfirmed, requestTotals } from '../orders/totals';
 import { allRows, firstRow, growingPause, type Pool, type PoolClient, type Queryable } from '../pool';
@@ -92,6 +93,21 @@ export async function checkAccountsSince(queryable: Queryable, since: string): P
         and exists (select from balances b where b.account_id = m.account_id and updated_at >= $1::timestamptz)`,
     values: [since],
   });
+}
+
+/** Lists those of some accounts whose write-offs before a time may differ from what is booked. */
+export async function listPendingWriteOffs(
+  queryable: Queryable,
+  accountIds: readonly string[],
+  beforeMs: number,
+): Promise<string[]> {
+  const rows = await allRows<{ accountId: string }>(queryable, {
+    text: `
+      select distinct account_id as "accountId" from write_off_checks
+      where account_id = any ($1::text[]) and ${IS_PENDING_CHECK} and (since >= $2::timestamptz) is not true`,
+    values: [accountIds, new Date(beforeMs)],
+  });
+  return rows.map(({ accountId }) => accountId);
 }
 
 interface Calculated {
