@@ -1,4 +1,4 @@
-import type { Schemas } from './operations';
+import type { ErrorCode, Schemas } from './operations';
 
 /** The members of every report of a venue. */
 interface Report {
@@ -40,6 +40,12 @@ interface Attempt {
   readonly attempt: number;
 }
 
+/** The state of a group after a change, among the events of its first order. */
+type GroupChange = Pick<
+  Schemas['OrderGroup'],
+  'groupId' | 'status' | 'filledQuantity' | 'openQuantity' | 'protectedQuantity'
+>;
+
 type GivenUp = `${'CANCEL' | 'REPLACE' | 'STATUS_REQUEST'}_${'UNANSWERED' | 'UNSENT'}` | 'UNACKNOWLEDGED';
 type ForOperators = 'QUARANTINED' | 'REPORT_SET_ASIDE' | 'OPERATOR_DECISION' | 'MENDED';
 
@@ -61,6 +67,11 @@ interface Details extends Record<GivenUp, Attempt>, Record<ForOperators, Readonl
   REPLACE_REJECTED: Report & Attempt;
   STATUS: Report &
     Attempt & { readonly orderStatus: 'LIVE' | 'FILLED' | 'CANCELLED' | 'REJECTED' | 'EXPIRED' };
+  GROUP_CHANGED: GroupChange;
+  EXITS_CHANGED: Schemas['ExitChange'];
+  EXITS_REFUSED: Schemas['ExitChange'] & {
+    readonly refusal: { readonly code: ErrorCode; readonly detail: string };
+  };
 }
 
 export type EventType = keyof Details;

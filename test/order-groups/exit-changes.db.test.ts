@@ -1,3 +1,4 @@
+import { Tekil } from '../../src/client/tekil';
 import type { PublishedEvent } from '../../src/contracts/published';
 import { Closing } from './closing';
 import { Desk, unfilled } from './desk';
@@ -97,6 +98,28 @@ test('the answer is 200 only once both events of the change are published', asyn
     { type: 'EXITS_CHANGED', detail: { ...body, keyId: expect.any(String) as unknown } },
   ]);
   expect([await statusWith(rows[1]!), await statusWith(rows[0]!)]).toEqual([202, 200]);
+});
+
+test("the client's typed events have a change, its refusal, the group's state and the cause of a slice", async () => {
+  const { desk, change } = await setup(STOP_ONLY);
+  await change(stopAt('96'));
+  await change(stopAt('101'));
+  await desk.submit(TWAP);
+  await desk.fill('t:slice:1');
+  await api.pool.query('select number_events(100000)');
+  const tekil = new Tekil({ url: `http://127.0.0.1:${api.port}`, apiKey: desk.tekil.client.key });
+  const seen = new Set<string>();
+  for await (const { type, detail } of tekil.typedEvents({ after: 0 })) {
+    if (type === 'GROUP_CHANGED') seen.add(`${detail.groupId} ${detail.status} ${detail.protectedQuantity}`);
+    if (type === 'EXITS_CHANGED') seen.add(`${detail.changeId} ${detail.stopLoss?.stopPrice}`);
+    if (type === 'EXITS_REFUSED') seen.add(`${detail.changeId} ${detail.refusal.code}`);
+    if (type !== 'FILL') continue;
+    seen.add(`${detail.groupId} ${detail.cause}`);
+    if (detail.groupId === 't') break;
+  }
+  expect([...seen]).toEqual(
+    expect.arrayContaining(['g entry', 'g OPEN 100', 'c1 96', 'c2 INVALID_FOR_SYMBOL', 't slice']),
+  );
 });
 
 test('before the entry has a fill, the prices must enclose the entry, and the exits are placed as changed', async () => {
