@@ -21,6 +21,7 @@ const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
   [/^apt /, 'would change the machine, and needs root'],
   [/^kubectl /, 'needs Kubernetes'],
   [/FIX_/, 'needs an account at a broker'],
+  [/omnibus=/, "needs a FIX venue's trades; test/venues/fix-start.e2e imports such a file"],
   [/try-decoder|run fill-relay/, "needs a firm's topic; test/executions/fill-relay.kafka has one"],
   [/alpaca/i, 'would reach Alpaca; test/venues/alpaca runs them against a server of its own'],
   [/place_order\.py/, 'test/client/python-example.db runs it'],
