@@ -59,7 +59,7 @@ export function Frame({
       <main ref={main} tabIndex={-1} className={isSilent ? 'old' : ''}>
         {isSilent ? <Silence outage={outage} /> : null}
         <div className="pinned">
-          <div>
+          <div role="region" aria-label="Halts and notes" tabIndex={0}>
             <Contained name="The state of trading">
               <HaltBanner />
             </Contained>
