@@ -1,5 +1,5 @@
 # One image for all Tekil processes. docker-compose.yml shows the command of each.
-ARG NODE_IMAGE=node:24.21.0-bookworm-slim
+ARG NODE_IMAGE=node:26.15.1-trixie-slim
 
 FROM ${NODE_IMAGE} AS build
 WORKDIR /app

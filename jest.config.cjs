@@ -4,12 +4,12 @@ const { KINDS } = require('./scripts/lib/suites.cjs');
 
 const swc = [
   '@swc/jest',
-  { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } },
+  { jsc: { parser: { syntax: 'typescript' }, target: 'es2024' }, module: { type: 'commonjs' } },
 ];
 
 /** These packages are ES modules, or call `import()`. They are compiled like our own files. */
 const ES_MODULES =
-  '(node-pg-migrate|saxen|openid-client|oauth4webapi|jose|marked|github-slugger|@exodus/bytes|@noble/hashes|@opentelemetry/otlp-exporter-base)';
+  '(node-pg-migrate|saxen|openid-client|oauth4webapi|jose|commander|marked|github-slugger|@exodus/bytes|@noble/hashes|@opentelemetry/otlp-exporter-base)';
 
 /** One project for each kind of test; the kind is part of the file name: `*.db.test.ts`. */
 const project = (kind) => ({

@@ -6,13 +6,13 @@ ARG TEKIL_IMAGE=tekil
 
 FROM ${TEKIL_IMAGE} AS engine
 USER root
-RUN apt-get update && apt-get install --yes --no-install-recommends default-jre-headless maven
+RUN apt-get update && apt-get install --yes --no-install-recommends openjdk-25-jre-headless maven
 RUN TEKIL_HOME=/engine node dist/src/cli/main.js fix install
 
 FROM ${TEKIL_IMAGE}
 USER root
 RUN apt-get update \
-  && apt-get install --yes --no-install-recommends default-jre-headless \
+  && apt-get install --yes --no-install-recommends openjdk-25-jre-headless \
   && rm -rf /var/lib/apt/lists/*
 COPY --from=engine /engine/fix-engine-* ./fix-engine
 ENV FIX_ENGINE_FOLDER=/app/fix-engine

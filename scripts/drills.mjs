@@ -18,8 +18,6 @@ const MAX_SEED = 1_000_000;
 const OPTIONS = { minutes: { type: 'string' }, release: { type: 'boolean' }, seed: { type: 'string' } };
 
 const passes = new DrillPasses(ROOT);
-/** The set-up changes the PATH. */
-const firstEnvironment = { ...process.env };
 
 await withTotals(async () => {
   const { values, positionals: words } = parseArgs({ options: OPTIONS, allowPositionals: true });
@@ -28,7 +26,7 @@ await withTotals(async () => {
   if (drills.length + commands.length === 0) return console.log('no drill is left to run');
   const commit = passes.cleanCommit();
   if (commit === undefined) console.log('the code has uncommitted changes, so no pass is recorded');
-  const node = await setUpSystemTests('drills');
+  await setUpSystemTests('drills');
   const endMs = Date.now() + minutes * 60_000;
   const fits = (name) => {
     const seconds = passes.of(name)?.seconds ?? USUAL_SECONDS;
@@ -37,11 +35,11 @@ await withTotals(async () => {
   };
   await withTestServers((addresses) =>
     runJobs(drills.map(jobOf), SLOTS, async ({ names: [name] }, slot) => {
-      if (fits(name)) await runDrill(name, commit, { node, addresses, slot, seed });
+      if (fits(name)) await runDrill(name, commit, { addresses, slot, seed });
     }),
   );
   for (const command of commands)
-    if (fits(command)) await record(command, { commit }, () => runCommand(command, firstEnvironment));
+    if (fits(command)) await record(command, { commit }, () => runCommand(command));
   const left = testFiles(['drills']).filter((name) => !passes.counts(name));
   console.log(`\n${left.length} drills have no pass on this code`);
 });

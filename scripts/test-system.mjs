@@ -11,7 +11,7 @@ const { slots, connections } = 'DATABASE_URL' in externalServers() ? FEW_JOBS : 
 
 await withTotals(() =>
   runSuite(['system'], slots, async (runFiles) => {
-    const node = await setUpSystemTests();
-    await withTestServers((addresses) => runFiles({ node, addresses }), connections);
+    await setUpSystemTests();
+    await withTestServers((addresses) => runFiles({ addresses }), connections);
   }),
 );

@@ -1,5 +1,5 @@
 import { buildIfStale } from './lib/build.mjs';
-import { installPackages, providePrograms, requireDownloadTools } from './lib/set-up.mjs';
+import { installPackages, provideServers, requireDownloadTools } from './lib/set-up.mjs';
 import { capacityOf } from './lib/test-jobs.mjs';
 import { runCheck, runSuite, withTotals } from './lib/test-run.mjs';
 import { externalServers, withTestServers } from './lib/test-servers.mjs';
@@ -28,9 +28,9 @@ async function withSetUp(runFiles, hasChecks) {
 }
 
 async function runTests(runFiles) {
-  const node = await providePrograms({ withServers });
-  const run = (addresses) => runFiles({ node, addresses });
-  await (withServers ? withTestServers(run, connections) : run({}));
+  if (!withServers) return runFiles({ addresses: {} });
+  await provideServers();
+  return withTestServers((addresses) => runFiles({ addresses }), connections);
 }
 
 async function runChecks(scripts) {

@@ -1,26 +1,21 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { delimiter, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { buildIfStale } from './build.mjs';
 import { ROOT } from './checkout.mjs';
 import { execute, run, wasInterrupted } from './run.mjs';
 
-/** The conda client of src/dev/programs/conda-forge.ts needs it. */
-const OLDEST_PYTHON_MINOR = 10;
+/** As in src/dev/programs/pip.ts, which needs the build. */
+const OLDEST_PYTHON_MINOR = 15;
 const INSTALL_TIMEOUT_MS = 2_400_000;
 const VERSION_TIMEOUT_MS = 60_000;
 
-/**
- * Provides everything that Tekil needs to run in this checkout. Takes a second if nothing is missing. All further commands run
- * with a recent Node.js, whose path it returns.
- */
+/** Provides everything that Tekil needs to run in this checkout. Takes a second if nothing is missing. */
 export async function setUp() {
   await requireDownloadTools();
   await installPackages();
   await buildIfStale();
-  const node = await providePrograms({ withServers: true });
-  process.env['PATH'] = `${dirname(node)}${delimiter}${process.env['PATH']}`;
-  return node;
+  await provideServers();
 }
 
 /** Like `setUp`. First says which outside programs the machine lacks. @param {'system' | 'drills'} suite */
@@ -29,7 +24,7 @@ export async function setUpSystemTests(suite = 'system') {
   const options = { timeoutMs: INSTALL_TIMEOUT_MS, shown: ['stdout', 'stderr'] };
   const { code } = await execute('tsx', ['test/support/programs/set-up-outside.ts', suite], options);
   if (code !== 0) throw new Error('the set-up has failed');
-  return setUp();
+  await setUp();
 }
 
 /** Fails before the packages are installed if Temporal or Kafka can't be had. The check of all programs needs the build. */
@@ -60,16 +55,14 @@ async function hasOneOf(...commands) {
 
 function pythonRemedy(minor) {
   const remedy = minor === undefined ? 'install it' : `python3 is 3.${minor}, so install a later one`;
-  if (process.platform === 'darwin') return `${remedy} (brew: python)`;
-  // apt would install the same version again.
-  return minor === undefined ? `${remedy} (apt: python3-pip)` : remedy;
+  return `${remedy}, or micromamba`;
 }
 
 /** Installs the npm packages that are missing. */
 export async function installPackages() {
-  // Tekil loads ES modules with `require`, which 21 and the first releases of 22 can't.
-  if (!process.features.require_module)
-    throw new Error(`Node.js ${process.versions.node} can't run Tekil. Install 20.19, or 22.12 or later.`);
+  const oldestNode = Number(/\d+/.exec(readJson('package.json').engines.node));
+  if (Number.parseInt(process.versions.node, 10) < oldestNode)
+    throw new Error(`Node.js ${process.versions.node} can't run Tekil. Install ${oldestNode} or later.`);
   if (areInstalled()) return;
   say('installing the npm packages');
   // The only script would be our own "prepare", which builds.
@@ -79,13 +72,9 @@ export async function installPackages() {
   if (wasInterrupted()) throw new Error('interrupted');
 }
 
-/** Finds or downloads a recent Node.js, whose path it returns, and the programs of the servers. Requires the build. */
-export async function providePrograms({ withServers }) {
-  const { provide, provideAll } = programs('program');
-  const { node } = programs('node');
-  const servers = withServers ? programs('servers').serverPrograms(process.env) : [];
-  await provideAll([...servers, node], { say });
-  return provide(node);
+/** Finds or downloads the programs of the servers. Requires the build. */
+export function provideServers() {
+  return programs('program').provideAll(programs('servers').serverPrograms(process.env), { say });
 }
 
 function programs(module) {
@@ -114,7 +103,11 @@ function areInstalled() {
 }
 
 function packagesOf(file) {
-  return JSON.parse(readFileSync(join(ROOT, file), 'utf8')).packages;
+  return readJson(file).packages;
+}
+
+function readJson(file) {
+  return JSON.parse(readFileSync(join(ROOT, file), 'utf8'));
 }
 
 /** Runs a script's main function. If it throws, prints the message without a stack trace and exits with 1. */

@@ -68,11 +68,11 @@ export async function runCheck(script) {
 }
 
 /** Runs a long command that counts as one test, and prints its output. Returns its numbers like `runJob`. */
-export async function runCommand(line, env) {
+export async function runCommand(line) {
   if (wasInterrupted()) throw new Error('interrupted');
   const [command, ...args] = line.split(' ');
   // Its own limits come first.
-  const options = { timeoutMs: 2 * SILENCE_TIMEOUT_MS, shown: ['stdout', 'stderr'], env };
+  const options = { timeoutMs: 2 * SILENCE_TIMEOUT_MS, shown: ['stdout', 'stderr'] };
   const { code, trouble } = await execute(command, args, options);
   if (wasInterrupted()) throw new Error('interrupted');
   total[code === 0 ? 'passed' : 'failed'] += 1;
@@ -152,12 +152,12 @@ export async function runJob(names, options) {
   return counts;
 }
 
-async function runJest(names, { node, addresses, slot, counter = () => '', testTimeoutMs, seed }) {
+async function runJest(names, { addresses, slot, counter = () => '', testTimeoutMs, seed }) {
   const report = join(ROOT, '.tekil', 'test-reports', `${process.pid}-${slot}.json`);
   mkdirSync(dirname(report), { recursive: true });
   const config = JSON.stringify({ ...JEST_CONFIG, testTimeout: testTimeoutMs ?? jestConfig.testTimeout });
   const options = ['--ci', '--runInBand', '--forceExit', '--json', `--outputFile=${report}`];
-  const outcome = await execute(node, [...HEAP_FLAGS, JEST, `--config=${config}`, ...options], {
+  const outcome = await execute(process.execPath, [...HEAP_FLAGS, JEST, `--config=${config}`, ...options], {
     timeoutMs: SILENCE_TIMEOUT_MS + (testTimeoutMs ?? 0),
     onProgress: (line) => {
       const result = JSON.parse(line);

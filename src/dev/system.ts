@@ -27,8 +27,7 @@ import { demoPairs, ensureEndpoint } from './nexus';
 import { stablePorts } from './ports';
 import { postgresFor } from './postgres';
 import { provideFixEngine, quickFixJ, type FixEngineProgram } from './programs/fix-engine';
-import { node } from './programs/node';
-import { provide, provideAll } from './programs/program';
+import { provideAll } from './programs/program';
 import { serverPrograms } from './programs/servers';
 import {
   ALL_SERVICE_NAMES,
@@ -94,7 +93,7 @@ export class TekilSystem {
       return Promise.resolve();
     });
     const paper = venue === 'alpaca' ? await readPaperAccount(environment, dataDir) : undefined;
-    const { node, fixEngine } = await this.#providePrograms();
+    const fixEngine = await this.#providePrograms();
     const ports = await choosePorts(dataDir);
 
     say('starting PostgreSQL, Temporal and Kafka');
@@ -130,7 +129,7 @@ export class TekilSystem {
     // The services would not be stopped any more.
     this.#stopping.signal.throwIfAborted();
     say(`starting ${Object.keys(perService(venue, String)).join(', ')}`);
-    const services = await this.#startServices({ node, env, ports }, () => {
+    const services = await this.#startServices({ env, ports }, () => {
       writeRunningSystem(dataDir, describe());
     });
     const describe = (): RunningSystem => ({
@@ -167,21 +166,16 @@ export class TekilSystem {
     await this.#lifecycle.stop();
   }
 
-  /** Downloads what the machine lacks. */
-  async #providePrograms(): Promise<{
-    /** Runs Tekil's processes. */
-    readonly node: string;
-    readonly fixEngine: FixEngineProgram | undefined;
-  }> {
+  /** Downloads what the machine lacks. Returns the FIX engine, if the venue needs it. */
+  async #providePrograms(): Promise<FixEngineProgram | undefined> {
     const { venue, dataDir, environment } = this.#options;
-    const programs = [...serverPrograms(environment, postgresFor(dataDir)), node];
+    const programs = serverPrograms(environment, postgresFor(dataDir));
     const providing = provideAll(venue === 'fix' ? [...programs, quickFixJ] : programs, this.#terminal);
     this.#lifecycle.started('downloads', async () => {
       await providing.catch(() => undefined);
     });
     await providing;
-    const fixEngine = venue === 'fix' ? await provideFixEngine(this.#terminal) : undefined;
-    return { node: await provide(node), fixEngine };
+    return venue === 'fix' ? provideFixEngine(this.#terminal) : undefined;
   }
 
   /** Starts a venue that speaks FIX, unless the user has one. Returns the settings of fix-adapter. */
@@ -218,7 +212,7 @@ export class TekilSystem {
   }
 
   async #startServices(
-    { node, env, ports }: { readonly node: string; readonly env: NodeJS.ProcessEnv; readonly ports: Ports },
+    { env, ports }: { readonly env: NodeJS.ProcessEnv; readonly ports: Ports },
     onRestarted: () => void,
   ): Promise<PerService<SupervisedService>> {
     const { venue, dataDir, onGivenUp } = this.#options;
@@ -235,7 +229,7 @@ export class TekilSystem {
           : { env: own };
       return new SupervisedService({
         name,
-        node,
+        node: process.execPath,
         dataDir,
         ...run,
         adminUrl,

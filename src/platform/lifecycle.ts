@@ -1,6 +1,5 @@
 import { withDeadline } from './deadline';
 import type { Logger } from './logger';
-import { nodeVersionWarning } from './node-version';
 import { logSecretFilesTo } from './secret-file';
 
 /** How long a starting process waits for a server. If it ended, its supervisor's growing pauses would outlast the outage. */
@@ -69,8 +68,6 @@ export async function runProcess(
   logger: Logger,
   start: (lifecycle: Lifecycle, fail: (error: unknown) => void) => Promise<void>,
 ): Promise<void> {
-  const warning = nodeVersionWarning(process.versions.node);
-  if (warning !== undefined) logger.warn(warning);
   logSecretFilesTo(logger);
   const lifecycle = new Lifecycle(logger);
   let fail: (error: unknown) => void = () => undefined;

@@ -12,20 +12,21 @@ import {
 import {
   defaultResource,
   detectResources,
-  envDetector,
+  resourceAttributesEnvDetector,
   resourceFromAttributes,
+  serviceNameEnvDetector,
   type Resource,
 } from '@opentelemetry/resources';
 import {
   AlwaysOnSampler,
-  BasicTracerProvider,
   BatchSpanProcessor,
   RandomIdGenerator,
   SamplingDecision,
   TraceIdRatioBasedSampler,
+  TracerProvider,
   type Sampler,
   type SpanExporter,
-} from '@opentelemetry/sdk-trace-base';
+} from '@opentelemetry/sdk-trace';
 import type { Logger } from './logger';
 import { rootIdsOf, type SpanIds } from './trace-ids';
 import type { Attributes, Span, Tracer } from './tracing';
@@ -55,6 +56,8 @@ const MAX_QUEUED_SPANS = 32_768;
 const MAX_SPANS_PER_REQUEST = 2_048;
 /** With the queue's last requests at a stop, these stay below the exporter's own limit of 30. */
 const MAX_OPEN_REQUESTS = 12;
+const EXPORT_INTERVAL_MS = 5_000;
+const EXPORT_TIMEOUT_MS = 30_000;
 const TAKEN = { code: ExportResultCode.SUCCESS };
 const DIAGNOSTIC_PAUSE_MS = 60_000;
 
@@ -79,7 +82,7 @@ export async function openTracer(options: TracerOptions): Promise<RunningTracer>
   const ratio = sampledRatio();
   const ids = new ChosenIds();
   const service = { 'service.name': options.service, 'service.version': VERSION };
-  const provider = new BasicTracerProvider({
+  const provider = new TracerProvider({
     resource: defaultResource()
       .merge(resourceFromAttributes({ ...service, 'host.name': hostname(), 'process.pid': process.pid }))
       .merge(resourceOfSettings(options.logger)),
@@ -95,7 +98,13 @@ function batched(exporter: SpanExporter): BatchSpanProcessor {
   const maxQueueSize = getNumberFromEnv('OTEL_BSP_MAX_QUEUE_SIZE') ?? MAX_QUEUED_SPANS;
   const maxExportBatchSize =
     getNumberFromEnv('OTEL_BSP_MAX_EXPORT_BATCH_SIZE') ?? Math.min(MAX_SPANS_PER_REQUEST, maxQueueSize);
-  return new BatchSpanProcessor(exporter, { maxQueueSize, maxExportBatchSize });
+  return new BatchSpanProcessor({
+    exporter,
+    maxQueueSize,
+    maxExportBatchSize,
+    scheduledDelayMillis: getNumberFromEnv('OTEL_BSP_SCHEDULE_DELAY') ?? EXPORT_INTERVAL_MS,
+    exportTimeoutMillis: getNumberFromEnv('OTEL_BSP_EXPORT_TIMEOUT') ?? EXPORT_TIMEOUT_MS,
+  });
 }
 
 /** Logs the SDK's own messages, such as that it has dropped spans. Those that differ only in numbers appear once a minute. */
@@ -130,7 +139,7 @@ function logDiagnostics(logger: Logger): void {
 
 /** The SDK drops all attributes without a warning if one is malformed. */
 function resourceOfSettings(logger: Logger): Resource {
-  const resource = detectResources({ detectors: [envDetector] });
+  const resource = detectResources({ detectors: [resourceAttributesEnvDetector, serviceNameEnvDetector] });
   const entries = (getStringFromEnv('OTEL_RESOURCE_ATTRIBUTES') ?? '').split(',');
   const names = entries.map((entry) => entry.replace(/=.*/s, '').trim()).filter((name) => name !== '');
   if (names.some((name) => !(name in resource.attributes)))

@@ -1,6 +1,5 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { constants } from 'node:vm';
 import threads from 'node:worker_threads';
 import { Runtime, Worker, type WorkerOptions } from '@temporalio/worker';
 import { createLimiter } from '../platform/limiter';
@@ -21,7 +20,7 @@ const THREAD_LIMITS = { maxYoungGenerationSizeMb: 24 };
 /** `inSandbox` replaces a class of the whole process meanwhile. */
 const inTurn = createLimiter(1);
 
-/** Creates a worker. If the lean sandbox doesn't fit the installed SDK or Node.js, it warns and uses the standard one. */
+/** Creates a worker. If the lean sandbox doesn't fit the installed SDK, it warns and uses the standard one. */
 export function createWorker(options: WorkerOptions, sandbox?: WorkflowSandbox): Promise<Worker> {
   return inSandbox(sandbox, () => Worker.create(options));
 }
@@ -59,7 +58,6 @@ function canBeLean(): boolean {
 
 /** Says what differs from the internals that lean-sandbox.ts replaces; undefined if nothing does. */
 export function unexpectedInternals(): string | undefined {
-  if (!('DONT_CONTEXTIFY' in constants)) return 'this Node.js has no vm.constants.DONT_CONTEXTIFY';
   // An import would end the process if a file is gone.
   const load = createRequire(__filename);
   try {

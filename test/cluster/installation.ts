@@ -1,8 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { node } from '../../src/dev/programs/node';
-import { provide } from '../../src/dev/programs/program';
 import type { Lifecycle } from '../../src/platform/lifecycle';
 import { SimulatedFeed } from '../../src/venues/simulated/simulated-feed';
 import { freeTestPort } from '../support/ports';
@@ -41,7 +39,7 @@ interface InstallationOptions {
   readonly log: RunLog;
 }
 
-/** One of the two processes of a kind. It runs on the Node.js of `npm start` and the image. */
+/** One of the two processes of a kind. */
 export class Instance {
   /** The folder of the version that the next start runs. */
   root: string;
@@ -61,7 +59,7 @@ export class Instance {
       this.#logFile = join(folder, `${name}.${(starts += 1)}.log`);
       const started = await startProgram({
         ...rest,
-        command: await provide(node),
+        command: process.execPath,
         args: args.map((file) => join(this.root, file)),
         logFile: this.#logFile,
       });

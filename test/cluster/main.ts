@@ -2,7 +2,6 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { node } from '../../src/dev/programs/node';
 import { provideAll } from '../../src/dev/programs/program';
 import { Lifecycle } from '../../src/platform/lifecycle';
 import { silentLogger } from '../../src/platform/logger';
@@ -169,7 +168,7 @@ function report(measurements: readonly Measurement[], { evidence, ledger, violat
 async function drill(lifecycle: Lifecycle): Promise<boolean> {
   const { protocol, rate, names, beginsEarlier } = readOptions();
   findHaproxy();
-  await provideAll([temporalServerPrograms, node], { say: console.log });
+  await provideAll([temporalServerPrograms], { say: console.log });
   if (names.includes('roll-back')) await buildRelease();
   const root = beginsEarlier ? await buildRelease() : packageRoot();
   const folder = mkdtempSync(join(tmpdir(), 'tekil-cluster-'));

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { run } from '../../src/dev/programs/commands';
 import { fromCondaForge } from '../../src/dev/programs/conda-forge';
-import { NODE_PACKAGE } from '../../src/dev/programs/node';
 import { provideAll, provide, type Program } from '../../src/dev/programs/program';
 import { packageRoot } from '../../src/platform/package-root';
 import { quoted } from './sandbox';
@@ -13,12 +12,14 @@ const BUILD_TIMEOUT_MS = 2_400_000;
 const node: Program<string> = {
   name: 'Node.js with npm',
   remedy: 'it can only be downloaded',
-  sources: [fromCondaForge(NODE_PACKAGE, (folder) => realpathSync(folder))],
+  sources: [
+    fromCondaForge({ name: 'nodejs', version: '26.10.0', megabytes: 50 }, (folder) => realpathSync(folder)),
+  ],
 };
 
 /** Stands in for the image `node`, so that no registry is needed. It reaches the package archives as this machine does. */
 const baseImageScript = (nodeFolder: string): string => `
-  rm -rf base; debootstrap --variant=minbase bookworm base
+  rm -rf base; debootstrap --variant=minbase trixie base
   chroot base sh -c 'groupadd --gid 1000 node && useradd --uid 1000 --gid node --create-home node'
   cp -a ${quoted(nodeFolder)} base/opt/node
   ln -s /opt/node/bin/{node,npm,npx} base/usr/local/bin

@@ -9,6 +9,8 @@ import { testInstallation } from '../installation/installation';
 import { expectTestedVersions } from '../installation/tested-versions';
 
 const TESTS_TIMEOUT_MS = 900_000;
+/** The oldest version that package.json allows. */
+const OLDEST_NODE = '26.0.0';
 
 const versions = mkdtempSync(join(tmpdir(), 'tekil-node-'));
 afterAll(() => {
@@ -26,24 +28,19 @@ async function download(version: string): Promise<void> {
   await run('tar', ['-xzf', archive, '--strip-components=1', 'package/bin/node'], options);
 }
 
-// `tekil start` would run the processes with a downloaded Node.js 24 instead of 22. These tests start them with their own.
-test.each(['22.24.0', '26.10.0'])('all processes run on Node.js %s', async (version) => {
-  await download(version);
+test(`all processes run on Node.js ${OLDEST_NODE}`, async () => {
+  await download(OLDEST_NODE);
   const files = ['test/orders/submitting.e2e.test.ts', 'test/executions/executions.e2e.test.ts'];
   await run('node', ['node_modules/jest/bin/jest.js', '--runInBand', '--forceExit', ...files], {
     cwd: packageRoot(),
-    env: { PATH: `${nodeFolderOf(version)}${delimiter}${process.env['PATH']}` },
+    env: { PATH: `${nodeFolderOf(OLDEST_NODE)}${delimiter}${process.env['PATH']}` },
     timeoutMs: TESTS_TIMEOUT_MS,
   });
 });
 
-describe.each(['10.9.11', '12.2.3'])('npm %s', (npm) => {
-  // npm 12 needs a recent Node.js.
-  const node = '26.10.0';
+describe.each(['11.21.3', '12.2.3'])('npm %s', (npm) => {
   const folder = join(versions, `npm-${npm}`);
-  const PATH = [join(folder, 'node_modules', '.bin'), nodeFolderOf(node), process.env['PATH']].join(
-    delimiter,
-  );
+  const PATH = [join(folder, 'node_modules', '.bin'), process.env['PATH']].join(delimiter);
 
   /** Runs the commands in a new folder, which must then have a working `tekil`. Returns the folder. */
   async function install(commands: string): Promise<string> {
@@ -56,7 +53,6 @@ describe.each(['10.9.11', '12.2.3'])('npm %s', (npm) => {
   }
 
   beforeAll(async () => {
-    await download(node);
     await run('npm', ['install', '--prefix', folder, `npm@${npm}`], { timeoutMs: TESTS_TIMEOUT_MS });
   });
 
@@ -74,14 +70,9 @@ describe.each(['10.9.11', '12.2.3'])('npm %s', (npm) => {
   );
 });
 
-// test/installation/start.e2e has Node.js 24 and zsh.
-describe.each([
-  // The oldest version that package.json allows.
-  { version: '20.19.0', source: 'a packed file', isNewMachine: true },
-  { version: '20.19.0', source: 'a git URL' },
-  { version: '26.10.0', source: 'a git URL', isNewMachine: true },
-] as const)('Node.js $version and $source', ({ version, ...installation }) => {
-  beforeAll(() => download(version));
+// test/installation/start.e2e has the machine's Node.js and zsh.
+describe.each(['a packed file', 'a git URL'] as const)(`Node.js ${OLDEST_NODE} and %s`, (source) => {
+  beforeAll(() => download(OLDEST_NODE));
 
-  testInstallation({ ...installation, shell: 'bash', nodeFolder: nodeFolderOf(version) });
+  testInstallation({ source, isNewMachine: true, shell: 'bash', nodeFolder: nodeFolderOf(OLDEST_NODE) });
 });

@@ -55,11 +55,7 @@ const CODECS: readonly (readonly [string, number, (records: Buffer) => Uint8Arra
   ['gzip', 1, (records) => zlib.gzipSync(records)],
   ['Snappy', 2, (records) => compressSnappy(records)],
   ['LZ4', 3, (records) => compressLz4(records)],
-  [
-    'Zstandard',
-    4,
-    (records) => (zlib as unknown as { zstdCompressSync: typeof zlib.gzipSync }).zstdCompressSync(records),
-  ],
+  ['Zstandard', 4, (records) => zlib.zstdCompressSync(records)],
 ];
 
 describe.each(CODECS)('a batch compressed with %s', (_name, codec, compress) => {

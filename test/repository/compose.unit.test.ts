@@ -2,7 +2,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { CONFIG_VARIABLES, loadConfig, type Config } from '../../src/config/config';
-import { NODE_PACKAGE } from '../../src/dev/programs/node';
 import { SERVICE_NAMES } from '../../src/dev/running-system';
 import { nodeFlagsOf } from '../../src/dev/supervised-service';
 import { packageRoot } from '../../src/platform/package-root';
@@ -187,10 +186,10 @@ describe('the monitoring profile in docker-compose.yml', () => {
 describe('the Dockerfile', () => {
   const lines = read('Dockerfile').split('\n');
 
-  test('has the same major version of Node.js as npm start', () => {
-    const major = Number.parseInt(NODE_PACKAGE.version, 10);
+  test('has the major version of Node.js that package.json asks for', () => {
+    const major = /\d+/.exec(JSON.parse(read('package.json')).engines.node)![0];
     expect(lines).toContainEqual(
-      expect.stringMatching(`^ARG NODE_IMAGE=node:${major}[.][0-9.]+-bookworm-slim$`),
+      expect.stringMatching(`^ARG NODE_IMAGE=node:${major}[.][0-9.]+-trixie-slim$`),
     );
   });
 });

@@ -19,7 +19,6 @@ import { waitFor } from '../support/wait-for';
 /** Scripts stand in for the installers here, to make them fail. Every test with a server runs what the real ones install. */
 
 const PROGRAM = `
-  if (process.env.PLATFORM) Object.defineProperty(process, 'platform', { value: process.env.PLATFORM });
   const { provideAll } = require('./dist/src/dev/programs/program');
   const { serverPrograms } = require('./dist/src/dev/programs/servers');
   const database = require('./dist/src/dev/postgres').postgresFor(process.env.TEKIL_DATA);
@@ -66,22 +65,19 @@ const outputOf = async (variables = {}): Promise<string> =>
 
 describe('the programs of the servers', () => {
   test('are not downloaded if one of them cannot be had, and the user is told the one thing to install', async () => {
-    const outputOn = (PLATFORM: string) => outputOf({ DATABASE_URL: '', KAFKA_BROKERS: '', PLATFORM });
-    const missing = 'Python 3.10 or later with pip is missing: install it';
-    expect(await outputOn('linux')).toBe(
-      `${missing} (apt: python3-pip). It downloads Temporal, Java and Kafka.\n`,
-    );
-    script('bin/python3', 'echo "pip 21.2.4 from here (python 3.9)"');
-    expect(await outputOn('darwin')).toBe(
-      `${missing} (brew: python). It downloads Temporal, Java and Kafka.\n`,
-    );
+    const output = () => outputOf({ DATABASE_URL: '', KAFKA_BROKERS: '' });
+    const missing =
+      'Python 3.15 or later with pip is missing: install it. It downloads Temporal, Java and Kafka.\n';
+    expect(await output()).toBe(missing);
+    script('bin/python3', 'echo "pip 21.2.4 from here (python 3.14)"');
+    expect(await output()).toBe(missing);
   });
 
   test('that cannot be downloaded each say how else to get them', async () => {
     script('bin/conda', 'exit 1');
     const output = await outputOf({ KAFKA_BROKERS: '' });
     expect(output).toMatch(/^Temporal is missing: install .*, or set TEMPORAL_ADDRESS /m);
-    expect(output).toMatch(/^Java is missing: install Java 17 /m);
+    expect(output).toMatch(/^Java is missing: install Java 25 /m);
     expect(output).toMatch(/^Kafka is missing: .*, or set KAFKA_BROKERS /m);
     expect(output).toMatch(/^ +Maven is missing: .*maven/m);
   });

@@ -20,9 +20,8 @@ type CondaClient = readonly [command: string, ...args: string[]];
 
 const CHANNEL = 'conda-forge';
 const CLIENTS = ['micromamba', 'mamba', 'conda'];
-const RATTLER_VERSION = '0.30.0';
+const RATTLER_VERSION = '0.30.2';
 const RATTLER = `py-rattler-${RATTLER_VERSION}`;
-const RATTLER_PYTHON_MINOR = 10;
 
 /** `conda create` with the conda project's library for Python. */
 const CREATE_WITH_RATTLER = `
@@ -64,7 +63,7 @@ const client: Program<CondaClient> = {
       },
       download: {
         origin: `with pip (${RATTLER}, 30 MB)`,
-        needs: [pythonWithPip(RATTLER_PYTHON_MINOR)],
+        needs: [pythonWithPip],
         run: (downloader) =>
           downloadOnce(RATTLER, (folder) =>
             installWithPip(`py-rattler==${RATTLER_VERSION}`, folder, downloader),

@@ -9,14 +9,14 @@ export interface JavaProgram {
   readonly downloadedHome?: string;
 }
 
-const OLDEST_MAJOR = 17;
+const OLDEST_MAJOR = 25;
 
 export const java: Program<JavaProgram> = {
   name: 'Java',
-  remedy: `install Java ${OLDEST_MAJOR} or later (${packageHint({ apt: 'default-jre-headless', brew: 'temurin' })})`,
+  remedy: `install Java ${OLDEST_MAJOR} or later (${packageHint({ apt: `openjdk-${OLDEST_MAJOR}-jre-headless`, brew: 'temurin' })})`,
   sources: [
     { find: onMachine },
-    fromCondaForge({ name: 'openjdk', version: '21.0.10', megabytes: 240 }, (folder) => {
+    fromCondaForge({ name: 'openjdk', version: '25.0.2', megabytes: 240 }, (folder) => {
       const downloadedHome = join(folder, 'lib', 'jvm');
       return { path: join(downloadedHome, 'bin', 'java'), downloadedHome };
     }),

@@ -1,18 +1,19 @@
 import { run, versionOf } from './commands';
 import { DOWNLOAD_TIMEOUT_MS, type Downloader } from './downloads';
-import { packageHint, type Program } from './program';
+import type { Program } from './program';
 
-/** The command of a Python 3 with pip, in this minor version or a later one. */
-export function pythonWithPip(oldestMinor: number): Program<string> {
-  const find = async (): Promise<string | undefined> => {
-    const [, minor] = /\(python 3\.(\d+)\)/.exec(await versionOf('python3', '-m', 'pip')) ?? [];
-    return Number(minor) >= oldestMinor ? 'python3' : undefined;
-  };
-  return {
-    name: `Python 3.${oldestMinor} or later with pip`,
-    remedy: `install it (${packageHint({ apt: 'python3-pip', brew: 'python' })})`,
-    sources: [{ find }],
-  };
+const OLDEST_MINOR = 15;
+
+/** The command of a Python 3 with pip. */
+export const pythonWithPip: Program<string> = {
+  name: `Python 3.${OLDEST_MINOR} or later with pip`,
+  remedy: 'install it',
+  sources: [{ find: onMachine }],
+};
+
+async function onMachine(): Promise<string | undefined> {
+  const [, minor] = /\(python 3\.(\d+)\)/.exec(await versionOf('python3', '-m', 'pip')) ?? [];
+  return Number(minor) >= OLDEST_MINOR ? 'python3' : undefined;
 }
 
 /** Installs a Python package into a folder, and changes nothing else on the machine. */

@@ -170,10 +170,5 @@ function decompressLz4(records: Buffer, maxBytes: number): Uint8Array {
 }
 
 function decompressZstandard(records: Buffer, maxOutputLength: number): Uint8Array {
-  // The types are those of the oldest Node.js that Tekil supports.
-  const { zstdDecompressSync } = zlib as { zstdDecompressSync?: typeof zlib.gunzipSync };
-  if (zstdDecompressSync === undefined) {
-    throw new UnsupportedCodecError('reading batches compressed with Zstandard needs Node.js 22.15 or later');
-  }
-  return zstdDecompressSync(records, { maxOutputLength });
+  return zlib.zstdDecompressSync(records, { maxOutputLength });
 }

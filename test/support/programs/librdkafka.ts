@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { pythonPackage } from './python-package';
 
 /** The PYTHONPATH for Confluent's client, which is built on librdkafka. */
-export const confluentKafka = pythonPackage("Confluent's Kafka client", 'confluent-kafka', '2.15.1');
+export const confluentKafka = pythonPackage("Confluent's Kafka client", 'confluent-kafka', '2.16.2');
 
 /** Reads a whole topic with kcat. Each message is a line `PARTITION OFFSET KEY`. */
 export async function readWithKcat(brokers: readonly string[], topic: string, isolation = 'read_committed') {

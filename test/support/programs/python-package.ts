@@ -13,7 +13,7 @@ export function pythonPackage(name: string, project: string, version: string): P
         find: () => findDownload(modules),
         download: {
           origin: 'with pip',
-          needs: [pythonWithPip(10)],
+          needs: [pythonWithPip],
           run: (downloader) =>
             downloadOnce(modules, (folder) => installWithPip(`${project}==${version}`, folder, downloader)),
         },

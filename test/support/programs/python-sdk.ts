@@ -1,4 +1,4 @@
 import { pythonPackage } from './python-package';
 
 /** The PYTHONPATH for Temporal's Python SDK. */
-export const pythonSdk = pythonPackage("Temporal's Python SDK", 'temporalio', '1.38.0');
+export const pythonSdk = pythonPackage("Temporal's Python SDK", 'temporalio', '1.39.0');
