@@ -9,7 +9,7 @@ const swc = [
 
 /** These packages are ES modules, or call `import()`. They are compiled like our own files. */
 const ES_MODULES =
-  '(node-pg-migrate|saxen|openid-client|oauth4webapi|jose|commander|marked|github-slugger|@exodus/bytes|@noble/hashes|@opentelemetry/otlp-exporter-base)';
+  '(node-pg-migrate|saxen|openid-client|oauth4webapi|jose|commander|fast-check|marked|github-slugger|@exodus/bytes|@noble/hashes|@opentelemetry/otlp-exporter-base)';
 
 /** One project for each kind of test; the kind is part of the file name: `*.db.test.ts`. */
 const project = (kind) => ({

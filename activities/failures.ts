@@ -1,4 +1,3 @@
-import { types } from 'node:util';
 import { ApplicationFailure } from '@temporalio/common';
 import { databaseFault } from '../src/db/errors';
 
@@ -39,7 +38,7 @@ export function activityFailure(
 
 /** The errors of pg and kafkajs don't name their server. Tekil's own errors about Temporal, Kafka and the quote gate do. */
 function serverOf(error: unknown): 'PostgreSQL' | 'Kafka' | undefined {
-  if (!types.isNativeError(error)) return undefined;
+  if (!Error.isError(error)) return undefined;
   if (error.name.startsWith('KafkaJS')) return 'Kafka';
   return databaseFault(error) !== 'permanent' || 'severity' in error ? 'PostgreSQL' : undefined;
 }

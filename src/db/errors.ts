@@ -1,4 +1,3 @@
-import { types } from 'node:util';
 import { isConnectionFailure } from '../platform/connection-failures';
 
 /** SQLSTATE codes after which the same transaction may succeed on a retry. */
@@ -63,7 +62,7 @@ type DatabaseFault = 'retryable' | 'unreachable' | 'permanent';
 /** Classifies an error thrown by a database call. Errors that don't come from the database are permanent. */
 export function databaseFault(error: unknown): DatabaseFault {
   // In Jest, errors of Node itself belong to another realm, where instanceof fails.
-  if (!types.isNativeError(error)) return 'permanent';
+  if (!Error.isError(error)) return 'permanent';
   const code = codeOf(error);
   if (code in RETRYABLE || error instanceof HeldUpError) return 'retryable';
   if (isUnreachable(error, code)) return 'unreachable';
@@ -96,14 +95,14 @@ function allowsNoConnections(error: Error, code: string): boolean {
 
 /** True if a statement has failed because of the values in its rows, as by an overflow or a division by zero. */
 export function isDataException(error: unknown): error is Error {
-  return types.isNativeError(error) && 'code' in error && String(error.code).startsWith('22');
+  return Error.isError(error) && 'code' in error && String(error.code).startsWith('22');
 }
 
 export function isLockTimeout(error: unknown): error is Error {
-  return types.isNativeError(error) && 'code' in error && error.code === '55P03';
+  return Error.isError(error) && 'code' in error && error.code === '55P03';
 }
 
 /** True if a statement was refused only because an earlier one of its transaction had failed. */
 export function followsFailure(error: unknown): boolean {
-  return types.isNativeError(error) && 'code' in error && error.code === '25P02';
+  return Error.isError(error) && 'code' in error && error.code === '25P02';
 }

@@ -1,4 +1,3 @@
-import { types } from 'node:util';
 import type { Logger } from '../platform/logger';
 import { databaseFault, isDatabaseOutage } from './errors';
 import type { Pool, Queryable } from './pool';
@@ -96,7 +95,7 @@ export async function isolateAtOnce<T extends Item>(
 
 /** True if a server is the cause of an error. */
 function isOutage(error: unknown): boolean {
-  return isDatabaseOutage(error) || (types.isNativeError(error) && TEMPORAL_OUTAGES.has(error.name));
+  return isDatabaseOutage(error) || (Error.isError(error) && TEMPORAL_OUTAGES.has(error.name));
 }
 
 async function record(queryable: Queryable, task: string, item: Item, error: unknown): Promise<Failure> {

@@ -30,7 +30,8 @@ export async function listAllPollers(temporal: Client, taskQueue: string): Promi
     reportPollers: true,
   };
   const answer = await temporal.workflowService.describeTaskQueue(request).catch(() => undefined);
-  const pollers = answer?.versionsInfo['']?.typesInfo?.[WORKFLOW_TASKS]?.pollers ?? [];
+  const types = answer?.versionsInfo['']?.typesInfo ?? {};
+  const pollers = types[WORKFLOW_TASKS]?.pollers ?? [];
   return pollers.length > 0 ? recent(pollers) : listPollers(temporal, taskQueue);
 }
 

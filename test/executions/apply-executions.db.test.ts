@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { storeOrder } from '../../src/db/orders/accept-order';
 import { decimal } from '../../src/domain/decimal';
@@ -295,7 +295,7 @@ describe('applying executions', () => {
       { minLength: 1, maxLength: 8 },
     );
     await fc.assert(
-      fc.asyncProperty(fills, fc.infiniteStream(fc.nat(3)), async (trades, stream) => {
+      fc.property(fills, fc.iterator(fc.nat(3), { minLength: Infinity }), async (trades, stream) => {
         const choice = () => stream.next().value as number;
         const side = choice() % 2 === 0 ? 'buy' : 'sell';
         const accountId = anOrderCommand().request.accountId;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PartitionProgress } from '../../src/fill-bridge/assigned-partitions';
 
 const SLICE = 7;
@@ -15,8 +15,8 @@ const aStep = fc.record({
   outcomes: fc.array(fc.boolean(), { minLength: SLICE, maxLength: SLICE }),
 });
 
-test('no pending message is ever skipped, and no member processes a message twice, with any failures and retries', () => {
-  fc.assert(
+test('no pending message is ever skipped, and no member processes a message twice, with any failures and retries', async () => {
+  await fc.assert(
     fc.property(
       fc.uniqueArray(fc.nat(200), { minLength: 1, maxLength: 60 }),
       fc.array(aStep, { maxLength: 60 }),

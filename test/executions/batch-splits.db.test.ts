@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { storeOrder } from '../../src/db/orders/accept-order';
 import { allRows } from '../../src/db/pool';
@@ -76,7 +76,7 @@ describe('a set of executions', () => {
       fc.record({ set: fc.constant(set), arrivals: fc.shuffledSubarray(set, { minLength: set.length }) }),
     );
     await fc.assert(
-      fc.asyncProperty(shuffled, fc.integer({ min: 1, max: 8 }), async ({ set, arrivals }, size) => {
+      fc.property(shuffled, fc.integer({ min: 1, max: 8 }), async ({ set, arrivals }, size) => {
         expect(await deliver(arrivals, size)).toBe(await deliver(set, 1));
       }),
       { numRuns: 60, seed: 1, examples: [[{ set: SAME_IDS, arrivals: OTHER_ORDER }, 1]] },

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { AcceptOrderCommand, ApplyExecutionsCommand } from '../../src/contracts/order-messages';
 import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { BookingQueue } from '../../src/db/executions/booking-queue';
@@ -162,11 +162,11 @@ describe.each([
       return outcomes;
     };
     await fc.assert(
-      fc.asyncProperty(scenarios, async (scenario) => {
+      fc.property(scenarios, async (scenario) => {
         const nowMs = Date.now();
         expect(await play(scenario, nowMs, inSets)).toEqual(await play(scenario, nowMs, oneByOne));
       }),
-      { numRuns: RUNS, seed, plugins: [fc.unbiased()], endOnFailure: true, includeErrorInReport: true },
+      { numRuns: RUNS, seed, plugins: [fc.unbiased()], endOnFailure: true },
     );
     expect(commits).toBeLessThan(bookings * 0.8);
   });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { applyCancelConfirmations, MAX_CANCELLED_ORDERS } from '../../src/db/executions/cancel-confirmations';
 import { recordWaitingExecutions } from '../../src/db/executions/waiting-executions';
@@ -92,7 +92,7 @@ test('any reports leave the same rows, whether or not the workflow books the con
     aConfirmation,
     fc.array(aReport, { maxLength: 2 }),
   );
-  const property = fc.asyncProperty(reports, async ([before, confirmation, after]) => {
+  const property = fc.property(reports, async ([before, confirmation, after]) => {
     const [direct, usual] = [await aCancellingOrder(), await aCancellingOrder()];
     for (const [index, [[type, change], second]] of [...before, confirmation, ...after].entries()) {
       const reportOf = (order: AcceptOrderCommand): Execution =>

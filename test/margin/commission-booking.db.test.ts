@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ScheduleRequest } from '../../src/contracts/commissions';
 import type { DayReport } from '../../src/contracts/day-report';
 import { listBalances } from '../../src/db/money/balances';
@@ -199,8 +199,8 @@ describe('the commission of an order', () => {
       second: fc.nat(2),
       amended: fc.oneof(fc.constant(undefined), fc.constant('bust' as const), trade),
     });
-    const turns = fc.infiniteStream(fc.nat(5));
-    const property = fc.asyncProperty(
+    const turns = fc.iterator(fc.nat(5), { minLength: Infinity });
+    const property = fc.property(
       fc.array(story, { minLength: 1, maxLength: 6 }),
       turns,
       async (stories, turn) => {

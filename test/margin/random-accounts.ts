@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { judgeLevels } from '../../src/db/margin/levels';
 import { market, move, pool, rows } from './watched-market';
 
@@ -15,7 +15,7 @@ export function testRandomAccounts(seed: number): void {
     let draws: number[];
     const random = () => draws.pop()! / 1e6;
     beforeEach(async () => {
-      draws = fc.sample(fc.noBias(fc.nat(999_999)), { seed, numRuns: 10_000 });
+      draws = await fc.sample(fc.noBias(fc.nat(999_999)), { seed, numRuns: 10_000 });
       await market.hold({ ES: String(START.ES) });
     });
 

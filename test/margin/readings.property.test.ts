@@ -1,5 +1,5 @@
 import { ok } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Tape } from './tape';
 
 /** True quotes are between 99 and 101. A lone tick has two of them before it, and is seen for up to two seconds. */
@@ -14,8 +14,8 @@ const anEpisode = fc.record({
   seconds: fc.integer({ min: 0, max: 90 }),
 });
 
-test('no lone tick becomes a price that counts, whatever follows it', () => {
-  fc.assert(
+test('no lone tick becomes a price that counts, whatever follows it', async () => {
+  await fc.assert(
     fc.property(fc.array(anEpisode, { maxLength: 12 }), (episodes) => {
       const tape = new Tape().read('100');
       const check = ({ price }: Tape): void => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { registerNight } from '../../src/cli/night';
 import { registerStatement } from '../../src/cli/statement';
 import { Tekil } from '../../src/client/tekil';
@@ -226,7 +226,7 @@ describe('the schedule', () => {
     const held = new Map<string, string>();
     const days: string[] = [];
     const ofHeld = (all: string[]) => all.filter((key) => held.has(key[0]!));
-    for (const [index, [kind, which]] of fc.sample(step, { seed: 149, numRuns: 60 }).entries()) {
+    for (const [index, [kind, which]] of (await fc.sample(step, { seed: 149, numRuns: 60 })).entries()) {
       const name = names[which]!;
       const before = await closer.closed();
       const firstOpen = days.find((day) => !before.includes(`${name} ${day}`));

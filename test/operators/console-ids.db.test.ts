@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { pathOf } from '../../src/client/operations';
 import { findHits, rankHits, type ReadList } from '../../src/console/frame/hits';
 import { foreignIdField, groupIdField, clientOrderIdField } from '../../src/contracts/fields';
@@ -71,13 +71,13 @@ async function openFirstHit(text: string, page: IdPage, route: string) {
   return read(route, { path: idsInPath(page, inBrowser(await firstHit(text)).pathname) });
 }
 
-test('each page reads the ids that its link was made of, and no other page takes that link', () => {
+test('each page reads the ids that its link was made of, and no other page takes that link', async () => {
   const others = {
     executionRef: fc.constant('q1'),
     day: fc.constant('2026-03-14'),
     currency: fc.constant('USD'),
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.record({ ...IDS, ...others }), (ids) => {
       for (const page of Object.values(ID_PAGES)) {
         const { pathname } = inBrowser(pagePath(page, ids));
@@ -99,7 +99,7 @@ test.each(['/orders/acme/50%off', '/orders/acme/%E0%A4', '/orders/acme', '/order
 const ORDER_ROUTE = 'orders/{accountId}/{clientOrderId}';
 
 test('an order is found by its id and by that of its fill', async () => {
-  const drawn = fc.sample(fc.tuple(IDS.clientOrderId, IDS.executionId), 25);
+  const drawn = await fc.sample(fc.tuple(IDS.clientOrderId, IDS.executionId), 25);
   const longest = [
     ['x'.repeat(128), 'é'.repeat(256)],
     ['padded', ' E 1 '],
@@ -128,7 +128,7 @@ test('a quarantined or unmatched report is found by its execution id', async () 
 });
 
 test('a group is found by its id, before its own orders', async () => {
-  for (const groupId of new Set(fc.sample(IDS.groupId, 10).map((id) => `g${id}`.slice(0, 60)))) {
+  for (const groupId of new Set((await fc.sample(IDS.groupId, 10)).map((id) => `g${id}`.slice(0, 60)))) {
     const { post } = await setup();
     expect((await post('/v1/order-groups', { ...BRACKET, groupId })).status).toBe(201);
     const group = await openFirstHit(groupId, ID_PAGES.group, 'order-groups/{accountId}/{groupId}');

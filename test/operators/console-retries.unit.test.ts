@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import * as connection from '../../src/client/connection';
 import { OutcomeUnknownError } from '../../src/client/outcome';
 import { AS_WELL, next, START, type Event, type State } from '../../src/console/actions/life-cycle';
@@ -68,34 +68,34 @@ describe('the life cycle of an action', () => {
   );
 
   /** Checks each step of any history. */
-  function always(holds: (before: State, event: Event, after: State) => boolean): void {
+  async function always(holds: (before: State, event: Event, after: State) => boolean): Promise<void> {
     const property = fc.property(fc.array(anEvent, { maxLength: 40, size: 'max' }), (events) => {
       let state = START;
       return events.every((event) => holds(state, event, (state = next(state, event))));
     });
-    expect(fc.check(property, { numRuns: 2_000, seed: 1 }).counterexample).toBeNull();
+    await fc.assert(property, { numRuns: 2_000, seed: 1 });
   }
 
   const sends = (before: State, after: State): boolean =>
     before.phase !== 'sending' && after.phase === 'sending';
 
-  test('sends a new request only after its question has been shown for a while', () => {
-    always((before, event, after) => {
+  test('sends a new request only after its question has been shown for a while', async () => {
+    await always((before, event, after) => {
       if (!sends(before, after) || after.doubt !== undefined) return true;
       const question = event.type === 'press' ? event.question : 'no press';
       return question === '' || (before.isArmed === true && before.text.endsWith(question));
     });
   });
 
-  test('gives up a doubt only for an answer, a note, or a yes to sending another request', () => {
-    always((before, _, after) => {
+  test('gives up a doubt only for an answer, a note, or a yes to sending another request', async () => {
+    await always((before, _, after) => {
       if (before.doubt === undefined || after.doubt !== undefined || before.phase === 'sending') return true;
       return after.fate === 'unknown' || (before.isArmed === true && before.text.startsWith(AS_WELL));
     });
   });
 
-  test('stays closed, and reports what was on its way', () => {
-    always((before, event, after) => {
+  test('stays closed, and reports what was on its way', async () => {
+    await always((before, event, after) => {
       if (before.phase === 'closed') return after.phase === 'closed';
       return (
         !['close', 'vanish'].includes(event.type) ||

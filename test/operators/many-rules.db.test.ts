@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { TradingRule, TradingRuleChange } from '../../src/contracts/trading';
 import { listMarginWarnings } from '../../src/db/margin/accounts';
 import { countNegativeBalances } from '../../src/db/money/balances';
@@ -123,7 +123,7 @@ test('the answer to a change has the rivals that all rules would give', async ()
     },
     { requiredKeys: ['state', 'maxOrderValue'] },
   );
-  for (const change of fc.sample(changes, { seed: 1, numRuns: 120 })) {
+  for (const change of await fc.sample(changes, { seed: 1, numRuns: 120 })) {
     const { otherRules, ...changed } = await set({
       ...change,
       exception: change.exception === true && 'accountId' in change,

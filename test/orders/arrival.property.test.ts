@@ -1,15 +1,15 @@
 import { deepStrictEqual, ok } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { mergeReports, reportOf } from '../../src/domain/order-state';
 import { aReport, OrderModel } from './order-model';
 import { arrivalsOf, RandomVenue, type Chance } from './random-venue';
 
 const RUNS = 2_000;
-const check = <T>(law: fc.IProperty<T>): void => {
-  fc.assert(law, { numRuns: RUNS, seed: 31 });
+const check = async <T>(law: fc.Property<T>): Promise<void> => {
+  await fc.assert(law, { numRuns: RUNS, seed: 31 });
 };
 
-const chances = fc.infiniteStream(fc.nat()).map(
+const chances = fc.iterator(fc.nat(), { minLength: Infinity }).map(
   (numbers): Chance =>
     (choices) =>
       (numbers.next().value as number) % choices,
@@ -26,8 +26,8 @@ describe('the messages of an order', () => {
     });
   });
 
-  test('are summarised without regard to their order, grouping and repetition', () => {
-    check(
+  test('are summarised without regard to their order, grouping and repetition', async () => {
+    await check(
       fc.property(reports, ([a = {}, b = {}, c = {}]) => {
         deepStrictEqual(mergeReports(a, b), mergeReports(b, a));
         deepStrictEqual(mergeReports(mergeReports(a, b), c), mergeReports(a, mergeReports(b, c)));
@@ -36,8 +36,8 @@ describe('the messages of an order', () => {
     );
   });
 
-  test('give the same order in every order of arrival, and what the venue works is open', () => {
-    check(
+  test('give the same order in every order of arrival, and what the venue works is open', async () => {
+    await check(
       fc.property(chances, fc.integer({ min: 1, max: 9 }), (chance, steps) => {
         const venue = new RandomVenue();
         for (let step = 0; step < steps; step += 1) venue.act(chance);

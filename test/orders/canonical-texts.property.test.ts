@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { canonicalDecimal, decimal, decimalText, isDecimalText } from '../../src/domain/decimal';
 import { canonicalTimestamp } from '../../src/domain/timestamp';
 
@@ -32,8 +32,8 @@ function written(at: number, nanoseconds: string, zone: string): string {
 }
 
 describe('canonical texts', () => {
-  test('the canonical text of a decimal is the text of its value', () => {
-    fc.assert(
+  test('the canonical text of a decimal is the text of its value', async () => {
+    await fc.assert(
       fc.property(decimalTexts, (text) => {
         expect(isDecimalText(text)).toBe(true);
         expect(canonicalDecimal(text)).toBe(decimalText(decimal(text)));
@@ -42,8 +42,8 @@ describe('canonical texts', () => {
     );
   });
 
-  test('the canonical text of a timestamp does not depend on its time zone or trailing zeros', () => {
-    fc.assert(
+  test('the canonical text of a timestamp does not depend on its time zone or trailing zeros', async () => {
+    await fc.assert(
       fc.property(writings, ({ ms, nanoseconds, offsetMinutes, zeros }) => {
         const sign = offsetMinutes < 0 ? '-' : '+';
         const minutes = Math.abs(offsetMinutes);
@@ -60,10 +60,10 @@ describe('canonical texts', () => {
     );
   });
 
-  test('a date or time that does not exist has no canonical text', () => {
+  test('a date or time that does not exist has no canonical text', async () => {
     const existing = /^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)Z$/;
     const part = (max: number) => fc.integer({ min: 0, max });
-    fc.assert(
+    await fc.assert(
       fc.property(part(9_999), part(14), part(33), part(25), part(61), part(61), (y, mo, d, h, mi, s) => {
         const text = `${pad(y, 4)}-${pad(mo)}-${pad(d)}T${pad(h)}:${pad(mi)}:${pad(s)}Z`;
         const date = new Date(0);

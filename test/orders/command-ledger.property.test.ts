@@ -1,5 +1,5 @@
 import { COMMAND_TABLE, type CommandEvent, type CommandState } from '../../src/domain/venue-command';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LedgerModel, type Chance, type OrderKind } from './ledger-model';
 
 const MAX_STEPS = 300;
@@ -45,8 +45,8 @@ function settle(model: LedgerModel): void {
 describe('the command ledger', () => {
   // LedgerModel checks in each step that no command is sent after its deadline, that an order is not sent after the
   // venue has reported something about it, and that Tekil ends only orders that certainly never left it.
-  test('agrees with the venue about the order as soon as the venue answers', () => {
-    fc.assert(
+  test('agrees with the venue about the order as soon as the venue answers', async () => {
+    await fc.assert(
       fc.property(scenario, (given) => {
         const model = play(given);
         settle(model);
@@ -57,8 +57,8 @@ describe('the command ledger', () => {
     );
   });
 
-  test('finds out that the venue has ended a market, ioc or day order without a report', () => {
-    fc.assert(
+  test('finds out that the venue has ended a market, ioc or day order without a report', async () => {
+    await fc.assert(
       fc.property(scenario, fc.constantFrom(...ENDING), (given, kind) => {
         const model = play({ ...given, kind });
         settle(model);
@@ -68,8 +68,8 @@ describe('the command ledger', () => {
     );
   });
 
-  test('ends an order that its client cancels, whatever happened before', () => {
-    fc.assert(
+  test('ends an order that its client cancels, whatever happened before', async () => {
+    await fc.assert(
       fc.property(scenario, (given) => {
         const model = play(given);
         settle(model);
@@ -83,8 +83,8 @@ describe('the command ledger', () => {
     );
   });
 
-  test('forgets no cancel: the order ends, the venue refuses, or an operator is called', () => {
-    fc.assert(
+  test('forgets no cancel: the order ends, the venue refuses, or an operator is called', async () => {
+    await fc.assert(
       fc.property(scenario, (given) => {
         const model = play(given);
         settle(model);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { EXECUTION_TYPES } from '../../src/domain/execution';
 import { orderSteps, type OrderTimes, type Party } from '../../src/domain/order-steps';
 import { at, LEGS, timesOf, type Leg } from './order-times';
@@ -31,7 +31,7 @@ const anyTimes: fc.Arbitrary<OrderTimes> = fc.record({
   }),
 });
 
-test('whatever the clocks say, each step takes time, names somebody, and begins where the one before it ends', () => {
+test('whatever the clocks say, each step takes time, names somebody, and begins where the one before it ends', async () => {
   const law = fc.property(anyTimes, (times) => {
     let endMs = Math.min(Date.parse(times.receivedAt ?? at(0)), Date.parse(at(0)));
     for (const { startedAt, durationMs, parties } of orderSteps(times)) {
@@ -39,7 +39,7 @@ test('whatever the clocks say, each step takes time, names somebody, and begins 
       endMs += durationMs;
     }
   });
-  fc.assert(law, OPTIONS);
+  await fc.assert(law, OPTIONS);
 });
 
 const OWNERS: Record<Leg, Party> = {
@@ -49,7 +49,7 @@ const OWNERS: Record<Leg, Party> = {
 const NAMES = Object.keys(LEGS) as Leg[];
 const anyLegs = fc.record(Object.fromEntries(NAMES.map((leg) => [leg, fc.integer({ min: 1, max: 5_000 })])));
 
-test('the steps cover the whole order, and each moment names its true party, whatever is missing', () => {
+test('the steps cover the whole order, and each moment names its true party, whatever is missing', async () => {
   const law = fc.property(
     anyLegs,
     fc.boolean(),
@@ -75,5 +75,5 @@ test('the steps cover the whole order, and each moment names its true party, wha
       expect(steps.reduce((sum, { durationMs }) => sum + durationMs, 0)).toBe(endMs);
     },
   );
-  fc.assert(law, OPTIONS);
+  await fc.assert(law, OPTIONS);
 });

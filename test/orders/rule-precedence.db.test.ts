@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { TradingRule } from '../../src/contracts/trading';
 import { columnOf } from '../../src/db/trading/rule-members';
 import { listTradingRules } from '../../src/db/trading/trading-rules';
@@ -69,7 +69,7 @@ const matches = ({ accountId, symbol }: TradingRule) =>
   (accountId ?? 'a') === 'a' && (symbol ?? 'ES') === 'ES';
 
 test.each(MEMBERS)('the %s of the rules without a rival is the one that decides an order', async (member) => {
-  const property = fc.asyncProperty(settings, async (given) => {
+  const property = fc.property(settings, async (given) => {
     await storeRules(member, given);
     const rules = await listTradingRules(database.pool);
     const counting = rules

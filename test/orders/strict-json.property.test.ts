@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseStrictJson } from '../../src/http/parse-request';
 
 const parse = (text: string): unknown => parseStrictJson(Buffer.from(text, 'utf8'));
@@ -16,8 +16,8 @@ const key = fc.oneof(
 const CONFUSED_KEY = /"\\(?:u[0-9a-f]{4}|.)":/;
 
 describe('strict JSON parsing', () => {
-  test('gives the same value as JSON.parse if no key is duplicated', () => {
-    fc.assert(
+  test('gives the same value as JSON.parse if no key is duplicated', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 6 }), (value) => {
         const text = JSON.stringify(value);
         fc.pre(!CONFUSED_KEY.test(text));
@@ -26,8 +26,8 @@ describe('strict JSON parsing', () => {
     );
   });
 
-  test('refuses an object if and only if it has a duplicate key', () => {
-    fc.assert(
+  test('refuses an object if and only if it has a duplicate key', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(key, fc.jsonValue({ maxDepth: 2 })), { maxLength: 6 }), (members) => {
         const inner = members
           .map(([name, value]) => `${JSON.stringify(name)}:${JSON.stringify(value)}`)

@@ -1,5 +1,5 @@
 import { deepStrictEqual } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { effectiveTrade, type Amendment } from '../../src/domain/amendment';
 import { applyTrade, EMPTY_POSITION, foldTrades } from '../../src/domain/position';
 import {
@@ -21,11 +21,11 @@ import {
 
 // Most of the time would be spent in `expect`, so the laws compare with `node:assert`.
 
-const check = <T extends [unknown, ...unknown[]]>(
+const check = async <T extends [unknown, ...unknown[]]>(
   inputs: { [K in keyof T]: fc.Arbitrary<T[K]> },
   law: (...values: T) => void,
-): void => {
-  fc.assert(fc.property(...inputs, law), { numRuns: LAW_RUNS });
+): Promise<void> => {
+  await fc.assert(fc.property(...inputs, law), { numRuns: LAW_RUNS });
 };
 
 const INTERVAL = 4n;
@@ -47,8 +47,8 @@ const shownAt = ({ position, sequence }: PositionAt) => ({
 });
 
 describe('the laws of checkpoints', () => {
-  test('there is a checkpoint at every multiple of the interval, with the trades up to there', () => {
-    check([numberedTrades, fc.nat(9)], (trades, more) => {
+  test('there is a checkpoint at every multiple of the interval, with the trades up to there', async () => {
+    await check([numberedTrades, fc.nat(9)], (trades, more) => {
       const end = endOf(trades) + BigInt(more);
       const bySequence = new Map(trades.map((trade) => [trade.sequence, trade]));
       const expected: PositionAt[] = [];
@@ -64,8 +64,8 @@ describe('the laws of checkpoints', () => {
     });
   });
 
-  test('trades can be applied in two parts, cut anywhere, with the same checkpoints', () => {
-    check([numberedTrades, fc.nat()], (trades, at) => {
+  test('trades can be applied in two parts, cut anywhere, with the same checkpoints', async () => {
+    await check([numberedTrades, fc.nat()], (trades, at) => {
       const end = endOf(trades);
       const cut = BigInt(at) % (end + 1n);
       const [before, rest] = [
@@ -82,8 +82,8 @@ describe('the laws of checkpoints', () => {
     });
   });
 
-  test('after a bust, recomputing from the last checkpoint before it gives the same as recomputing everything', () => {
-    check([numberedTrades, fc.nat()], (trades, at) => {
+  test('after a bust, recomputing from the last checkpoint before it gives the same as recomputing everything', async () => {
+    await check([numberedTrades, fc.nat()], (trades, at) => {
       if (trades.length === 0) return;
       const end = endOf(trades);
       const busted = trades[at % trades.length]!;
@@ -159,20 +159,20 @@ const amendments = fc.array(anAmendment, { maxLength: 8 }).map((list) => {
   return [...new Map(made.map((each) => [`${each.type} ${each.executionId}`, each])).values()];
 });
 
-const numbers = fc.infiniteStream(fc.nat());
-const nextOf = (stream: fc.Stream<number>): number => stream.next().value as number;
+const numbers = fc.iterator(fc.nat(), { minLength: Infinity });
+const nextOf = (stream: Iterator<number>): number => stream.next().value as number;
 
 describe('the laws of amendments and duplicates', () => {
-  test('if every fill is busted, in any order, the position is empty', () => {
-    check([fills, numbers], (reported, stream) => {
+  test('if every fill is busted, in any order, the position is empty', async () => {
+    await check([fills, numbers], (reported, stream) => {
       const busts = reported.map(bustOf).toSorted(() => (nextOf(stream) % 3) - 1);
       deepStrictEqual(positionOf([...reported, ...busts]), shown(EMPTY_POSITION));
       deepStrictEqual(positionOf([...busts, ...reported]), shown(EMPTY_POSITION));
     });
   });
 
-  test('duplicates have no effect', () => {
-    check([fills, amendments, numbers], (reported, amended, stream) => {
+  test('duplicates have no effect', async () => {
+    await check([fills, amendments, numbers], (reported, amended, stream) => {
       const events: Event[] = [...reported, ...amended];
       const delivered = events.flatMap((event, index) => {
         const pick = (): Event => events[nextOf(stream) % (index + 1)]!;
@@ -182,16 +182,16 @@ describe('the laws of amendments and duplicates', () => {
     });
   });
 
-  test('amendments have the same effect in any order and anywhere among the fills', () => {
-    check([fills, amendments, numbers], (reported, amended, stream) => {
+  test('amendments have the same effect in any order and anywhere among the fills', async () => {
+    await check([fills, amendments, numbers], (reported, amended, stream) => {
       const delivered: Event[] = [...reported];
       for (const one of amended) delivered.splice(nextOf(stream) % (delivered.length + 1), 0, one);
       deepStrictEqual(positionOf(delivered), positionOf([...reported, ...amended]));
     });
   });
 
-  test('a corrected fill has the same effect as a fill that was reported correctly', () => {
-    check([fills, fc.nat(), aReportedTrade], (reported, at, { quantity, price }) => {
+  test('a corrected fill has the same effect as a fill that was reported correctly', async () => {
+    await check([fills, fc.nat(), aReportedTrade], (reported, at, { quantity, price }) => {
       if (reported.length === 0) return;
       const fill = reported[at % reported.length]!;
       const correction: Amendment = { ...bustOf(fill), type: 'CORRECT', quantity, price };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { PositionDifference } from '../../src/contracts/maintenance';
 import type { AcceptOrderCommand } from '../../src/contracts/order-messages';
 import { allRows } from '../../src/db/pool';
@@ -309,7 +309,7 @@ describe('positions and their history', () => {
     };
 
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(step, { minLength: 1, maxLength: 7 }),
         fc.integer({ min: 1, max: 5 }),
         async (steps, size) => {

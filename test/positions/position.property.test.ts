@@ -1,5 +1,5 @@
 import { deepStrictEqual, ok } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { averagePrice, decimalText, ZERO, type Decimal } from '../../src/domain/decimal';
 import { applyTrade, EMPTY_POSITION, foldTrades, type Trade } from '../../src/domain/position';
 import {
@@ -18,13 +18,13 @@ import {
 const trades = fc.array(aTrade, { maxLength: 30 });
 const reportedTrades = fc.array(aReportedTrade, { maxLength: 30 });
 
-const check = <T>(input: fc.Arbitrary<T>, law: (value: T) => void): void => {
-  fc.assert(fc.property(input, law), { numRuns: LAW_RUNS });
+const check = async <T>(input: fc.Arbitrary<T>, law: (value: T) => void): Promise<void> => {
+  await fc.assert(fc.property(input, law), { numRuns: LAW_RUNS });
 };
 
 describe('the laws of a position', () => {
-  test('the quantity is the sum of all buys minus all sells', () => {
-    check(reportedTrades, (sequence) => {
+  test('the quantity is the sum of all buys minus all sells', async () => {
+    await check(reportedTrades, (sequence) => {
       const sum = sequence.reduce(
         (total, { side, quantity }) => (side === 'buy' ? total.plus(quantity) : total.minus(quantity)),
         ZERO,
@@ -33,29 +33,29 @@ describe('the laws of a position', () => {
     });
   });
 
-  test('an independent implementation in arbitrary-precision decimals gives the same position', () => {
-    check(reportedTrades, (sequence) => {
+  test('an independent implementation in arbitrary-precision decimals gives the same position', async () => {
+    await check(reportedTrades, (sequence) => {
       deepStrictEqual(shown(foldTrades(sequence.map(tradeOf))), foldReported(sequence));
     });
   });
 
-  test('there is an average price exactly when the quantity is not zero', () => {
-    check(trades, (sequence) => {
+  test('there is an average price exactly when the quantity is not zero', async () => {
+    await check(trades, (sequence) => {
       const position = foldTrades(sequence);
       deepStrictEqual(position.averagePrice === null, position.quantity === 0n);
     });
   });
 
-  test('trades can be applied in two parts, cut anywhere', () => {
-    check(fc.tuple(trades, fc.nat()), ([sequence, at]) => {
+  test('trades can be applied in two parts, cut anywhere', async () => {
+    await check(fc.tuple(trades, fc.nat()), ([sequence, at]) => {
       const cut = sequence.length === 0 ? 0 : at % sequence.length;
       const before = foldTrades(sequence.slice(0, cut));
       deepStrictEqual(shown(foldTrades(sequence.slice(cut), before)), shown(foldTrades(sequence)));
     });
   });
 
-  test('the average price lies between the lowest and the highest price since the position was opened', () => {
-    check(trades, (sequence) => {
+  test('the average price lies between the lowest and the highest price since the position was opened', async () => {
+    await check(trades, (sequence) => {
       let position = EMPTY_POSITION;
       let [lowest, highest] = [0n, 0n];
       for (const { quantity, price } of sequence) {
@@ -72,10 +72,10 @@ describe('the laws of a position', () => {
     });
   });
 
-  test('if every position is closed in full, the realised profit is the money received minus the money paid', () => {
+  test('if every position is closed in full, the realised profit is the money received minus the money paid', async () => {
     // Closing in full never needs a division, so nothing is rounded.
     const rounds = fc.array(fc.tuple(aReportedTrade, aDecimal(-1000n, 10n ** 9n)), { maxLength: 15 });
-    check(rounds, (given) => {
+    await check(rounds, (given) => {
       const sequence = given.flatMap(([open, price]): ReportedTrade[] => [
         open,
         { side: open.side === 'buy' ? 'sell' : 'buy', quantity: open.quantity, price },

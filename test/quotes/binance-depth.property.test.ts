@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   DepthBook,
   type DepthEffect,
@@ -131,9 +131,9 @@ const moves = fc.array(move, { minLength: 1, maxLength: 40 });
 const rules = fc.constantFrom<Rules>('spot', 'futures');
 
 describe('a depth book with lost, repeated and late events', () => {
-  test('never returns a price that the venue did not have', () => {
+  test('never returns a price that the venue did not have', async () => {
     let prices = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(rules, moves, (chosen, played) => {
         play(chosen, played, (effect, _, venue) => {
           if (effect.kind !== 'price') return;
@@ -147,9 +147,9 @@ describe('a depth book with lost, repeated and late events', () => {
     expect(prices).toBeGreaterThan(RUNS);
   });
 
-  test('notices a missing event as soon as the next one arrives', () => {
+  test('notices a missing event as soon as the next one arrives', async () => {
     let gaps = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(rules, moves, (chosen, played) => {
         /** The highest update id of an event or snapshot that the book did not reject as stale. */
         let reached: number | null = null;
@@ -173,8 +173,8 @@ describe('a depth book with lost, repeated and late events', () => {
     expect(gaps).toBeGreaterThan(RUNS / 4);
   });
 
-  test('is synced again after an event and a snapshot with the same update id', () => {
-    fc.assert(
+  test('is synced again after an event and a snapshot with the same update id', async () => {
+    await fc.assert(
       fc.property(rules, moves, (chosen, played) => {
         let last: [Venue, DepthBook] | undefined;
         play(chosen, played, (_, __, venue, book) => (last = [venue, book]));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createMetrics } from '../../src/platform/metrics';
 import { BINANCE_STREAMS, type BinanceStream } from '../../src/quotes/binance/messages';
 import { BinanceQuotes } from '../../src/quotes/binance/stream-quotes';
@@ -66,7 +66,7 @@ describe('random messages from Binance', () => {
     '%s: they throw nothing, are all counted, and never open the gate for a crossed price',
     async (stream) => {
       await fc.assert(
-        fc.asyncProperty(fc.array(input, { maxLength: 60 }), async (inputs) => {
+        fc.property(fc.array(input, { maxLength: 60 }), async (inputs) => {
           const { quotes, metrics } = setup(stream);
           let lost = 0n;
           for (const change of inputs) {

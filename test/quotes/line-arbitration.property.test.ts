@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { applyHeartbeat, applyOther, newFeed, type FeedState } from '../../src/domain/quote-health';
 import { GapRecovery } from '../../src/quotes/feed/gap-recovery';
 import { LineArbitration, type LineOutcome } from '../../src/quotes/feed/line-arbitration';
@@ -81,8 +81,8 @@ const event = fc.record({
 });
 
 describe('line arbitration', () => {
-  test('two lines deliver and lose the same numbers as the simple model at every millisecond', () => {
-    fc.assert(
+  test('two lines deliver and lose the same numbers as the simple model at every millisecond', async () => {
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 40 }), (events) => {
         const { feed, seen, receive, arbitration } = setup(2, false);
         const oracle = new LinesOracle(WINDOW_MS, MAX_SILENCE_MS);
@@ -135,8 +135,8 @@ describe('line arbitration', () => {
 
   test.each([1, 2])(
     'with %s line(s) and recovery, each number is delivered once and in order, or lost, and nothing is held forever',
-    (lines) => {
-      fc.assert(
+    async (lines) => {
+      await fc.assert(
         fc.property(fc.array(packet, { maxLength: 60 }), (packets) => {
           const { feed, seen, receive, arbitration } = setup(lines, true);
           let [nowMs, reached, furthest] = [0, 100, 0];

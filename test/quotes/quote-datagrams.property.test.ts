@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { gateVerdict } from '../../src/contracts/quote-gate';
 import { createMetrics } from '../../src/platform/metrics';
 import { encodeEndOfSession, encodeMoldPacket, parseMoldPacket } from '../../src/quotes/feed/moldudp64';
@@ -46,7 +46,7 @@ const datagram = fc.oneof(packet, damaged, end, bytes(100));
 describe('MoldUDP64 datagrams', () => {
   test('random datagrams throw nothing, are counted once, and leave valid verdicts', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(datagram, { maxLength: 20 }), async (datagrams) => {
+      fc.property(fc.array(datagram, { maxLength: 20 }), async (datagrams) => {
         const metrics = createMetrics();
         const rules = { kind: 'delta', heartbeatSequence: 'next' } as const;
         const book = new QuoteBook({ feed: 'test', rules, thresholds: THRESHOLDS }, metrics);
@@ -66,8 +66,8 @@ describe('MoldUDP64 datagrams', () => {
     );
   });
 
-  test('an encoded packet is parsed to the same packet', () => {
-    fc.assert(
+  test('an encoded packet is parsed to the same packet', async () => {
+    await fc.assert(
       fc.property(session, fc.bigInt({ ...U64, max: U64.max - 10n }), fc.array(message), (...parts) => {
         const [id, first, messages] = parts;
         const parsed = parseMoldPacket(encodeMoldPacket(id, first, messages));
@@ -81,8 +81,8 @@ describe('MoldUDP64 datagrams', () => {
     );
   });
 
-  test('an encoded quote is decoded to the same quote', () => {
-    fc.assert(
+  test('an encoded quote is decoded to the same quote', async () => {
+    await fc.assert(
       fc.property(quoteMessage, ({ quote, bytes: written }) => {
         expect(tekilQuoteDecoder.decode(written)).toEqual(quote);
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   applyEndOfSession,
   applyHeartbeat,
@@ -87,8 +87,8 @@ interface Step {
 }
 
 /** Plays random histories and calls `check` after each input. */
-const checkEachStep = (check: (step: Step, rules: FeedRules) => void): void => {
-  fc.assert(
+const checkEachStep = async (check: (step: Step, rules: FeedRules) => void): Promise<void> => {
+  await fc.assert(
     fc.property(feedRules, history, (rules, inputs) => {
       const feed = newFeed();
       for (const [nowMs, input] of inputs.entries()) {
@@ -101,8 +101,8 @@ const checkEachStep = (check: (step: Step, rules: FeedRules) => void): void => {
 };
 
 describe('quote health', () => {
-  test('agrees with the simple model after every input', () => {
-    fc.assert(
+  test('agrees with the simple model after every input', async () => {
+    await fc.assert(
       fc.property(feedRules, history, (rules, inputs) => {
         const feed = newFeed();
         const oracle = new QuoteHealthOracle(rules);
@@ -133,21 +133,21 @@ describe('quote health', () => {
     );
   });
 
-  test('a loss is never negative, and the total is the sum of the losses', () => {
-    checkEachStep(({ before, effect, after }) => {
+  test('a loss is never negative, and the total is the sum of the losses', async () => {
+    await checkEachStep(({ before, effect, after }) => {
       expectEqual(effect.lost >= 0n, true);
       expectEqual(after.lost, before.lost + effect.lost);
     });
   });
 
-  test('a repeated input shows no new loss', () => {
-    checkEachStep(({ input, after }, rules) => {
+  test('a repeated input shows no new loss', async () => {
+    await checkEachStep(({ input, after }, rules) => {
       const copy = structuredClone(after);
       expectEqual(apply(copy, rules, input, 1_000).lost, 0n);
     });
   });
 
-  test('liveness is not refreshed by a heartbeat with a gap or by an ignored message', () => {
+  test('liveness is not refreshed by a heartbeat with a gap or by an ignored message', async () => {
     const lifeless = new Set<Effect['outcome']>([
       'gap',
       'late',
@@ -156,21 +156,21 @@ describe('quote health', () => {
       'unread',
       'ended',
     ]);
-    checkEachStep(({ input, before, effect, after }) => {
+    await checkEachStep(({ input, before, effect, after }) => {
       const showsGap = input.type !== 'tick' && input.type !== 'snapshot' && effect.lost > 0n;
       if (showsGap || lifeless.has(effect.outcome)) expectEqual(after.livenessMs, before.livenessMs);
     });
   });
 
-  test('the numbers of a session only go back if a newer snapshot restarts them', () => {
-    checkEachStep(({ before, effect, after }) => {
+  test('the numbers of a session only go back if a newer snapshot restarts them', async () => {
+    await checkEachStep(({ before, effect, after }) => {
       if (before.session !== after.session || before.lastSequence === null) return;
       if (effect.outcome !== 'restart') expectEqual(after.lastSequence! >= before.lastSequence, true);
     });
   });
 
-  test('only a full price ends suspicion, and only for its own symbol', () => {
-    checkEachStep(({ input, before, effect, after }, rules) => {
+  test('only a full price ends suspicion, and only for its own symbol', async () => {
+    await checkEachStep(({ input, before, effect, after }, rules) => {
       const suspects = suspectsOf(after);
       for (const [symbol, wasSuspect] of Object.entries(suspectsOf(before))) {
         if (!wasSuspect || suspects[symbol] === true) continue;
@@ -181,8 +181,8 @@ describe('quote health', () => {
     });
   });
 
-  test('a loss makes every symbol suspect except the one whose price showed it', () => {
-    checkEachStep(({ input, effect, after }) => {
+  test('a loss makes every symbol suspect except the one whose price showed it', async () => {
+    await checkEachStep(({ input, effect, after }) => {
       if (effect.lost === 0n) return;
       const own = 'symbol' in input ? input.symbol : undefined;
       for (const [symbol, isSuspect] of Object.entries(suspectsOf(after))) {
@@ -191,19 +191,19 @@ describe('quote health', () => {
     });
   });
 
-  test('messages of a former session change nothing', () => {
-    checkEachStep(({ effect, before, after, input }) => {
+  test('messages of a former session change nothing', async () => {
+    await checkEachStep(({ effect, before, after, input }) => {
       if (effect.outcome !== 'former_session' || input.type === 'end') return;
       expectEqual(after, before);
     });
   });
 
-  test('exactly the missing messages are counted as lost, even if others are repeated', () => {
+  test('exactly the missing messages are counted as lost, even if others are repeated', async () => {
     const stream = fc.array(fc.record({ isLost: fc.boolean(), repeatsEarlier: fc.nat({ max: 5 }) }), {
       minLength: 1,
       maxLength: 60,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(feedRules, stream, (rules, messages) => {
         const feed = newFeed();
         const tick = (sequence: number): OracleInput => ({

@@ -187,7 +187,7 @@ describe('the Dockerfile', () => {
   const lines = read('Dockerfile').split('\n');
 
   test('has the major version of Node.js that package.json asks for', () => {
-    const major = /\d+/.exec(JSON.parse(read('package.json')).engines.node)![0];
+    const major = /"node": ">=(\d+)"/.exec(read('package.json'))![1];
     expect(lines).toContainEqual(
       expect.stringMatching(`^ARG NODE_IMAGE=node:${major}[.][0-9.]+-trixie-slim$`),
     );

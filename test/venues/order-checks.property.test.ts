@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { judgeCheck, type Difference, type StatedOrder } from '../../src/domain/order-checks';
 import { orderStateOf, type VenueReport } from '../../src/venues/kit';
 import { declarationsOf } from '../../src/venues/kit/adapter-options';
@@ -75,16 +75,16 @@ function run({ fills, end, silence, pause, replacement, repeatsReports }: Story)
   return { ...seen, ...booksAt(END_S), stated: latest?.answer.total ?? '0' };
 }
 
-test('reports that are less than half an interval late cause no request', () => {
-  fc.assert(fc.property(stories(fc.nat(14)), (story) => run(story).requests === 0));
+test('reports that are less than half an interval late cause no request', async () => {
+  await fc.assert(fc.property(stories(fc.nat(14)), (story) => run(story).requests === 0));
 });
 
-test('reports that are up to a minute late call nobody', () => {
-  fc.assert(fc.property(stories(fc.nat(60)), (story) => !run(story).hasPaged));
+test('reports that are up to a minute late call nobody', async () => {
+  await fc.assert(fc.property(stories(fc.nat(60)), (story) => !run(story).hasPaged));
 });
 
-test('an order has attention exactly if it still lacks a lost report, after at most one request for each', () => {
-  fc.assert(
+test('an order has attention exactly if it still lacks a lost report, after at most one request for each', async () => {
+  await fc.assert(
     fc.property(stories(fc.constantFrom(1, 40, Infinity)), (story) => {
       const { isOpen, filled, stated, reason, requests, hasAskedAcross } = run(story);
       const lacksReport = isOpen
@@ -153,8 +153,8 @@ function runLive({ fills, replacement, silence, pause, repeatsReports }: LiveSto
   return { ...seen, hasAttention, differs: booksAt(END_S) !== venueAt(END_S) };
 }
 
-test('a live order is never asked about while it is called cancelled, and has attention exactly if a bust stays lost', () => {
-  fc.assert(
+test('a live order is never asked about while it is called cancelled, and has attention exactly if a bust stays lost', async () => {
+  await fc.assert(
     fc.property(liveStories, (story) => {
       const { mayHaveEnded, isWronglyConfirmed, hasAttention, differs, requests } = runLive(story);
       expect([mayHaveEnded, isWronglyConfirmed, hasAttention]).toEqual([false, false, differs]);
@@ -171,10 +171,10 @@ const listingStories = fc.record({
   isStreamTimed: fc.boolean(),
 });
 
-test('the kit never books more than was traded, and all of it after an answer, whether that or the stream comes first', () => {
+test('the kit never books more than was traded, and all of it after an answer, whether that or the stream comes first', async () => {
   const command = anIdentifiedCommand({ quantity: '100' });
   const { id } = command;
-  fc.assert(
+  await fc.assert(
     fc.property(listingStories, ({ steps, hasTwoIds, isStreamTimed }) => {
       const journal = { commands: [command], executions: [], statements: [], fees: [], questions: [] };
       const order = {

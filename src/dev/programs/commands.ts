@@ -1,4 +1,4 @@
-import { execFile, type ExecFileException } from 'node:child_process';
+import { execFile, type ExecException } from 'node:child_process';
 import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -54,11 +54,11 @@ export async function run(
 
 /** Says why `execFile` has failed, with the end of the output. Node's own message names neither a time limit nor a signal. */
 export function commandFailure(name: string, cause: unknown, timeoutMs: number): Error {
-  const { stdout = '', stderr = '', code, signal, killed, message } = cause as ExecFileException;
+  const { stdout = '', stderr = '', code, signal, killed, message } = cause as ExecException;
   const end = typeof code === 'number' ? `exit code ${code}` : (signal ?? message);
   // Java handles the signal, and so has an exit code even then.
   const reason = killed === true ? `timed out after ${timeoutMs / 1_000} s` : end;
-  const tail = `${stdout}${stderr}`.slice(-OUTPUT_TAIL_CHARS).trim();
+  const tail = `${String(stdout)}${String(stderr)}`.slice(-OUTPUT_TAIL_CHARS).trim();
   return new Error(`${name}: ${reason}\n${tail}`.trim(), { cause });
 }
 
