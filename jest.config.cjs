@@ -22,7 +22,7 @@ const project = (kind) => ({
   // An import on demand names the compiled file.
   moduleNameMapper: { '^\\./open-telemetry\\.js$': '<rootDir>/src/platform/open-telemetry.ts' },
   transformIgnorePatterns: [`/node_modules/(?!${ES_MODULES}/)`],
-  transform: { '^.+\\.ts$': swc, [`/node_modules/${ES_MODULES}/.+\\.js$`]: swc },
+  transform: { '^.+\\.ts$': swc, [`/node_modules/${ES_MODULES}/.+\\.c?js$`]: swc },
 });
 
 module.exports = {

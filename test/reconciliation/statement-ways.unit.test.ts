@@ -1,4 +1,4 @@
-import writeWorkbook from 'write-excel-file/node';
+import writeWorkbook from 'write-excel-file/universal-single-thread';
 import { openStatement } from '../../src/files/statements/statement-file';
 import type { StatementFormat } from '../../src/contracts/statements';
 import { readStatement } from './read-exports';
@@ -173,8 +173,8 @@ describe('a clean statement', () => {
     const rows = ROWS.map((cells) => cells.map((value, index) => cell(HEADER[index]!, value)));
     const names = HEADER.map((value) => ({ value, type: String }));
     const title = [{ value: 'Trades of 19 May 2026', type: String }];
-    const file = await writeWorkbook([title, [], names, ...rows]).toBuffer();
-    expect(await read(file)).toEqual(TRADES);
+    const file = await writeWorkbook([title, [], names, ...rows]).toBlob();
+    expect(await read(Buffer.from(await file.arrayBuffer()))).toEqual(TRADES);
   });
 });
 

@@ -18,6 +18,7 @@ test.each([
   const clone = mkdtempSync(join(tmpdir(), 'tekil-clone-'));
   try {
     cpSync(join(packageRoot(), 'scripts'), join(clone, 'scripts'), { recursive: true });
+    cpSync(join(packageRoot(), 'package.json'), join(clone, 'package.json'));
     writeFileSync(join(clone, 'npm'), NPM, { mode: 0o755 });
     const env = { npm_command: command, PATH: `${clone}${delimiter}${process.env['PATH']}` };
     execFileSync(process.execPath, [join(clone, 'scripts', 'prepare.mjs')], { env });
