@@ -1,17 +1,18 @@
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { createFilesOf } from './data-directory';
 import { ManagedProcess, type RunningServer } from './managed-process';
-import type { FixEngineProgram } from './programs/fix-engine';
+import { fixExecutor } from './programs/fix-engine';
+import { java } from './programs/java';
+import { provide } from './programs/program';
 import type { Terminal } from './waiting';
 
 export interface FixVenueOptions {
   readonly dataDir: string;
   readonly terminal?: Terminal | undefined;
   readonly port: number;
-  readonly program: FixEngineProgram;
 }
 
 export interface FixVenue extends RunningServer {
@@ -26,12 +27,8 @@ const JVM_FLAGS = ['-Xmx128m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-
  * Starts the example executor of QuickFIX/J, unchanged. It fills market orders at 1.0845 at once, and limit orders if their price
  * is as good. It can't cancel, replace or say what became of an order.
  */
-export async function startFixVenue({
-  dataDir,
-  port,
-  program,
-  terminal,
-}: FixVenueOptions): Promise<FixVenue> {
+export async function startFixVenue({ dataDir, port, terminal }: FixVenueOptions): Promise<FixVenue> {
+  const [{ path }, jars] = await Promise.all([provide(java), provide(fixExecutor)]);
   const files = createFilesOf(dataDir, 'fix-venue');
   const configuration = join(files.folder, 'executor.cfg');
   writeFileSync(configuration, executorSettings(files.folder, port));
@@ -44,11 +41,10 @@ export async function startFixVenue({
     reconnectSeconds: 1,
   };
   writeFileSync(settingsFile, `${JSON.stringify(session, null, 2)}\n`);
-  const classpath = [program.folder, join(program.folder, '*')].join(delimiter);
   const server = await ManagedProcess.start({
     name: 'the FIX venue',
-    command: program.java,
-    args: [...JVM_FLAGS, '-cp', classpath, 'quickfix.examples.executor.Executor', configuration],
+    command: path,
+    args: [...JVM_FLAGS, '-cp', join(jars, '*'), 'quickfix.examples.executor.Executor', configuration],
     env: { PATH: '/usr/bin:/bin' },
     logFile: files.log,
     log: 'new',

@@ -26,7 +26,7 @@ import { awaitLateServers } from './late-servers';
 import { demoPairs, ensureEndpoint } from './nexus';
 import { stablePorts } from './ports';
 import { postgresFor } from './postgres';
-import { provideFixEngine, quickFixJ, type FixEngineProgram } from './programs/fix-engine';
+import { fixExecutor, provideFixEngine, quickFixJ, type FixEngineProgram } from './programs/fix-engine';
 import { provideAll } from './programs/program';
 import { serverPrograms } from './programs/servers';
 import {
@@ -170,7 +170,8 @@ export class TekilSystem {
   async #providePrograms(): Promise<FixEngineProgram | undefined> {
     const { venue, dataDir, environment } = this.#options;
     const programs = serverPrograms(environment, postgresFor(dataDir));
-    const providing = provideAll(venue === 'fix' ? [...programs, quickFixJ] : programs, this.#terminal);
+    const forFix = environment['FIX_SETTINGS_FILE'] ? [quickFixJ] : [quickFixJ, fixExecutor];
+    const providing = provideAll(venue === 'fix' ? [...programs, ...forFix] : programs, this.#terminal);
     this.#lifecycle.started('downloads', async () => {
       await providing.catch(() => undefined);
     });
@@ -187,7 +188,7 @@ export class TekilSystem {
       FIX_ADAPTER_URLS: adminUrlOf(ports, 'fix-adapter'),
     };
     if (environment['FIX_SETTINGS_FILE']) return env;
-    const starting = startFixVenue({ dataDir, port: ports.fixVenue, program, terminal: this.#terminal });
+    const starting = startFixVenue({ dataDir, port: ports.fixVenue, terminal: this.#terminal });
     this.#lifecycle.started('FIX venue', async () => {
       await (await starting.catch(() => undefined))?.stop();
     });

@@ -55,7 +55,7 @@ test('tekil fix install needs only a Java runtime, and replaces an engine whose 
     });
 
     expect(readdirSync(folder.trim())).toEqual(
-      expect.arrayContaining(['FixEngine.class', 'postgresql-42.7.12.jar']),
+      expect.arrayContaining(['FixEngine.class', 'postgresql-42.7.15.jar']),
     );
   } finally {
     rmSync(machine, { recursive: true });

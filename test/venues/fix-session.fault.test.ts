@@ -165,6 +165,13 @@ describe('a session without a schedule', () => {
     expect((await line.faultOf(order))['fault']).toContain('has filled 10');
   });
 
+  test('reads a Reject that arrives behind a gap, although the gap fill skips it', async () => {
+    const order = await line.place('behind-a-gap');
+    line.venue.skip();
+    line.venue.send('3', `45=${(await line.arrival('D', order)).get(34)}|58=no such price`);
+    expect(await line.tekil.waitForType(order, 'REJECTED')).toMatchObject({ reason: 'no such price' });
+  });
+
   test('tells a person about the reset, which may have hidden a bust, but not about the gap fill', async () => {
     const text = `select raw from journal.reports where fault like '%of an ended order may be missing'`;
     const count = async () => (await line.tekil.query(text)).length;
@@ -196,6 +203,14 @@ describe('a session without a schedule', () => {
     await line.passDays();
     await line.arrival('D', order);
     expect(line.received('H', order)).toEqual([]);
+  });
+
+  test('connects to an IP address as it is given, and not by way of its name', async () => {
+    const { log } = line.tekil;
+    const text = await waitFor('the connection', () =>
+      log.find((each) => each.includes('MINA session created')),
+    );
+    expect(text).toMatch(/remote=(127\.0\.0\.1)?\/127\.0\.0\.1:/);
   });
 
   test('logs a connection that ends without a Logout', async () => {

@@ -7,8 +7,12 @@ import { createInterface } from 'node:readline';
 import { filesOf } from '../../src/dev/data-directory';
 import { startFixVenue } from '../../src/dev/fix-venue';
 import type { Downloader } from '../../src/dev/programs/downloads';
-import { provideCompiled, provideFixEngine, type FixEngineProgram } from '../../src/dev/programs/fix-engine';
-import { fromMaven } from '../../src/dev/programs/maven';
+import {
+  provideCompiled,
+  provideFixEngine,
+  withCompiler,
+  type FixEngineProgram,
+} from '../../src/dev/programs/fix-engine';
 import { packageRoot } from '../../src/platform/package-root';
 import { FixMessage } from '../../src/fix/fix-message';
 import { freeTestPort } from '../support/ports';
@@ -16,7 +20,6 @@ import { waitFor } from '../support/wait-for';
 
 const QUIETLY = { say: () => undefined };
 const PHILADELPHIA = 'com.paritytrading.philadelphia:philadelphia-core:2.0.0';
-const COMPILER = 'org.eclipse.jdt:ecj:3.39.0';
 
 /** The engine of fix-adapter. The first call in a checkout downloads it. */
 export function fixEngine(): Promise<FixEngineProgram> {
@@ -36,7 +39,7 @@ export interface Executor {
 export async function startExecutor(): Promise<Executor> {
   const dataDir = mkdtempSync(join(tmpdir(), 'tekil-executor-'));
   const port = await freeTestPort();
-  const venue = await startFixVenue({ dataDir, port, program: await fixEngine() });
+  const venue = await startFixVenue({ dataDir, port });
   return {
     port,
     session: { profile: 'executor', targetCompId: 'EXEC' },
@@ -66,7 +69,7 @@ export interface StandIn {
 }
 
 export function standInProgram(downloader: Downloader = QUIETLY): Promise<FixEngineProgram> {
-  const sources = [fromMaven('philadelphia-2.0.0', 4, [PHILADELPHIA, COMPILER])];
+  const sources = [withCompiler('philadelphia-2.0.0', 4, [PHILADELPHIA])];
   const libraries = { name: 'Philadelphia', remedy: 'it can only be downloaded', sources };
   const source = join(packageRoot(), 'test', 'support', 'fix');
   return provideCompiled('test-venue', source, libraries, downloader);

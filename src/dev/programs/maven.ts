@@ -9,6 +9,10 @@ import { packageHint, provide, type Program, type Source } from './program';
 /** Name a file of certificate authorities for other programs, e.g. behind a company's proxy. */
 const AUTHORITY_VARIABLES = ['SSL_CERT_FILE', 'NODE_EXTRA_CA_CERTS'];
 
+const SLF4J_VERSION = '2.0.20';
+/** The API is named too: a program may ask for version 1, which wouldn't find this logger and would log nothing. */
+const LOGGING = [`org.slf4j:slf4j-api:${SLF4J_VERSION}`, `org.slf4j:slf4j-simple:${SLF4J_VERSION}`];
+
 /** Writes a trust store with Java's own authorities and those of the given PEM files. */
 const WRITE_TRUST_STORE = `
 import java.io.*;
@@ -92,7 +96,7 @@ async function environmentOf({ path, downloadedHome }: JavaProgram, cwd: string)
 
 /** Nothing is built. All programs log with slf4j-simple. */
 function pomOf(artifacts: readonly string[]): string {
-  const dependencies = [...artifacts, 'org.slf4j:slf4j-simple:1.7.36'].map((artifact) => {
+  const dependencies = [...artifacts, ...LOGGING].map((artifact) => {
     const [group, name, version, type = 'jar'] = artifact.split(':');
     // An archive contains all that it needs.
     const [excludedGroup, excludedName] = type === 'jar' ? ['org.slf4j', 'slf4j-jdk14'] : ['*', '*'];

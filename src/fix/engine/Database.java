@@ -40,7 +40,7 @@ class Database {
     number = ask(TAKE_NUMBER);
     // The engine before may still be logging out.
     lock(FixEngine.STOP_TIMEOUT_MS);
-    Executors.newSingleThreadScheduledExecutor(Database::daemon)
+    Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory())
         .scheduleWithFixedDelay(() -> onCheck.accept(fault()), 0, CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
@@ -114,11 +114,5 @@ class Database {
       result.next();
       return result.getLong(1);
     }
-  }
-
-  private static Thread daemon(Runnable work) {
-    var thread = new Thread(work);
-    thread.setDaemon(true);
-    return thread;
   }
 }

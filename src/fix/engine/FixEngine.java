@@ -22,7 +22,6 @@ import java.nio.charset.StandardCharsets;
 import java.sql.*;
 import java.util.*;
 import java.util.concurrent.*;
-import java.util.concurrent.TimeUnit;
 import org.apache.mina.core.session.IoSession;
 import quickfix.*;
 import quickfix.field.*;
@@ -59,7 +58,9 @@ public class FixEngine implements ApplicationExtended {
     SessionID session = settings.sectionIterator().next();
     if (settings.isSetting(session, "ReadAhead")) readAhead = settings.getLong(session, "ReadAhead");
     MessageStoreFactory stores = !start[3].isEmpty() ? openStore(session, start[3]) : new MemoryStoreFactory();
-    var initiator = new ThreadedSocketInitiator(this, stores, settings, id -> new EventLog(), new DefaultMessageFactory());
+    var sessions = new DefaultSessionFactory(this, stores, _ -> new GapQueue(), _ -> new EventLog(), new DefaultMessageFactory(),
+        new DefaultSessionScheduleFactory());
+    var initiator = new ThreadedSocketInitiator(sessions, settings);
     initiator.setIoFilterChainBuilder(chain -> newestSocket = chain.getSession());
     initiator.start();
     watchSchedule(Session.lookupSession(session));
@@ -267,6 +268,18 @@ public class FixEngine implements ApplicationExtended {
     database = new Database(properties, fault -> tell("store", fault));
     store = new SessionStore(new SessionRows(database, session), new EventLog(), () -> logonSocket.closeNow());
     return id -> store;
+  }
+
+  /**
+   * Holds the messages that arrive behind a gap, but hands a Reject over at once. Many venues replace a Reject with a gap fill
+   * instead of resending it, and QuickFIX/J drops the queued messages that a gap fill skips.
+   */
+  private class GapQueue extends InMemoryMessageQueue {
+    @Override
+    public void enqueue(int sequence, Message message) {
+      if (message.getHeader().getOptionalString(MsgType.FIELD).orElse("").equals(MsgType.REJECT)) deliver(message.toRawString());
+      else super.enqueue(sequence, message);
+    }
   }
 
   /** Messages aren't logged, because a logon contains the password. */

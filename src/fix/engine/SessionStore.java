@@ -1,10 +1,12 @@
 import java.io.IOException;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.Date;
 import java.util.TreeMap;
 import java.util.concurrent.*;
 import quickfix.Log;
 import quickfix.MessageStore;
+import quickfix.SystemTime;
 
 /**
  * Lets the session read ahead of its owner. The incoming number in the database never passes a message that the owner hasn't
@@ -126,6 +128,7 @@ class SessionStore implements MessageStore {
   @Override public void get(int first, int last, Collection<String> found) throws IOException { rows.readMessages(first, last, found); }
   @Override public int getNextSenderMsgSeqNum() { return rows.outgoing; }
   @Override public Date getCreationTime() { return new Date(rows.createdAtMs); }
+  @Override public Calendar getCreationTimeCalendar() { return SystemTime.getUtcCalendar(rows.createdAtMs); }
   /** Nobody else writes while this engine has the session's lock. */
   @Override public void refresh() {}
 }

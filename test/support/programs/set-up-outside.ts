@@ -1,4 +1,4 @@
-import { provideFixEngine } from '../../../src/dev/programs/fix-engine';
+import { fixExecutor, provideFixEngine } from '../../../src/dev/programs/fix-engine';
 import { provideAll } from '../../../src/dev/programs/program';
 import { javaClientLibraries, javaGenerator, pythonGenerator } from './client-generators';
 import { standInProgram } from '../../venues/fix-venues';
@@ -23,7 +23,7 @@ say(
 Promise.all([
   provideFixEngine({ say }),
   standInProgram({ say }),
-  provideAll([schemathesis, pythonSdk, confluentKafka], { say }),
+  provideAll([fixExecutor, schemathesis, pythonSdk, confluentKafka], { say }),
   provideAll(needs === OUTSIDE ? [] : [pythonGenerator, javaGenerator, javaClientLibraries], { say }),
 ]).catch((error: unknown) => {
   say((error as Error).message);
