@@ -5,7 +5,7 @@ import type { BookedAmount, Conversion, DayEnd } from '../../domain/nights/night
 import { sumOf, type Amounts, type Settled } from '../../domain/settlement';
 import { lookupOf, type Lookup } from '../for-each-item';
 import { allRows, type Queryable } from '../pool';
-import { isFillSince } from '../positions/fill-pages';
+import { fillsSince } from '../positions/fill-pages';
 import { findPositionEnds, type PositionEnd } from '../positions/position-ends';
 import { isPayout, listFlows } from './payouts';
 
@@ -39,7 +39,7 @@ interface AccountSince {
 /** The end of the first night, and the symbols whose positions have moved since. */
 const FIRST_NIGHT = `
   select ends_at, array(
-    (select symbol from fills where ${isFillSince('a.id', 'ends_at')})
+    (select symbol from ${fillsSince('a.id', 'ends_at')})
     union
     select symbol from position_adjustments where account_id = a.id and effective_at >= ends_at
   ) as moved

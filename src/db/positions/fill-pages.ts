@@ -22,11 +22,12 @@ interface TimedTrade {
 type FillRow = Record<keyof NumberedTrade, string> & { readonly at: Date };
 
 /**
- * SQL for the fills of an account from a time on. With `account_id =`, one account that has most fills would make the planner read
- * the recent fills of all, for each.
+ * SQL for the fills of an account in a period. The order and the unknown limit make the planner choose the index of accounts and times. With
+ * another one, it would read the account's history, or the recent fills of all accounts.
  */
-export const isFillSince = (account: string, at: string): string =>
-  `(account_id, executed_at) >= (${account}, ${at}) and account_id <= ${account}`;
+export const fillsSince = (account: string, at: string, before = `'infinity'`): string => `(
+  select * from fills where account_id = ${account} and executed_at >= ${at} and executed_at < ${before}
+  order by executed_at limit (select null::bigint)) recent`;
 
 /**
  * Reads the effective fills of several positions, each in its order. The last page of each may be empty.

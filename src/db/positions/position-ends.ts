@@ -3,7 +3,7 @@ import { isPaidInFull, moneyOfProfit, sumOf, type Amounts, type Settled } from '
 import { lookupOf, rowsOfEach, type Lookup } from '../for-each-item';
 import { millisecondsOf, type Queryable } from '../pool';
 import { foldToEnds, type PositionDays } from './day-positions';
-import { isFillSince } from './fill-pages';
+import { fillsSince } from './fill-pages';
 import { findMoneyOfAdjustments, findMoneyOfFills } from './settle-position';
 
 /** The positions of many accounts at the ends of days, with their money. Only those that have moved since are read again. */
@@ -65,8 +65,8 @@ async function findLaterSteps(
       select symbol as "symbol", min(position_sequence)::text as "first",
              ${millisecondsOf('max(at) filter (where is_fill)')} as "lastFillMs",
              ${millisecondsOf('max(at) filter (where not is_fill)')} as "lastAdjustmentMs"
-      from (select symbol, position_sequence, executed_at as at, true as is_fill from fills
-            where ${isFillSince('s.account_id', 's.at')}
+      from (select symbol, position_sequence, executed_at as at, true as is_fill
+            from ${fillsSince('s.account_id', 's.at')}
             union all
             select symbol, position_sequence, effective_at, false from position_adjustments
             where account_id = s.account_id and effective_at >= s.at) steps

@@ -6,7 +6,7 @@ import { isolateBatch } from '../isolation';
 import type { Noted } from '../known-names';
 import type { AccountsDay } from '../nights/run-night';
 import type { Pool } from '../pool';
-import { isFillSince } from '../positions/fill-pages';
+import { fillsSince } from '../positions/fill-pages';
 import type { Failure } from '../task-failures';
 import { findTradingDays } from '../trading-days';
 import { DayNotClosableError, storeReports, type Closing, type StoredReports } from './store-reports';
@@ -70,8 +70,7 @@ async function divideByTrades(
     },
     text: `
       select count(*)::integer as "count" from (
-        select from fills where ${isFillSince('s.account_id', 's.starts_at')} and executed_at < s.ends_at
-        order by account_id, executed_at limit ${TRANSACTION_TRADES}) f`,
+        select from ${fillsSince('s.account_id', 's.starts_at', 's.ends_at')} limit ${TRANSACTION_TRADES}) f`,
   });
   const batches: string[][] = [];
   let trades = Infinity;

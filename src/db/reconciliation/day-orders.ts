@@ -98,13 +98,14 @@ function listCandidates(queryable: Queryable, spans: readonly Span[]): Promise<L
       from (
         select * from orders where account_id = s.account_id and ${isOpen('orders')}
         union all
-        select * from orders
-        where s.ends_at <= now() and (account_id, updated_at) >= (s.account_id, s.ends_at) and account_id <= s.account_id
+        (select * from orders
+        where s.ends_at <= now() and account_id = s.account_id and updated_at >= s.ends_at
           and status in ('FILLED', 'REJECTED', 'CANCELLED', 'EXPIRED') and case status
             when 'FILLED' then true when 'REJECTED' then true
             when 'CANCELLED' then expire_at is null or expire_at > s.ends_at
             when 'EXPIRED' then time_in_force <> 'day' and (expire_at is null or expire_at > s.ends_at)
           end
+        order by updated_at offset 0)
       ) o
       where (o.accepted_at < s.ends_at) is true
       order by o.id + 0`,

@@ -6,7 +6,7 @@ import { rowsOfEach, type Lookup } from '../for-each-item';
 import { rfc3339, type Queryable } from '../pool';
 import { feesOf, fillColumns, withCharges, type ChargedRow } from '../positions/fill-list';
 import { outcomeColumn, outcomeJoins, readOutcomes, type OutcomeRow } from '../positions/fill-outcomes';
-import { isFillSince } from '../positions/fill-pages';
+import { fillsSince } from '../positions/fill-pages';
 import { SPAN_COLUMNS, type Span } from './day-entries';
 import { stepAsKnown } from './late-arrivals';
 
@@ -39,9 +39,8 @@ export async function listDayTrades(
     text: `
       select ${fillColumns('f')}, ${feesOf('f')} as "fees", ${outcomeColumn('f')}
       from (
-        select * from fills
-        where ${isFillSince('s.account_id', 's.starts_at')} and executed_at < s.ends_at
-          and (s.known is null or position_sequence <= (s.known -> symbol ->> 'sequence')::bigint)
+        select * from ${fillsSince('s.account_id', 's.starts_at', 's.ends_at')}
+        where s.known is null or position_sequence <= (s.known -> symbol ->> 'sequence')::bigint
         union all
         select f.* from positions p, lateral (
           select * from fills
