@@ -11,7 +11,11 @@ type WithStableCodes<T> = T extends Generated['Problem']
   ? T & {
       code: Exclude<
         ErrorCode,
-        'VENUE_UNAVAILABLE' | 'VENUE_REQUIRED' | 'TRANSFER_ID_REUSED' | 'INSUFFICIENT_FUNDS'
+        | 'VENUE_UNAVAILABLE'
+        | 'VENUE_REQUIRED'
+        | 'TRANSFER_ID_REUSED'
+        | 'INSUFFICIENT_FUNDS'
+        | 'CHANGED_MEANWHILE'
       >;
     }
   : T extends Generated['OrderResults']
