@@ -171,7 +171,7 @@ testWithBrowser(
     for (const path of [`/positions/${id}/${SYMBOL}`, `/fills?accountId=${id}`]) {
       await open(path);
       const fill = page.getByRole('row', { name: orderId }).last();
-      expect(await fill.innerText()).toMatch(/\d\d:\d\d:\d\d.*buy\s+100,000\s+1\.1/s);
+      expect(await fill.innerText()).toMatch(/\d\d:\d\d:\d\d.*buy\s+100,000\s+order\s+1\.1/s);
     }
   },
 );

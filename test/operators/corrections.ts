@@ -51,6 +51,7 @@ const OTHERS: Partial<Record<AuditAction, Correction>> = {
   'agree to adopt difference': trading,
   'agree to accept difference': trading,
   'import instruments': replacing(/[79]00/, '800'),
+  'set auto-close': replacing(/2h/, '3h'),
   'name account': replacing(/Ltd/, 'plc'),
   'import swap rates': replacing(/-7\b/, '-6'),
   // The night of the case is too old for a request to correct it.

@@ -220,7 +220,7 @@ testWithBrowser("an order's page draws who took its time, on one axis", async ()
 });
 
 testWithBrowser('the kill switch works while the trading state cannot be read', async () => {
-  const { page, open, begin, finish } = await desk();
+  const { page, dialog, open, begin, finish } = await desk();
   const unanswered: Route[] = [];
   await page.route(/trading-rules\?/, (route) => void unanswered.push(route));
   await open('/');
@@ -234,6 +234,8 @@ testWithBrowser('the kill switch works while the trading state cannot be read', 
   expect((await findRule(market.pool, {}))?.state).toBe('HALTED');
   await page.unrouteAll();
   await begin('Resume trading');
+  // No venue has filled the close-out of the earlier test.
+  await dialog.getByLabel('Allow close-outs').check();
   await finish();
 });
 

@@ -364,7 +364,10 @@ testWithBrowser('a phone shows the account of an order and all lights', async ()
   await see(/^Executions (up|\d)/);
   const lights = await page.locator('.dot').all();
   // Without a bootstrap, the schedules are missing.
-  await see('System: check schedules');
+  await see('System: check schedules').catch(async (cause: unknown) => {
+    const checks = await page.evaluate(`fetch('/v1/operator/overview').then((answer) => answer.text())`);
+    throw new Error(`another check has failed, too: ${String(checks)}`, { cause });
+  });
   expect(lights).toHaveLength(5);
   for (const part of [...lights, page.getByRole('cell', { name: 'mobile' })])
     expect(await rightEdgeOf(part)).toBeLessThan(390);

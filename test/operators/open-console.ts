@@ -62,7 +62,9 @@ export async function openConsole({
         await dialog.getByRole('alert').getByText(question).waitFor();
         await button.click();
       }
-      await button.waitFor({ state: 'hidden' });
+      await button.waitFor({ state: 'hidden' }).catch(async (cause: unknown) => {
+        throw new Error(`the dialog stays open: ${await dialog.innerText()}`, { cause });
+      });
     },
     see: (text) => page.getByText(text).filter({ visible: true }).first().waitFor(),
     async download(name) {

@@ -238,7 +238,8 @@ testWithBrowser(
     await finish();
     await open(`/days/cut/${DAY}`);
     await begin('Close the day');
-    await finish();
+    // An earlier test has left a break without an account, which may concern any.
+    await finish('Close it?');
     for (const text of ['Closed by ops', 'friday.csv', 'accepted by ann and ops']) await see(text);
     await open('/audit');
     await see(/^break \d+ \(cut EURUSD at CUT booked\)$/);

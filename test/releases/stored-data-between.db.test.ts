@@ -13,7 +13,8 @@ testStoredData(STORED_RECORDS.filter((release) => !isOfOuterRelease(release)));
 test('orders, groups and checks keep every reason as a code, and an end by an operator is marked', async () => {
   const database = await createReleasedDatabase('0.9.0', 'plain');
   const { pool } = database;
-  const codes = Object.keys(REASONS).filter((code) => code !== 'impossible_price') as FixedReason[];
+  const neverSentences = ['impossible_price', 'exit_unmoved'];
+  const codes = Object.keys(REASONS).filter((code) => !neverSentences.includes(code)) as FixedReason[];
   const misdated = 'a fill is dated far in the future, so no report has it yet';
   const stored = codes.map((code) => (code === 'misdated' ? misdated : REASONS[code]));
   const [surprise, other] = ['FILL a:b c arrived when the order was EXPIRED', 'a "sentence": {unknown}'];
@@ -86,7 +87,15 @@ test('the service role of 0.3.0 can use every table as soon as the migration has
              order by tablename`,
       values: [role],
     });
-    const insertOnly = ['charges', 'movements', 'nights', 'plan_conversions', 'plan_members', 'transfers'];
+    const insertOnly = [
+      'charges',
+      'movements',
+      'nights',
+      'plan_conversions',
+      'plan_members',
+      'plan_write_offs',
+      'transfers',
+    ];
     expect(missing).toEqual(insertOnly.map((tablename) => ({ tablename, privilege: 'update' })));
   } finally {
     await database.pool.query(`drop owned by ${role}; drop role ${role}`);
