@@ -3,19 +3,18 @@ import type { components, paths } from '../../dist/api';
 type Generated = components['schemas'];
 type OrderResult = Generated['OrderResults']['results'][number];
 
-/** Every error code, also those that an installation has to enable. */
-export type ErrorCode = Generated['Problem']['code'];
+/**
+ * The error codes, also those that an installation has to enable. CHANGED_MEANWHILE only answers an operator's request with `expected`:
+ * recognise it by the refusal's `changes`.
+ */
+export type ErrorCode = Exclude<Generated['Problem']['code'], 'CHANGED_MEANWHILE'>;
 
 /** Leaves the latter out of the type of `code`, so that a program which handles each of its values keeps compiling. */
 type WithStableCodes<T> = T extends Generated['Problem']
   ? T & {
       code: Exclude<
         ErrorCode,
-        | 'VENUE_UNAVAILABLE'
-        | 'VENUE_REQUIRED'
-        | 'TRANSFER_ID_REUSED'
-        | 'INSUFFICIENT_FUNDS'
-        | 'CHANGED_MEANWHILE'
+        'VENUE_UNAVAILABLE' | 'VENUE_REQUIRED' | 'TRANSFER_ID_REUSED' | 'INSUFFICIENT_FUNDS'
       >;
     }
   : T extends Generated['OrderResults']

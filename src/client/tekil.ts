@@ -21,7 +21,7 @@ import { readUntilEnd, StillOpenError } from './order-end';
 import { dataOf, named, OutcomeUnknownError, RefusalError, type Answered, type Outcome } from './outcome';
 import { streamQuotes, type QuoteOptions } from './quote-stream';
 import { Reads } from './reads';
-import type { EventType, TypedEvent } from './typed-events';
+import type { EventType, GroupEventType, TypedEvent } from './typed-events';
 
 export { OutcomeUnknownError, RefusalError, StillOpenError };
 export type {
@@ -30,6 +30,7 @@ export type {
   ErrorCode,
   EventOptions,
   EventType,
+  GroupEventType,
   Method,
   NewOrder,
   PathOf,

@@ -74,10 +74,13 @@ interface Details extends Record<GivenUp, Attempt>, Record<ForOperators, Readonl
   };
 }
 
-export type EventType = keyof Details;
+export type GroupEventType = 'GROUP_CHANGED' | 'EXITS_CHANGED' | 'EXITS_REFUSED';
+
+/** Without those of groups, so that a program which handles each of its values keeps compiling. */
+export type EventType = Exclude<keyof Details, GroupEventType>;
 
 /** An event whose `type` determines its `detail`. A later release may add types: ignore those that you don't know. */
-export type TypedEvent<Type extends EventType = EventType> = {
+export type TypedEvent<Type extends EventType | GroupEventType = EventType> = {
   [Each in Type]: Omit<Schemas['StreamedEvent'], 'type' | 'detail'> & {
     readonly type: Each;
     readonly detail: Details[Each];

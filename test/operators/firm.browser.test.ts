@@ -63,7 +63,8 @@ testWithBrowser(
   'the ticket names the size that fits, and a halt and its end name whom they affect',
   async () => {
     const { page, open, see, begin, submit, finish, dialog } = await desk();
-    const { accountId } = await market.accountA();
+    const account = await market.accountA();
+    const { accountId } = account;
     await open(`/orders?accountId=${accountId}&symbol=EURUSD`);
     await begin('New order', { Side: 'Buy', Quantity: '100k' });
     await see('This would be refused: insufficient funds. Up to 27,000 fits now.');
@@ -103,6 +104,8 @@ testWithBrowser(
     await open('/');
     await begin('Halt trading');
     await see('Whom that affects is not known yet');
+    // Otherwise the end of a later test's halt would close it out again.
+    await account.transfer('DEPOSIT', '1000000');
   },
 );
 
@@ -220,7 +223,7 @@ testWithBrowser("an order's page draws who took its time, on one axis", async ()
 });
 
 testWithBrowser('the kill switch works while the trading state cannot be read', async () => {
-  const { page, dialog, open, begin, finish } = await desk();
+  const { page, open, begin, finish } = await desk();
   const unanswered: Route[] = [];
   await page.route(/trading-rules\?/, (route) => void unanswered.push(route));
   await open('/');
@@ -234,8 +237,6 @@ testWithBrowser('the kill switch works while the trading state cannot be read', 
   expect((await findRule(market.pool, {}))?.state).toBe('HALTED');
   await page.unrouteAll();
   await begin('Resume trading');
-  // No venue has filled the close-out of the earlier test.
-  await dialog.getByLabel('Allow close-outs').check();
   await finish();
 });
 

@@ -1,4 +1,4 @@
-import { Tekil } from '../../src/client/tekil';
+import { Tekil, type EventType, type GroupEventType, type TypedEvent } from '../../src/client/tekil';
 import type { PublishedEvent } from '../../src/contracts/published';
 import { Closing } from './closing';
 import { Desk, unfilled } from './desk';
@@ -109,7 +109,8 @@ test("the client's typed events have a change, its refusal, the group's state an
   await api.pool.query('select number_events(100000)');
   const tekil = new Tekil({ url: `http://127.0.0.1:${api.port}`, apiKey: desk.tekil.client.key });
   const seen = new Set<string>();
-  for await (const { type, detail } of tekil.typedEvents({ after: 0 })) {
+  const events: AsyncIterable<TypedEvent<EventType | GroupEventType>> = tekil.typedEvents({ after: 0 });
+  for await (const { type, detail } of events) {
     if (type === 'GROUP_CHANGED') seen.add(`${detail.groupId} ${detail.status} ${detail.protectedQuantity}`);
     if (type === 'EXITS_CHANGED') seen.add(`${detail.changeId} ${detail.stopLoss?.stopPrice}`);
     if (type === 'EXITS_REFUSED') seen.add(`${detail.changeId} ${detail.refusal.code}`);
