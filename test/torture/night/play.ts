@@ -23,6 +23,8 @@ const BACKUP_LEAD_MS = 10_000;
 /** There may be no price or no venue yet. */
 const REFUSAL_PAUSE_MS = 2_000;
 /** An order without a fill by then may be lost. */
+/** Tekil doesn't believe the time of a fill that is this much older than its order. */
+const MAX_BACKDATING_MS = 300_000;
 const FILL = { timeoutMs: 10_000, intervalMs: 500 };
 
 export interface Stage extends Office, Pick<Desk, 'pay' | 'submit'> {
@@ -144,6 +146,10 @@ class Traders {
   async trade(account: string, terms: string, day: 'this day' | 'next day' = 'this day'): Promise<void> {
     const { system, today } = this.#stage;
     const isEarlier = day === 'this day';
+    if (isEarlier && Date.now() > today.endMs + MAX_BACKDATING_MS)
+      throw new Error(
+        `the run is too slow for ${terms}: its fill would count from its booking, on the next day`,
+      );
     const sent: string[] = [];
     const findFill = async () => {
       const { rows } = await system.database.pool.query<{ id: string }>(
