@@ -11,6 +11,7 @@ import type { Workload } from './workload';
 const CHECK_INTERVAL_MS = 3_000;
 
 interface Scene extends Pick<Arena, 'services'> {
+  readonly protocol: string;
   readonly venue: Venues;
   readonly workload: Workload;
   readonly restTimeoutMs: number;
@@ -20,6 +21,8 @@ interface Scene extends Pick<Arena, 'services'> {
 
 /** Lets the groups go on whose latest changes of exits the restore has lost, and judges their whole lives again. */
 export async function changeAfterRestore(scene: Scene, addresses: Addresses): Promise<Violation[]> {
+  // The restore also takes a FIX session's sequence numbers back, and only a person may set those.
+  if (scene.protocol !== 'rest') return [];
   const { services, venue, workload, folder, signal } = scene;
   const { answers } = workload;
   await Promise.all([services.adapter.start(), services.mainAdapter?.start()]);

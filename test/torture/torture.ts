@@ -210,9 +210,8 @@ async function judge(
   const lateFills = await explainLateFills(operator.client, waits, fillLimitMs ?? FILL_AIM_MS);
   await saveHistories(operator.client, [...violations, ...lateFills], folder);
   const night = await scene.night.judge({ evidence, ledger, violations });
-  // The restore also takes a FIX session's sequence numbers back, and only a person may set those.
   const restored =
-    night.coverage['restores'] === 1 && scene.protocol === 'rest'
+    night.coverage['restores'] === 1
       ? await changeAfterRestore(scene, addressesOf(scene.system, scene.reports.topic))
       : [];
   return {
