@@ -1,4 +1,7 @@
 /** The only file that imports OpenTelemetry. For a program that embeds the adapter kit, it registers nothing globally. */
+import { readFileSync } from 'node:fs';
+import http from 'node:http';
+import https from 'node:https';
 import { hostname } from 'node:os';
 import * as api from '@opentelemetry/api';
 import {
@@ -66,15 +69,38 @@ type Headers = Record<string, string>;
 /** By OTEL_EXPORTER_OTLP_PROTOCOL. Each reads its address, certificates and time limit from the environment. */
 const EXPORTERS: Readonly<Record<string, (headers: Headers) => Promise<SpanExporter>>> = {
   'http/protobuf': async (headers) =>
-    new (await import('@opentelemetry/exporter-trace-otlp-proto')).OTLPTraceExporter({ headers }),
+    new (await import('@opentelemetry/exporter-trace-otlp-proto')).OTLPTraceExporter(httpOptions(headers)),
   'http/json': async (headers) =>
-    new (await import('@opentelemetry/exporter-trace-otlp-http')).OTLPTraceExporter({ headers }),
+    new (await import('@opentelemetry/exporter-trace-otlp-http')).OTLPTraceExporter(httpOptions(headers)),
   grpc: async (headers) => {
     const { Metadata } = await import('@grpc/grpc-js');
     const { OTLPTraceExporter } = await import('@opentelemetry/exporter-trace-otlp-grpc');
     return new OTLPTraceExporter({ metadata: Metadata.fromHttp2Headers(headers) });
   },
 };
+
+/** The SDK's own agent would send spans, which name accounts and orders, to the machine's HTTP_PROXY, even those for 127.0.0.1. */
+function httpOptions(headers: Headers): {
+  headers: Headers;
+  httpAgentOptions: (protocol: string) => http.Agent;
+} {
+  const [ca, cert, key] = ['CERTIFICATE', 'CLIENT_CERTIFICATE', 'CLIENT_KEY'].map(readNamedFile);
+  const httpAgentOptions = (protocol: string): http.Agent =>
+    protocol === 'http:'
+      ? new http.Agent({ keepAlive: true })
+      : new https.Agent({ keepAlive: true, ca, cert, key });
+  return { headers, httpAgentOptions };
+}
+
+function readNamedFile(setting: string): Buffer | undefined {
+  const file = exporterSetting(setting);
+  try {
+    return file === undefined ? undefined : readFileSync(file);
+  } catch {
+    // The SDK reads it, too, and logs the failure.
+    return undefined;
+  }
+}
 
 /** @throws if one of OpenTelemetry's settings has a value that isn't supported */
 export async function openTracer(options: TracerOptions): Promise<RunningTracer> {

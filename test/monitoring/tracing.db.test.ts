@@ -295,6 +295,20 @@ test.each([
   expect(warnings).toEqual(patterns.map((pattern) => expect.stringMatching(pattern) as unknown));
 });
 
+test("spans go to the collector, and not to the machine's proxy", async () => {
+  const proxy = await startSpanReceiver();
+  cleanups.push(proxy.close);
+  const { receiver, stop } = await setup();
+  process.env['HTTP_PROXY'] = proxy.env.OTEL_EXPORTER_OTLP_ENDPOINT;
+  try {
+    await step(A, 'store', nothing);
+    await stop();
+  } finally {
+    delete process.env['HTTP_PROXY'];
+  }
+  expect([receiver.spans.length, proxy.requests]).toEqual([1, []]);
+});
+
 test('a statement is a call, and a wait in a topic a delivery', async () => {
   const { receiver, stop } = await setup();
   await step(A, 'store', () => database.pool.query('select 1'));

@@ -163,7 +163,6 @@ describe('the documentation', () => {
       'MARGIN_CALL',
       'MARGIN_CHANGED',
       // OpenTelemetry's own.
-      'HTTP_PROXY',
       'OTEL_BSP_MAX_QUEUE_SIZE',
       'OTEL_LOG_LEVEL',
       'OTEL_RESOURCE_ATTRIBUTES',
