@@ -1,12 +1,14 @@
 #!/usr/bin/env node
 import { preferPasswordInUrl, resolveDatabaseUrls } from '../config/secrets';
 import { findRunningSystem, useLocalSystem } from '../dev/running-system';
+import { requireNodeVersion } from '../platform/version';
 import { programFor } from './program';
 
 /** The commands that may be run as the database's owner. */
 const OWNER_COMMANDS = ['bootstrap', 'migrate', 'recover', 'installation', 'dedup'];
 
 async function main(): Promise<void> {
+  requireNodeVersion();
   if (OWNER_COMMANDS.includes(process.argv[2] ?? '')) preferPasswordInUrl(process.env);
   // Options such as --database-url read the variables themselves. A process doesn't, and its children shouldn't inherit a secret.
   if (process.argv[2] !== 'run') resolveDatabaseUrls(process.env);

@@ -1,6 +1,7 @@
 import { withDeadline } from './deadline';
 import type { Logger } from './logger';
 import { logSecretFilesTo } from './secret-file';
+import { requireNodeVersion } from './version';
 
 /** How long a starting process waits for a server. If it ended, its supervisor's growing pauses would outlast the outage. */
 export const SERVER_WAIT_MS = 86_400_000;
@@ -68,6 +69,7 @@ export async function runProcess(
   logger: Logger,
   start: (lifecycle: Lifecycle, fail: (error: unknown) => void) => Promise<void>,
 ): Promise<void> {
+  requireNodeVersion();
   logSecretFilesTo(logger);
   const lifecycle = new Lifecycle(logger);
   let fail: (error: unknown) => void = () => undefined;
