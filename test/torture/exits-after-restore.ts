@@ -6,12 +6,13 @@ import { collectEvidence, type Addresses } from './checker/evidence';
 import { checkExits } from './checker/exits';
 import type { Arena } from './faults';
 import type { Venues } from './two-venues';
+import type { Protocol } from './venue/habits';
 import type { Workload } from './workload';
 
 const CHECK_INTERVAL_MS = 3_000;
 
 interface Scene extends Pick<Arena, 'services'> {
-  readonly protocol: string;
+  readonly protocol: Protocol | 'both';
   readonly venue: Venues;
   readonly workload: Workload;
   readonly restTimeoutMs: number;

@@ -41,7 +41,7 @@ const PLAYS: readonly Play[] = [
 const LATE_STOPS = { buy: ['0.95', '0.96'], sell: ['1.25', '1.24'] } as const;
 
 interface Position {
-  readonly client: ApiClient;
+  client: ApiClient;
   readonly play: Play;
   readonly changes: Exits[];
 }
@@ -78,7 +78,12 @@ export function changeExits(parts: Parts): ExitChanger {
   };
   return {
     finished: Promise.all(Array.from({ length: TRADERS }, trade)).then(() => moveAll(0)),
-    goOn: () => moveAll(1),
+    goOn: async () => {
+      // A recovery doesn't bring back the keys that are newer than the backup.
+      for (const position of positions)
+        position.client = await parts.system.client(position.client.accountId);
+      await moveAll(1);
+    },
   };
 }
 

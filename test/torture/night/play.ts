@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import Big from 'big.js';
+import { MAX_CLOCK_LAG_MS } from '../../../src/domain/old-reports';
 import type { NightBody } from '../../../src/contracts/nights';
 import { pollUntil } from '../../../src/platform/repeat';
 import { backUp, type Backup } from '../../recovery/restores';
@@ -23,8 +24,6 @@ const BACKUP_LEAD_MS = 10_000;
 /** There may be no price or no venue yet. */
 const REFUSAL_PAUSE_MS = 2_000;
 /** An order without a fill by then may be lost. */
-/** Tekil doesn't believe the time of a fill that is this much older than its order. */
-const MAX_BACKDATING_MS = 300_000;
 const FILL = { timeoutMs: 10_000, intervalMs: 500 };
 
 export interface Stage extends Office, Pick<Desk, 'pay' | 'submit'> {
@@ -146,7 +145,7 @@ class Traders {
   async trade(account: string, terms: string, day: 'this day' | 'next day' = 'this day'): Promise<void> {
     const { system, today } = this.#stage;
     const isEarlier = day === 'this day';
-    if (isEarlier && Date.now() > today.endMs + MAX_BACKDATING_MS)
+    if (isEarlier && Date.now() > today.endMs + MAX_CLOCK_LAG_MS)
       throw new Error(
         `the run is too slow for ${terms}: its fill would count from its booking, on the next day`,
       );
