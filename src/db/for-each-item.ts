@@ -14,6 +14,12 @@ interface ItemStatement<Item> {
   readonly text: string;
 }
 
+/**
+ * Follows an `order by`. The planner takes an unknown limit for a small one, so it chooses the index that has this order. With another,
+ * it might read an account's history, or the recent rows of all accounts.
+ */
+export const IN_INDEX_ORDER = 'limit (select null::bigint)';
+
 /** Runs a query for each item, in one statement that is planned once. The rows of an item keep their order. */
 export async function rowsOfEach<Item, Row extends QueryResultRow>(
   queryable: Queryable,

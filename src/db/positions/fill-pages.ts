@@ -1,6 +1,6 @@
 import { fixedPoint } from '../../domain/decimal';
 import type { NumberedTrade } from '../../domain/position-steps';
-import { rowsOfEach } from '../for-each-item';
+import { IN_INDEX_ORDER, rowsOfEach } from '../for-each-item';
 import type { Queryable } from '../pool';
 import type { PositionKey } from './positions';
 
@@ -21,13 +21,10 @@ interface TimedTrade {
 
 type FillRow = Record<keyof NumberedTrade, string> & { readonly at: Date };
 
-/**
- * SQL for the fills of an account in a period. The order and the unknown limit make the planner choose the index of accounts and times. With
- * another one, it would read the account's history, or the recent fills of all accounts.
- */
+/** SQL for the fills of an account in a period. */
 export const fillsSince = (account: string, at: string, before = `'infinity'`): string => `(
   select * from fills where account_id = ${account} and executed_at >= ${at} and executed_at < ${before}
-  order by executed_at limit (select null::bigint)) recent`;
+  order by executed_at ${IN_INDEX_ORDER}) recent`;
 
 /**
  * Reads the effective fills of several positions, each in its order. The last page of each may be empty.

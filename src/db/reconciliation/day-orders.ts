@@ -7,7 +7,7 @@ import { canonicalTimestamp } from '../../domain/timestamp';
 import { acceptedTerms, type OrderTimeline } from '../orders/earlier-orders';
 import { isOpen } from '../order-status';
 import { findAmendedFills } from '../orders/amended-fills';
-import { lookupOf, rowsOfEach, type Lookup } from '../for-each-item';
+import { IN_INDEX_ORDER, lookupOf, rowsOfEach, type Lookup } from '../for-each-item';
 import { rfc3339, type Queryable } from '../pool';
 import type { Span } from './day-entries';
 
@@ -105,7 +105,7 @@ function listCandidates(queryable: Queryable, spans: readonly Span[]): Promise<L
             when 'CANCELLED' then expire_at is null or expire_at > s.ends_at
             when 'EXPIRED' then time_in_force <> 'day' and (expire_at is null or expire_at > s.ends_at)
           end
-        order by updated_at offset 0)
+        order by updated_at ${IN_INDEX_ORDER})
       ) o
       where (o.accepted_at < s.ends_at) is true
       order by o.id + 0`,
