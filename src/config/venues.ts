@@ -95,7 +95,7 @@ export const fixAdapterSettings = {
   FIX_GROUP_ID: z.string().min(1).default('fix-adapter'),
   /** The folder with the FIX engine, which `tekil fix install` prints. Unset, a process finds that folder, or builds it at its start. */
   FIX_ENGINE_FOLDER: z.string().min(1).optional(),
-  /** The Java that runs the FIX engine, version 17 or later. */
+  /** The Java that runs the FIX engine, version 25 or later. */
   FIX_JAVA: z.string().min(1).default('java'),
 };
 
