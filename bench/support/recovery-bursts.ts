@@ -111,7 +111,7 @@ async function prepareClients(
 
 /** All clients share the pool of `fetch`, so those of a burst would otherwise find the connections of an earlier one. */
 async function dropConnections(): Promise<void> {
-  const key = Symbol.for('undici.globalDispatcher.1');
+  const key = Symbol.for('undici.globalDispatcher.2');
   const pool = Reflect.get(globalThis, key) as { constructor: new () => unknown; close: () => Promise<void> };
   Reflect.set(globalThis, key, new pool.constructor());
   await pool.close();
