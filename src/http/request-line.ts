@@ -6,7 +6,7 @@ const REQUESTS_PER_TURN = 8;
 const MAX_YIELD_MS = 100;
 
 /**
- * Keeps the turns of the event loop short in a burst. Node.js accepts one connection in each turn, so long turns leave connections in the
+ * Keeps the turns of the event loop short in a burst. Node.js accepts only a few connections in each turn, so long turns leave connections in the
  * kernel's queue, where nothing goes first and nothing is refused. Requests wait here instead: until a turn has accepted no connection,
  * and then a few at a time. The request's deadline bounds the wait, and the open connections bound the line.
  */

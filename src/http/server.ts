@@ -1,7 +1,7 @@
 import type { Config } from '../config/config';
 import type { Pool } from '../db/pool';
 import type { DeadlineRules } from '../domain/deadlines';
-import { certificateOf, createServer, serve, type Listening } from '../platform/http-server';
+import { certificateOf, createServer, serveBursts, type Listening } from '../platform/http-server';
 import { MAX_EAGER_STARTS } from '../temporal/interfaces';
 import { createApp } from './app';
 import type { AppDeps, OrderDeps } from './dependencies';
@@ -101,7 +101,7 @@ export async function startApiServer({
   server.on('connection', () => {
     deps.requestLine.noteConnection();
   });
-  const listening = await serve(server, { host: config.API_HOST, port: config.API_PORT });
+  const listening = await serveBursts(server, { host: config.API_HOST, port: config.API_PORT });
   return {
     ...listening,
     deps,

@@ -1,6 +1,8 @@
+import { once } from 'node:events';
 import * as http from 'node:http';
 import * as https from 'node:https';
-import type { AddressInfo } from 'node:net';
+import * as net from 'node:net';
+import { promisify } from 'node:util';
 
 /** A client that takes longer to send its request, or only its headers, is disconnected. So is one that sends nothing. */
 const RECEIVE_TIMEOUTS = {
@@ -10,6 +12,11 @@ const RECEIVE_TIMEOUTS = {
 };
 /** Connections that the kernel holds until they are accepted. A client beyond that only tries again after 1, 3 and 7 s. */
 const BACKLOG = 4_096;
+/**
+ * Node.js accepts one connection of each listening socket in a turn of its event loop, and a busy process has only 30 turns a second.
+ * Linux spreads a port's new connections over several sockets.
+ */
+const SOCKETS_FOR_BURSTS = process.platform === 'linux' ? 32 : 1;
 const CLOSE_TIMEOUT_MS = 8_000;
 const IDLE_CHECK_INTERVAL_MS = 50;
 
@@ -41,27 +48,60 @@ export function createServer(
   return https.createServer({ ...settings, ...certificate }, listener);
 }
 
+interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
 /** Starts listening. Port 0 picks a free port. @throws if the address can't be bound */
 export async function serve(
   server: http.Server | https.Server,
-  address: { readonly host: string; readonly port: number },
+  address: Address,
   closeTimeoutMs = CLOSE_TIMEOUT_MS,
 ): Promise<Listening> {
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(address.port, address.host, BACKLOG, () => {
-      server.off('error', reject);
-      resolve();
-    });
-  });
-  return { port: (server.address() as AddressInfo).port, close: () => close(server, closeTimeoutMs) };
+  const port = await listen(server, address);
+  return { port, close: () => close(server, [server], closeTimeoutMs) };
+}
+
+/** Like `serve`, for a server to which a thousand clients may connect while it is busy. */
+export async function serveBursts(
+  server: http.Server | https.Server,
+  { host, port: wanted }: Address,
+): Promise<Listening> {
+  // Sockets that share their port would also share it with another process.
+  const alone = net.createServer((socket) => socket.destroy());
+  const port = await listen(alone, { host, port: wanted });
+  await stopListening(alone);
+  // The options that `server` gives to its own connections.
+  const options = { allowHalfOpen: !(server instanceof https.Server), noDelay: true };
+  const further = Array.from({ length: SOCKETS_FOR_BURSTS - 1 }, () =>
+    net.createServer(options, (socket) => server.emit('connection', socket)),
+  );
+  const listeners = [server, ...further];
+  for (const listener of listeners) await listen(listener, { host, port, reusePort: further.length > 0 });
+  return { port, close: () => close(server, listeners, CLOSE_TIMEOUT_MS) };
+}
+
+/** Returns the port. */
+async function listen(listener: net.Server, options: net.ListenOptions): Promise<number> {
+  await once(listener.listen({ ...options, backlog: BACKLOG }), 'listening');
+  return (listener.address() as net.AddressInfo).port;
+}
+
+/** Waits until the connections that it has accepted are closed. */
+function stopListening(listener: net.Server): Promise<void> {
+  return promisify(listener.close.bind(listener))();
 }
 
 /**
  * `server.close()` ends only the connections that are idle at that moment. A kept-alive connection that becomes idle
  * later would keep the server open, so idle connections are closed repeatedly.
  */
-async function close(server: http.Server | https.Server, closeTimeoutMs: number): Promise<void> {
+async function close(
+  server: http.Server | https.Server,
+  listeners: readonly net.Server[],
+  closeTimeoutMs: number,
+): Promise<void> {
   const idleCheck = setInterval(() => {
     server.closeIdleConnections();
   }, IDLE_CHECK_INTERVAL_MS);
@@ -69,12 +109,7 @@ async function close(server: http.Server | https.Server, closeTimeoutMs: number)
     server.closeAllConnections();
   }, closeTimeoutMs);
   try {
-    await new Promise<void>((resolve, reject) => {
-      server.close((error) => {
-        if (error === undefined) resolve();
-        else reject(error);
-      });
-    });
+    await Promise.all(listeners.map(stopListening));
   } finally {
     clearInterval(idleCheck);
     clearTimeout(timeout);
