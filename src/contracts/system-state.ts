@@ -24,6 +24,9 @@ const fixSessionBody = z
       description:
         '`numbers_lost`: one side has lost its sequence numbers. `no_answer`: the adapter does not answer, and the rest is null.',
     }),
+    isOutsideSchedule: z.boolean().optional().meta({
+      description: 'True outside the hours of its `schedule`, when the line is meant to be down.',
+    }),
     source: z.string().nullable().meta({ description: 'The source of its executions.' }),
     nextNumberToReceive: z.int().nullable(),
     nextNumberToSend: z.int().nullable(),

@@ -180,6 +180,12 @@ const STATES: Readonly<Record<Session['state'], Label>> = {
   no_answer: { text: 'Its adapter does not answer', tone: 'warn' },
 };
 
+function labelOf({ state, isOutsideSchedule }: Session): Label {
+  return state === 'down' && isOutsideSchedule
+    ? { text: 'Closed by its schedule', tone: 'done' }
+    : STATES[state];
+}
+
 function FixSessions(): ReactElement {
   const sessions = useLive(['fix sessions'], () => api.GET('/v1/operator/fix-sessions'));
   const count = (name: string, valueOf: (session: Session) => number | null): Column<Session> => ({
@@ -202,8 +208,8 @@ function FixSessions(): ReactElement {
               { name: 'Venue', text: ({ source, adapter }) => source ?? adapter },
               {
                 name: 'Session',
-                text: ({ state }) => STATES[state].text,
-                cell: ({ state }) => <Badge {...STATES[state]} />,
+                text: (session) => labelOf(session).text,
+                cell: (session) => <Badge {...labelOf(session)} />,
               },
               {
                 name: 'Last message',

@@ -1,4 +1,5 @@
 import type { FixSessionBody } from '../../contracts/system-state';
+import { okIf, type CheckResult } from '../../platform/check-result';
 
 const TIMEOUT_MS = 3_000;
 
@@ -27,6 +28,7 @@ export async function readFixSession(adapter: string): Promise<FixSessionBody> {
   return {
     adapter,
     state: numberOf('tekil_fix_halted{') === 1 ? 'numbers_lost' : isUp === 1 ? 'up' : 'down',
+    ...(numberOf('tekil_fix_outside_schedule{') === 1 && { isOutsideSchedule: true }),
     source: find('tekil_fix_line_up{.*source="([^"]*)".*'),
     nextNumberToReceive: numberOf('tekil_fix_next_number{.*direction="incoming"'),
     nextNumberToSend: numberOf('tekil_fix_next_number{.*direction="outgoing"'),
@@ -53,4 +55,14 @@ export async function readFixSessions(adapters: readonly string[]): Promise<FixS
   return Promise.all(
     adapters.map((adapter) => readFixSession(adapter).catch(() => ({ adapter, ...UNKNOWN }))),
   );
+}
+
+/** A line that its schedule has closed is no fault. */
+export async function checkFixSessions(adapters: readonly string[]): Promise<CheckResult> {
+  const notUp = (await readFixSessions(adapters)).filter(({ state }) => state !== 'up');
+  const faulty = notUp.filter(({ state, isOutsideSchedule }) => state !== 'down' || !isOutsideSchedule);
+  const namesOf = (sessions: readonly FixSessionBody[]): string =>
+    sessions.map(({ source, adapter }) => source ?? adapter).join(', ');
+  if (faulty.length > 0) return okIf(false, `not up: ${namesOf(faulty)}`, 'FIX session down');
+  return okIf(true, notUp.length === 0 ? 'all lines are up' : `closed by the schedule: ${namesOf(notUp)}`);
 }

@@ -25,7 +25,7 @@ import { readSchedules } from '../../temporal/schedules';
 import type { Pool } from '../../db/pool';
 import { checkAdapter } from './adapter-checks';
 import { checkQuotes } from './gate-board';
-import { readFixSessions } from './fix-sessions';
+import { checkFixSessions } from './fix-sessions';
 import { createKafkaClient, executionFeeds } from './kafka-settings';
 import { lossChecks } from '../../recovery/loss-sampling';
 import { storesOf } from './stores';
@@ -48,7 +48,9 @@ export async function checkSystem(
     'quote gate': () => checkQuotes(config, () => listMarkets(pool).catch(() => [])),
     'fill-bridge': () => checkExecutions(config, pool, logger),
     'new orders': () => checkBackpressure(pool, config.API_MAX_ORDERS_WHILE_BEHIND),
-    ...(config.FIX_ADAPTER_URLS.length === 0 ? {} : { 'FIX sessions': () => checkFixSessions(config) }),
+    ...(config.FIX_ADAPTER_URLS.length === 0
+      ? {}
+      : { 'FIX sessions': () => checkFixSessions(config.FIX_ADAPTER_URLS) }),
     routing: () => checkRouting(config, pool),
     stores: () => checkStores(config, { temporal, pool, logger }),
     workers: () => checkWorkers(temporal, config),
@@ -101,12 +103,6 @@ async function readLag(config: Config, logger: Logger): Promise<bigint> {
     { retry: { retries: 0 } },
   );
   return partitions.flat().reduce((sum, partition) => sum + partition.lag, 0n);
-}
-
-async function checkFixSessions({ FIX_ADAPTER_URLS: adapters }: Config): Promise<CheckResult> {
-  const faulty = (await readFixSessions(adapters)).filter(({ state }) => state !== 'up');
-  const names = faulty.map(({ source, adapter }) => source ?? adapter).join(', ');
-  return names === '' ? okIf(true, 'all lines are up') : okIf(false, `not up: ${names}`, 'FIX session down');
 }
 
 /** A halt is no fault: an operator has decided it. */
