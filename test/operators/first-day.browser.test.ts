@@ -33,6 +33,8 @@ beforeAll(async () => {
     CONSOLE_PORT: String(await freeTestPort()),
     TRADING_DAY_END: `${String(END_HOUR).padStart(2, '0')}:30 UTC`,
     ORDER_ACCEPT_WINDOW_MS: '120000',
+    // Other tests create the schedules without a prefix on the same server.
+    TEMPORAL_SCHEDULE_PREFIX: `${randomUUID()}-`,
   };
   system = await startSystem({ services: ['order-api', 'fill-bridge', 'order-worker', 'console'], env });
   gate = await system.start('quote-health');
@@ -364,10 +366,7 @@ testWithBrowser('a phone shows the account of an order and all lights', async ()
   await see(/^Executions (up|\d)/);
   const lights = await page.locator('.dot').all();
   // Without a bootstrap, the schedules are missing.
-  await see('System: check schedules').catch(async (cause: unknown) => {
-    const checks = await page.evaluate(`fetch('/v1/operator/overview').then((answer) => answer.text())`);
-    throw new Error(`another check has failed, too: ${String(checks)}`, { cause });
-  });
+  await see('System: check schedules');
   expect(lights).toHaveLength(5);
   for (const part of [...lights, page.getByRole('cell', { name: 'mobile' })])
     expect(await rightEdgeOf(part)).toBeLessThan(390);
