@@ -29,7 +29,7 @@ export function testAddresses(setup: Setup): void {
       await page.getByRole('button', { name: 'raw records' }).click();
       await page.reload();
       await see(`· ${id} ·`);
-      await page.getByRole('link', { name: 'Now' }).click();
+      await page.getByRole('link', { name: 'Now', exact: true }).click();
       await search(page, id);
       await page.keyboard.press('Enter');
       await heading(page, `Order ${id} of odd`);
