@@ -56,10 +56,10 @@ interface Address {
 /** Starts listening. Port 0 picks a free port. @throws if the address can't be bound */
 export async function serve(
   server: http.Server | https.Server,
-  address: Address,
+  { host, port: wanted }: Address,
   closeTimeoutMs = CLOSE_TIMEOUT_MS,
 ): Promise<Listening> {
-  const port = await listen(server, address);
+  const port = await listen(server, { host, port: wanted });
   return { port, close: () => close(server, [server], closeTimeoutMs) };
 }
 
