@@ -129,7 +129,7 @@ async function takeSample({ database }: TestSystem, { adminPort }: ServiceProces
     [...metrics.matchAll(lines)].reduce((sum, [, value]) => sum + Number(value), 0);
   const { rows } = await database.pool.query<Booked & { name: string }>(
     `select account_id || '/' || client_order_id as name, status, quantity::text, cumulative_quantity::text as cumulative,
-            coalesce(attention, '') as attention,
+            coalesce(reasons[1], '') as attention,
             (select 1000 * extract(epoch from confirmed_at) from order_checks where order_id = id)::float8 as "confirmedAtMs"
      from orders`,
   );
