@@ -4,6 +4,7 @@ import { HELP } from '../../src/console/frame/help';
 import { buildManual } from '../../src/console/manual/build';
 import { addressOf, CONTRIBUTOR_PAGES, MENU } from '../../src/console/manual/contents';
 import { renderPage } from '../../src/console/manual/render';
+import { KEYWORDS } from '../../src/console/manual/keywords';
 import { createSearch, excerptOf, summaryOf, type Entry } from '../../src/console/manual/search';
 import { SYNONYMS } from '../../src/console/manual/synonyms';
 import { ERROR_CODES } from '../../src/contracts/error-codes';
@@ -13,7 +14,8 @@ import { alertRules } from './deployed-rules';
 import { anchorsOf, documentationPages, readPage } from '../support/documentation';
 
 const { files, sources } = buildManual(packageRoot());
-const search = createSearch(JSON.parse(String(files.get('search.json'))) as Entry[]);
+const entries = JSON.parse(String(files.get('search.json'))) as Entry[];
+const search = createSearch(entries);
 const alerts = alertRules(['alerts.yml', 'causes.yml', 'watchdog.yml']);
 
 /** The browser test loads these. */
@@ -177,6 +179,35 @@ describe('the search', () => {
     ['PnL', 'positions.md#positions-and-pl'],
   ])('has the answer to "%s" among the first three', (query, expected) => {
     expect([0, 1, 2]).toContain(placeOf(query, `/docs/${expected}`));
+  });
+
+  test.each([
+    ['Which positions get liquidated first?', 'margin.md#the-close-out'],
+    [
+      'What happens to open orders when the LP connection drops?',
+      'fix-reference.md#what-happens-after-a-disconnect',
+    ],
+    ['How do I change the price of a working order?', 'orders.md#replace-an-order'],
+    ['Can I give support staff read-only access?', 'security.md#scopes-and-permissions'],
+    ["How do I erase a client's personal data under GDPR?", 'database.md#keep-peoples-names-out'],
+    ['What do I need to back up?', 'backup.md#what-must-be-copied'],
+    ['fat finger', 'limits.md#set-limits'],
+  ])('answers "%s" first, although the manual has other words for it', (query, expected) => {
+    expect(search(query)[0]?.address).toBe(`/docs/${expected}`);
+  });
+
+  test('has keywords only for sections that exist', () => {
+    const addresses = Object.entries(KEYWORDS).flatMap(([file, anchors]) =>
+      Object.keys(anchors).map((anchor) => `${addressOf(file)}#${anchor}`),
+    );
+    expect(addresses.filter((address) => !entries.some((entry) => entry.address === address))).toEqual([]);
+  });
+
+  test("prefers a question's rare word in a text to its common words in a heading", () => {
+    const texts = ['The licence is Apache.', 'It is under load.', 'Look under Orders.', 'It stays under 5.'];
+    const headed = { address: '/headed', place: '', heading: 'Under load', alerts: [], text: 'It refuses.' };
+    const plain = texts.map((text, n) => ({ ...headed, address: `/${n}`, heading: 'Notes', text }));
+    expect(createSearch([headed, ...plain])('What licence is it under?')[0]?.text).toBe(texts[0]);
   });
 
   const sections = (...texts: string[]) =>

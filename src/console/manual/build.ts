@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { OUTAGE_HELP } from '../frame/help';
 import { addressOf, API_REFERENCE, MENU, SETTINGS } from './contents';
+import { KEYWORDS } from './keywords';
 import { documentOf, redirectTo } from './layout';
 import { renderPage, type Highlight, type Page } from './render';
 import type { Entry } from './search';
@@ -67,6 +68,7 @@ function entriesOf({ file, title, sections }: Page, alerts: readonly Alert[]): E
       place: depth > 2 ? title + chapter : title,
       heading,
       alerts: alerts.filter(({ runbook }) => runbook === `${file}#${anchor}`).map(({ name }) => name),
+      keywords: KEYWORDS[file]?.[anchor]?.split(', ') ?? [],
       text: isProse ? text : '',
     };
   });

@@ -1,5 +1,6 @@
 import MiniSearch, { type Query, type SearchOptions } from 'minisearch';
 import { addressOf, CONTRIBUTOR_PAGES, SETTINGS } from './contents';
+import { createRanking, type Ranking } from './questions';
 import { isSynonym, phrasesOf, termOf, termsOf, tokensOf, wordsOf } from './terms';
 
 const MAX_RESULTS = 20;
@@ -8,14 +9,12 @@ const EXCERPT_LEAD = 40;
 /** The pages for contributors mention everything, but rarely have a user's answer. */
 const CONTRIBUTOR_WEIGHT = 0.3;
 /** Lists of names have short sections, which score high. A question is usually better answered by a guide. */
-const LIST_WEIGHT = 0.5;
+const LIST_WEIGHT = 0.8;
 const LISTS = ['docs/commands.md', 'docs/errors.md', 'docs/metrics.md', 'docs/glossary.md', SETTINGS];
 /** The changelog comes last, but keeps a few places, because it may be all that has the words. */
 const CHANGELOG_PLACES = 3;
-/** A word from the table of synonyms is the subject of its question, more than "order" or "venue" is. */
-const SYNONYM_BOOST = 4;
-const BOOST = { heading: 3, place: 2 };
-const QUESTION = /^\s*(how|what|when|where|which|who|why|can|do|does|is|are)\s|\?\s*$/i;
+const BOOST = { heading: 3, alerts: 3, keywords: 2, place: 2 };
+const QUESTION = /^\s*(how|what|when|where|which|who|why|can|do|does|is|are|will|should)\s|\?\s*$/i;
 
 /** A section that the search can find. */
 export interface Entry {
@@ -25,6 +24,8 @@ export interface Entry {
   readonly heading: string;
   /** The alerts whose runbook it is. */
   readonly alerts: readonly string[];
+  /** Its entries in the subject index. */
+  readonly keywords?: readonly string[];
   readonly text: string;
 }
 
@@ -46,15 +47,6 @@ const WAYS: readonly Way[] = [
   ['some', { combineWith: 'OR' }],
 ];
 
-/** An answer rarely has every word of its question, while a long section can have them all by chance. */
-const QUESTION_WAYS: readonly Way[] = [
-  [
-    'question',
-    { combineWith: 'OR', boost: BOOST, boostDocument: (address: string) => weightOf(address, LIST_WEIGHT) },
-  ],
-  ['similar', { combineWith: 'OR', fuzzy: fuzzinessOf }],
-];
-
 /** The terms of two rows of synonyms differ in one character, which is no typing error. */
 function fuzzinessOf(term: string): number | false {
   return !isSynonym(term) && 0.2;
@@ -66,20 +58,23 @@ function weightOf(address: string, listWeight = 1): number {
   return LISTS.some(isOn) ? listWeight : 1;
 }
 
-/** Asks for each word or its synonym. The last word may be half typed, unless a question mark follows it. */
+/** Asks for each word or its synonym. The last word may be half typed. */
 function queriesOf(query: string): Query[] {
   const phrases = phrasesOf(query).filter((phrase) => tokensOf(phrase).some((word) => termOf(word) !== null));
   return phrases.map(({ words, synonym }, place) => {
-    const prefix = place === phrases.length - 1 && !query.includes('?');
+    const prefix = place === phrases.length - 1;
     const typed: Query = { combineWith: 'AND', queries: [...words], prefix };
     return synonym === undefined ? typed : { combineWith: 'OR', queries: [typed, synonym] };
   });
 }
 
 /** Returns the words of a section that were indexed under one of the terms. */
-function wordsMatching({ heading, alerts, place, text }: Entry, terms: readonly string[]): string[] {
+function wordsMatching(
+  { heading, alerts, keywords = [], place, text }: Entry,
+  terms: readonly string[],
+): string[] {
   const isMatch = (word: string): boolean => termsOf(word).some((term) => terms.includes(term));
-  const words = phrasesOf([heading, ...alerts, place, text].join(' ')).flatMap((phrase) =>
+  const words = phrasesOf([heading, ...alerts, ...keywords, place, text].join(' ')).flatMap((phrase) =>
     phrase.synonym !== undefined && terms.includes(phrase.synonym)
       ? phrase.words.filter((word) => termOf(word) !== null)
       : phrase.words.filter(isMatch),
@@ -121,32 +116,52 @@ function findMentioned(entries: readonly Entry[], query: string): Result[] {
     .map(({ entry, name }) => ({ ...entry, terms: wordsOf(name).flatMap(termsOf), match: 'all' }));
 }
 
-const isChange = ({ address }: Entry): boolean => address.startsWith(addressOf('CHANGELOG.md'));
+const CHANGELOG = addressOf('CHANGELOG.md');
+const isChange = ({ address }: Entry): boolean => address.startsWith(CHANGELOG);
 
-export function createSearch(entries: readonly Entry[]): Search {
+/** Returns a search for each of the `WAYS`. */
+function createWordSearches(entries: readonly Entry[]): Search[] {
   const index = new MiniSearch<Entry>({
     idField: 'address',
-    fields: ['heading', 'alerts', 'place', 'text'],
+    fields: ['heading', 'alerts', 'keywords', 'place', 'text'],
     tokenize: (text) => phrasesOf(text).flatMap(tokensOf),
     processTerm: termsOf,
     searchOptions: {
       tokenize: (word) => [word],
       processTerm: termOf,
-      boost: { ...BOOST, alerts: 3 },
-      boostTerm: (term) => (isSynonym(term) ? SYNONYM_BOOST : 1),
+      boost: BOOST,
       boostDocument: (address: string) => weightOf(address),
     },
   });
   index.addAll(entries);
   const byAddress = new Map<unknown, Entry>(entries.map((entry) => [entry.address, entry]));
+  return WAYS.map(
+    ([match, way]) =>
+      (query) =>
+        index.search({ ...way, queries: queriesOf(query) }).flatMap(({ id, terms }) => {
+          const entry = byAddress.get(id);
+          return entry === undefined ? [] : { ...entry, terms, match };
+        }),
+  );
+}
+
+/** An answer rarely has every word of its question, while a long section can have them all by chance. */
+function createQuestionSearch(entries: readonly Entry[]): Search {
+  let rank: Ranking<Entry> | undefined;
+  return (question) => {
+    // Whoever looks up an alert doesn't wait for this index.
+    rank ??= createRanking(entries, ({ address }) => weightOf(address, LIST_WEIGHT));
+    return rank(question).map(({ section, terms }) => ({ ...section, terms, match: 'question' }));
+  };
+}
+
+export function createSearch(entries: readonly Entry[]): Search {
+  const forWords = createWordSearches(entries);
+  const forQuestions = [createQuestionSearch(entries), ...forWords];
   return (query) => {
     let [answers, changes]: [Result[], Result[]] = [[], []];
-    const queries = queriesOf(query);
-    for (const [match, way] of QUESTION.test(query) ? QUESTION_WAYS : WAYS) {
-      const results = index.search({ ...way, queries }).flatMap(({ id, terms }) => {
-        const entry = byAddress.get(id);
-        return entry === undefined ? [] : { ...entry, terms, match };
-      });
+    for (const search of QUESTION.test(query) ? forQuestions : forWords) {
+      const results = search(query);
       if (changes.length === 0) changes = results.filter(isChange);
       answers = results.filter((result) => !isChange(result));
       if (answers.length > 0) break;

@@ -3,7 +3,7 @@ import { SYNONYMS } from './synonyms';
 /** Words that say nothing about a subject. */
 const FILLERS = new Set(
   `a about an and any are at be by can could do does for from get happen happens has have how i if in is it many much my need npx of on or our
-  s should that the their there this to us we what when where which who why will with would you your`.split(
+  s should support supported supports that the their there this to us we what when where which who why will with would you your`.split(
     /\s+/,
   ),
 );
