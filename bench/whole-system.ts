@@ -289,7 +289,7 @@ const command = parseCommandLine([
 ]);
 
 const parts = (command.processedArgs as [string[]])[0].flatMap((part) => SETS[part] ?? [part]);
-const { profile, set = [] } = command.opts<Options>();
+const { profile, defaults, set = [] } = command.opts<Options>();
 if (process.platform !== 'linux') command.error('this benchmark reads /proc, so it needs Linux');
 for (const part of [...SEPARATE, 'price-streams', 'close-day'])
   if (parts.includes(part) && parts.length > 1) command.error(`run "${part}" without other parts`);
@@ -312,6 +312,7 @@ if (isNetwork) {
     command.error(`these parts need relays, so run them without others: ${NETWORK.join(', ')}`);
   useDefaults(NETWORK_DEFAULTS);
 }
+const settings = defaults === true ? {} : SETTINGS;
 const limits = isBadDay ? DEFAULT_LIMITS : {};
 const roots = rootsOf(command.opts());
 const headline = `${heading([command.name(), ...process.argv.slice(2)].join(' '))}\n`;
@@ -325,7 +326,7 @@ runBenchmark(async (defer) => {
   const options = command.opts<Options>();
   if (parts.includes('idle')) return measureIdle(defer, roots, options);
   const given = parseEnv(set.join('\n')) as Env;
-  const env = { ...SETTINGS, ...feed, ...limits, ...given };
+  const env = { ...settings, ...feed, ...limits, ...given };
   console.log(headline);
   if (parts.includes('aged')) return measureAged(defer, roots, { ...options, env });
   if (isNetwork) return measureNetwork(defer, parts, roots, { ...options, env });
@@ -342,10 +343,11 @@ runBenchmark(async (defer) => {
 async function measureParts(defer: Defer, options: Options, env: Env): Promise<void> {
   if (parts.includes('engines')) await installPeers();
   const servers = await startServers(defer, parts.includes('statements'));
-  const tekil = await startRig(defer, servers, { env, profiles: profile });
+  const hasDefaults = options.defaults === true;
+  const tekil = await startRig(defer, servers, { env, hasDefaults, profiles: profile });
   const builds: [Rig, ...Rig[]] = [tekil];
   for (const [id, root] of Object.entries(roots).slice(1))
-    builds.push(await startRig(defer, servers, { id, root, env }));
+    builds.push(await startRig(defer, servers, { id, root, env, hasDefaults }));
   for (const rig of builds) await warm(options, await filledOrders(rig));
   const bench = { ...options, defer, env, servers, tekil, builds, rates: new Map<Rig, number>() };
   for (const [name, measure] of Object.entries(PARTS)) if (parts.includes(name)) await measure(bench);

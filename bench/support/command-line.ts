@@ -67,6 +67,10 @@ export function parseCommandLine(parts: readonly string[]): Command {
     )
     .addOption(againstOption())
     .option('--balances', 'also fill orders of an instrument that moves balances')
+    .option(
+      '--defaults',
+      'keep the default limits and deadlines, which most parts raise to survive a slow machine',
+    )
     .option('--set <NAME=VALUE...>', 'change settings in all builds')
     .option('--profile <folder>', 'write CPU profiles of the processes to this folder')
     .option('--rounds <number>', 'rounds of each case; 3 in "bursts" and "network"', positiveNumber, 5)

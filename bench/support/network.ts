@@ -15,6 +15,7 @@ import { startServers } from './rig';
 /** Measures Tekil while PostgreSQL or Temporal is a network away. */
 
 export interface NetworkOptions {
+  readonly defaults?: true;
   readonly rounds: number;
   readonly warmUp: number;
   readonly orders: number;
@@ -61,7 +62,8 @@ export async function measureNetwork(
   const rigs: DistantRig[] = [];
   for (const [id, root] of Object.entries(roots)) {
     const profiles = profile && join(profile, id);
-    const rig = await startDistantRig(defer, servers, { id, root, env, profiles, accounts, delaysTemporal });
+    const own = { id, root, profiles, hasDefaults: options.defaults === true };
+    const rig = await startDistantRig(defer, servers, { ...own, env, accounts, delaysTemporal });
     await filledPerSecond(rig, options.warmUp, accounts, WARM_UP_CLIENTS);
     rigs.push(rig);
   }
