@@ -176,7 +176,7 @@ export const KEYWORDS: Readonly<Record<string, Readonly<Record<string, string>>>
     'book-a-split': 'stock split, reverse split, share consolidation',
     'what-happens-if-a-symbol-is-renamed': 'ticker change, new ticker, symbol change',
     'to-which-day-does-a-trade-belong':
-      'cut-off time, trade date, business day, rollover time, time zone, New York close',
+      'cut-off time, trade date, business day, time of the daily rollover, time zone, New York close',
     'export-fills-positions-and-pl':
       'download trades, CSV extract, accountants, auditors, historical positions, as-of snapshot',
   },
@@ -298,7 +298,7 @@ export const KEYWORDS: Readonly<Record<string, Readonly<Record<string, string>>>
   },
   'docs/limitations.md': {
     trading:
-      'B-book or dealing desk, internalise or internalize, MT4 or MT5, PAMM MAM social trading, smart order routing SOR, best price aggregation, webhooks, charts, front end, MetaTrader, inbound FIX acceptor',
+      'B-book or dealing desk, internalise or internalize, MT4 or MT5, PAMM MAM social trading, smart order routing SOR, best price aggregation, webhooks, charts, front end, MetaTrader, inbound FIX acceptor, clients connect over FIX',
     accounts:
       'spread markup or mark-up, hedging long and short, tiered or dynamic leverage, introducing broker IB rebates, MiFID or EMIR transaction reporting, best execution, regulator, T+1 T+2 unsettled cash, drawdown limit, CFD dividend adjustment',
     operation: 'data center, multi-region, active-active, DR site, geo-redundancy',
@@ -308,7 +308,7 @@ export const KEYWORDS: Readonly<Record<string, Readonly<Record<string, string>>>
     'several-orders-in-one-request': 'batch, bulk submit, basket, multiple orders',
     unauthenticated: 'authenticate, authentication, bearer token, unauthorized, unauthorised',
     stale_at_source: 'market closed, order over the weekend, outside trading hours',
-    'why-an-order-was-refused': 'reject codes, rejection reasons, declined order',
+    'why-an-order-was-refused': 'reject codes, rejection reasons, order rejected',
   },
   'docs/order-steps.md': {
     'latency-of-each-step': 'order to venue latency, round trip, latency breakdown',
