@@ -237,6 +237,7 @@ describe('the search', () => {
     ['closing', 'close'],
     ['monthly', 'month'],
     ['tradin', 'trading'],
+    ['LİMİT', 'limit'],
   ])('finds for "%s" the form "%s"', (typed, text) => {
     expect(sections(text)(typed)).toMatchObject([{ match: 'all', terms: [text] }]);
   });

@@ -20,6 +20,8 @@ function stemOf(word: string): string {
   const stem =
     stems.get(word) ??
     word
+      // A Turkish keyboard types these for I and i.
+      .replaceAll(/[İı]/g, 'i')
       .toLowerCase()
       .replace(/(?<=..)ie[sd]$/, 'y')
       .replace(/(?<=..[^su])s$/, '')
