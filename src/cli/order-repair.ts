@@ -4,7 +4,12 @@ import type { OrderKey } from '../domain/order';
 import { STICKY_TIMEOUT_MS } from '../domain/overdue';
 import { HELD_REASONS } from '../domain/repair';
 import { createLogger } from '../platform/logger';
-import { repairOnRequest, type RepairRequest, type RunOutcome } from '../recovery/repair-on-request';
+import {
+  PARALLEL_RUNS,
+  repairOnRequest,
+  type RepairRequest,
+  type RunOutcome,
+} from '../recovery/repair-on-request';
 import { connectOrderWorkflows, connectRepairs } from '../services/shared/order-workflows';
 import { withTemporal } from '../services/shared/temporal-client';
 import { printOne, printProgress } from './output';
@@ -55,7 +60,9 @@ export async function repair({ databaseUrl, json, by, reason }: ActionOptions): 
     },
   };
   await withTemporal({ ...config, databaseUrl }, createLogger('order', 'warn'), (client) =>
-    withPool('order', databaseUrl, (pool) => repairOnRequest(connectRepairs(config, client, pool), request)),
+    withPool('order', databaseUrl, (pool) => repairOnRequest(connectRepairs(config, client, pool), request), {
+      size: PARALLEL_RUNS,
+    }),
   );
   const left = new Set([...found.unreadable, ...found.unanswered, ...found.overdue]).size;
   printOne(

@@ -154,6 +154,6 @@ async function compareAll(
     const total = `orders: ${count}, ${mend ? 'mended' : 'differences'}: ${differences.length}`;
     printOne({ json }, { orders: count, differences, repaired: mend }, () => total);
   };
-  await withPool('order', databaseUrl, printDifferences, VERIFY_TIMEOUT_MS);
+  await withPool('order', databaseUrl, printDifferences, { statementTimeoutMs: VERIFY_TIMEOUT_MS });
   if (differences.length > 0 && !mend) process.exitCode = 1;
 }

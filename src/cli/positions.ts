@@ -89,6 +89,6 @@ async function verify({ databaseUrl, account, json }: AccountOptions): Promise<v
       () => `positions: ${count}, differences: ${differences.length}`,
     );
   };
-  await withPool('positions', databaseUrl, printDifferences, STATEMENT_TIMEOUT_MS);
+  await withPool('positions', databaseUrl, printDifferences, { statementTimeoutMs: STATEMENT_TIMEOUT_MS });
   if (differences.length > 0) process.exitCode = 1;
 }

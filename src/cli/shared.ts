@@ -97,17 +97,20 @@ export function answerOption(): Option {
   });
 }
 
-/** Runs a command with a database connection and closes it afterwards. */
+/**
+ * Runs a command with a database connection and closes it afterwards. Work that runs in parallel needs a `size` to match, because
+ * waiting for a free connection counts against the time to connect.
+ */
 export async function withPool(
   command: string,
   databaseUrl: string,
   work: (pool: Pool) => Promise<void>,
-  statementTimeoutMs = STATEMENT_TIMEOUT_MS,
+  { statementTimeoutMs = STATEMENT_TIMEOUT_MS, size = 1 } = {},
 ): Promise<void> {
   const pool = createPool(
     {
       connectionString: databaseUrl,
-      size: 1,
+      size,
       statementTimeoutMs,
       connectTimeoutMs: CONNECT_TIMEOUT_MS,
       applicationName: `tekil ${command}`,

@@ -194,7 +194,7 @@ async function importFile(path: string, options: ImportOptions, once: Once): Pro
       printNotes(notes);
       if (open > 0) process.exitCode = 1;
     },
-    IMPORT_TIMEOUT_MS,
+    { statementTimeoutMs: IMPORT_TIMEOUT_MS },
   );
 }
 

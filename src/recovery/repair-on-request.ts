@@ -36,7 +36,7 @@ export interface RepairRequest {
 const MAX_RUNS = 1_000_000;
 /** The tasks of real fills wait behind those of the woken runs. */
 const MAX_WOKEN_RUNS = 100;
-const PARALLEL_RUNS = 10;
+export const PARALLEL_RUNS = 10;
 const POLL_INTERVAL_MS = 500;
 /** Longer than the rate's period, and than the time after which a crashed repair is taken over. */
 const TURN_WAIT = { timeoutMs: 60_000, intervalMs: POLL_INTERVAL_MS };
