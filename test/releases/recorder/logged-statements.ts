@@ -3,9 +3,12 @@ import { Client } from 'pg';
 
 /**
  * An entry of the log: the application's name, then a statement that can span several lines. Those of a venue adapter are
- * about its journal, which is migrated when the adapter starts, so no older process uses it.
+ * about its journal, which is migrated when the adapter starts, so no older process uses it. Migrations run only once.
  */
-const STATEMENT = /^tekil (?!venue adapter)[^|]*\|LOG: {2}(?:execute [^:]+|statement): (.*)/s;
+const STATEMENT =
+  /^tekil (?!venue adapter|readiness of|migrate)[^|]*\|LOG: {2}(?:execute [^:]+|statement): (.*)/s;
+/** The processes also read the journals, whose migrations only add. */
+const READS_JOURNAL = /\b(from|join) "\w+"\./;
 /** Others, like `begin` and `set`, don't depend on the schema. */
 const USES_SCHEMA = /^(select|insert|update|delete|with)\b/i;
 
@@ -24,6 +27,6 @@ export function readStatements(logFile: string): string {
   const entries = readFileSync(logFile, 'utf8').split(/^(?=[^\t\n|]*\|)/m);
   const statements = entries
     .map((entry) => STATEMENT.exec(entry)?.[1]?.replaceAll(/-- .*/g, '').replaceAll(/\s+/g, ' ').trim() ?? '')
-    .filter((text) => USES_SCHEMA.test(text));
+    .filter((text) => USES_SCHEMA.test(text) && !READS_JOURNAL.test(text));
   return `${[...new Set(statements)].toSorted().join('\n')}\n`;
 }
