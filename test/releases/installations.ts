@@ -63,3 +63,6 @@ export const CLOSING = 'closing';
 export const CLOSE = { path: `/v1/positions/${GOLD}/close`, closeId: 'tap', sale: 'close:tap:1' };
 /** Its limit was set by a request with an idempotency key, and then corrected. */
 export const MAX_OPEN_ORDERS = { keyed: 5, corrected: 7 };
+
+/** True if a version has changes of exits, and plans with limits. It keeps an old fill's time only if an operator adopts the fill. */
+export const hasExitChanges = isFrom('0.11.0');

@@ -1,4 +1,5 @@
 import { waitFor } from '../../support/wait-for';
+import { hasExitChanges } from '../installations';
 import type { Details, RunningRelease } from './running-release';
 import { PRICE, type Trader } from './trader';
 
@@ -21,6 +22,10 @@ export async function storeGroups(trader: Trader): Promise<void> {
 
   await trader.submitGroup('withdrawn', BRACKET);
   await trader.awaitOrder('withdrawn:entry:1', { status: 'NEW' });
+  if (hasExitChanges(trader.release.version)) {
+    const change = { changeId: 'tighter', stopLoss: { stopPrice: '0.6' } };
+    await trader.release.call('trader', 'POST', '/v1/order-groups/withdrawn/exits', change);
+  }
   await trader.release.call('canceller', 'POST', '/v1/order-groups/withdrawn/cancel');
   await confirmCancel(trader, 'withdrawn:entry:1', 'buy');
   await awaitGroup(trader, 'withdrawn', { status: 'CANCELLED' });

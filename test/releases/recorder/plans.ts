@@ -1,8 +1,8 @@
 import { tradingDayOf } from '../../../src/domain/trading-day';
 import { waitFor } from '../../support/wait-for';
-import { CALLED, GOLD, MAIN } from '../installations';
-import type { RunningRelease } from './running-release';
-import { Trader } from './trader';
+import { CALLED, GOLD, hasExitChanges, MAIN } from '../installations';
+import type { Details, RunningRelease } from './running-release';
+import { PRICE, Trader } from './trader';
 
 const PLAN = 'professional';
 const PAIR = 'EURUSD.CFD';
@@ -13,6 +13,8 @@ const reason = 'the terms of business';
 /** An account on a plan, with a booked night, a charge and a margin call. */
 export async function storePlan(release: RunningRelease, dayEnd: Date): Promise<void> {
   const terms = ['--margin', 'USD', '--close-out', 'on', '--min-margin-rate', '20%', '--convert', '0.5'];
+  if (hasExitChanges(release.version))
+    terms.push('--max-order-quantity', '50000', '--negative-balance', 'write-off');
   await release.tekil('plan', 'set', PLAN, ...terms, '--reason', reason);
   await release.tekil('commission', 'set', '--plan', PLAN, '--minimum', '1', '--reason', reason);
   await release.createKey(accountId, '--account', accountId, '--plan', PLAN);
@@ -52,8 +54,7 @@ async function storeNight(release: RunningRelease, dayEnd: Date): Promise<string
     ['buy', 25],
     ['sell', 23],
   ] as const) {
-    await trader.submit(`overnight-${side}`, { side, quantity: '10000' });
-    await trader.fill(`overnight-${side}`, 1, '10000', { side, executedAt: before(hours).toISOString() });
+    await enterPastTrade(trader, `overnight-${side}`, { side, quantity: '10000' }, before(hours));
   }
   const post = (path: string, body: object) =>
     release.call('treasurer', 'POST', `/v1/operator/${path}`, { ...body, reason });
@@ -64,4 +65,26 @@ async function storeNight(release: RunningRelease, dayEnd: Date): Promise<string
   await post(`nights/${day}`, { prices: [{ symbol: PAIR, price: '1.09' }] });
   await waitFor('the night to be booked', () => post(`days/${accountId}/${day}/close`, {}));
   return day;
+}
+
+async function enterPastTrade(
+  trader: Trader,
+  id: string,
+  terms: { side: string; quantity: string },
+  at: Date,
+): Promise<void> {
+  const { release } = trader;
+  const fill = { ...terms, price: PRICE, executedAt: at.toISOString() };
+  if (!hasExitChanges(release.version)) {
+    await trader.submit(id, terms);
+    return trader.fill(id, 1, terms.quantity, fill);
+  }
+  await trader.report(id, 'FILL', 1, fill);
+  const parked = await waitFor('the fill to be parked', async () => {
+    const page = await release.call<{ executions: Details[] }>('operator', 'GET', '/v1/operator/executions');
+    return page.executions.find((each) => each['clientOrderId'] === id);
+  });
+  await trader.submit(id, terms);
+  await release.call('operator', 'POST', `/v1/operator/executions/${String(parked['id'])}/adopt`, { reason });
+  await trader.awaitOrder(id, { status: 'FILLED' });
 }
