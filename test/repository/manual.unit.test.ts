@@ -204,10 +204,10 @@ describe('the search', () => {
   });
 
   test("prefers a question's rare word in a text to its common words in a heading", () => {
-    const texts = ['The licence is Apache.', 'It is under load.', 'Look under Orders.', 'It stays under 5.'];
+    const texts = ['The copyright is ours.', 'It is under load.', 'Look under Orders.', 'It stays under 5.'];
     const headed = { address: '/headed', place: '', heading: 'Under load', alerts: [], text: 'It refuses.' };
     const plain = texts.map((text, n) => ({ ...headed, address: `/${n}`, heading: 'Notes', text }));
-    expect(createSearch([headed, ...plain])('What licence is it under?')[0]?.text).toBe(texts[0]);
+    expect(createSearch([headed, ...plain])('What copyright is it under?')[0]?.text).toBe(texts[0]);
   });
 
   const sections = (...texts: string[]) =>
