@@ -7,7 +7,7 @@ const MAX_OUTLINE_LENGTH = 90;
 
 const SEARCH = `<dialog aria-label="Search">
 <form method="dialog">
-<input role="combobox" maxlength="300" aria-label="Search the manual" aria-controls="Results" aria-expanded="false" placeholder="Search the manual"
+<input role="combobox" aria-label="Search the manual" aria-controls="Results" aria-expanded="false" placeholder="Search the manual"
  maxlength="200" autocomplete="off" autocapitalize="off" spellcheck="false" enterkeyhint="go">
 <button>Close</button>
 </form>
