@@ -89,6 +89,7 @@ describeWith(
   'openssl',
   'etcd',
   'kube-apiserver',
+  'kube-controller-manager',
   'kubectl',
 )('deploy/kubernetes', () => {
   beforeAll(async () => {

@@ -69,6 +69,7 @@ export const OUTSIDE_FOR_DRILLS = {
   'docker-compose': onPath('docker-compose', 'docker-compose', 'conda-forge'),
   etcd: onPath('etcd', 'etcd', 'conda-forge'),
   'kube-apiserver': onPath('kube-apiserver', 'kubernetes-server', 'conda-forge'),
+  'kube-controller-manager': onPath('kube-controller-manager', 'kubernetes-server', 'conda-forge'),
   kubectl: onPath('kubectl', 'kubernetes-client', 'conda-forge'),
 };
 
