@@ -54,17 +54,21 @@ function readNumbers(values) {
 }
 
 function choose({ minutes, release }, words) {
+  if (release) return chooseForRelease(words);
   const names = passes.oldestFirst(testFiles(['drills'], words));
-  if (release) {
-    const missing = passes.missingForRelease(names);
-    const isMissing = (name) => missing.has(name);
-    return {
-      drills: names.filter(isMissing),
-      commands: words.length > 0 ? [] : RELEASE_COMMANDS.filter(isMissing),
-    };
-  }
   const isChosen = words.length > 0 || minutes !== undefined;
   return { drills: isChosen ? names : names.filter((name) => !passes.counts(name)), commands: [] };
+}
+
+function chooseForRelease(words) {
+  const missing = [...passes.missingForRelease(testFiles(['drills'])).keys()];
+  const names = missing.filter((name) => words.length === 0 || words.some((word) => name.includes(word)));
+  if (names.length === 0 && missing.length > 0)
+    throw new Error(`the release needs no check named "${words.join(' ')}", but:\n${missing.join('\n')}`);
+  return {
+    drills: passes.oldestFirst(names.filter((name) => !RELEASE_COMMANDS.includes(name))),
+    commands: names.filter((name) => RELEASE_COMMANDS.includes(name)),
+  };
 }
 
 function runDrill(name, commit, options) {
