@@ -81,6 +81,8 @@ export function createPool(options: PoolOptions, logger: Logger): Pool {
   });
   // The pool replaces a broken idle connection. Without a listener, the error would end the process.
   pool.on('error', (error) => {
+    // The driver attaches the connection, with the text of all its prepared statements.
+    Reflect.deleteProperty(error, 'client');
     logger.warn({ err: error }, 'an idle database connection failed');
   });
   // A connection can also fail between two statements of a transaction. The next statement then reports it; without a

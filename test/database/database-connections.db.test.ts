@@ -1,4 +1,5 @@
 import { Client } from 'pg';
+import pino from 'pino';
 import { findConnectionLimit } from '../../src/db/connection-limit';
 import { databaseFault } from '../../src/db/errors';
 import { createPool, firstRow, type Pool, type Statement } from '../../src/db/pool';
@@ -56,6 +57,24 @@ test.each([
     }
   },
 );
+
+test('a pool logs why an idle connection has failed, but not the connection', async () => {
+  const database = await createTestDatabase();
+  const lines: string[] = [];
+  const logger = pino({ level: 'warn' }, { write: (line) => lines.push(line) });
+  const limits = { size: 1, statementTimeoutMs: 10_000, connectTimeoutMs: 10_000 };
+  const pool = createPool({ connectionString: database.url, applicationName: 'idle', ...limits }, logger);
+  try {
+    const row = await firstRow<{ pid: number }>(pool, { text: 'select pg_backend_pid() as "pid"' });
+    await database.pool.query('select pg_terminate_backend($1)', [row?.pid]);
+    const { err } = JSON.parse(await waitFor('the warning', () => lines[0])) as { err: object };
+    expect(err).toMatchObject({ code: '57P01' });
+    expect(Object.keys(err)).not.toContain('client');
+  } finally {
+    await pool.end();
+    await database.drop();
+  }
+});
 
 describe('a transaction', () => {
   let database: TestDatabase;
