@@ -31,7 +31,8 @@ test('the pools of each program add up to what the warning and the manual count'
     expect([name, logged, documented]).toEqual([name, String(budget[name]), logged]);
   }
   const twice = budget['order-api'] + budget['order-worker'] + budget['fill-bridge'];
-  expect(manual).toContain(`The first four then come to ${2 * twice + budget.console},`);
+  const probes = 7 * 2;
+  expect(manual).toContain(`one console need ${2 * twice + budget.console + probes} with their probes`);
 });
 
 test('an order-api without Temporal leaves its requests to one with it; if none has it, all answer cancels and retries', async () => {
