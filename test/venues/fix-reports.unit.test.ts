@@ -283,6 +283,26 @@ describe('after reports were lost', () => {
     expect(after([text], RESTART, [ORDER, REPLACE])).toMatchObject({ quantity, faults: [] });
   });
 
+  describe('a replacement that returns to the first terms', () => {
+    const BACK = anIdentifiedCommand({ timeInForce: 'gtc', command: 'REPLACE', attempt: 2, quantity: '10' });
+    const confirmedBy = (text: string) =>
+      after([`11=${REPLACE.id}|150=5|39=0|38=20`, `${text}|38=10`], RESTART, [ORDER, REPLACE, BACK])
+        .last?.reports.filter(({ type }) => type === 'REPLACED')
+        .map(({ id }) => id);
+
+    test.each(['150=0|39=0|14=0', '150=4|39=4|14=0', '150=I|39=0|14=0', '150=D|39=0|14=0', FOUR])(
+      'is not confirmed by the late report %s about the first order',
+      (text) => {
+        expect(confirmedBy(text)).toEqual([]);
+      },
+    );
+
+    test('is confirmed by those terms under its own id, or under that of the replacement before', () => {
+      for (const { id } of [BACK, REPLACE])
+        expect(confirmedBy(`11=${id}|150=I|39=0|14=0`)).toEqual([BACK.id]);
+    });
+  });
+
   test('an order is unknown only if the id of its open replacement is unknown, too', () => {
     const answer = (id: string) => after([`11=${id}|150=I|39=8|103=5|14=0`], RESTART, [ORDER, REPLACE]).last;
     expect(answer(ORDER.id)).toEqual({ reports: [], ask: REPLACE.id, isAnswer: true });

@@ -52,12 +52,16 @@ function plainName(name: string): string {
   return name.replaceAll(/[^a-z0-9]/gi, '').toUpperCase();
 }
 
-/** The open replacement that the order has undergone according to a report: by its id, or else by its terms. */
+/**
+ * The open replacement that the order has undergone according to a report: by its id, or else by its terms. The present terms show
+ * none, and nor do those of the id that the report names, because it may be a late copy.
+ */
 export function shownReplacement(message: FixMessage, context: TermsContext): IdentifiedCommand | undefined {
   const fits = (command: IdentifiedCommand | undefined): boolean =>
     command === undefined || differences(message, command, context.unit).length === 0;
+  const hasNewTerms = ![orderStateOf(context.history).terms, ...namedTerms(context)].some(fits);
   return openReplacements(context.history).findLast(
-    (each) => fits(each) && (each.id === context.id || !fits(orderStateOf(context.history).terms)),
+    (each) => fits(each) && (each.id === context.id || hasNewTerms),
   );
 }
 
@@ -81,10 +85,14 @@ export function earlyEnd(message: FixMessage, context: TermsContext, filled: Dec
 }
 
 /** The present terms first, then those that a report may state as well. Empty if another adapter has sent the order. */
-function possibleTerms({ id, history }: TermsContext): IdentifiedCommand[] {
-  const { terms } = orderStateOf(history);
-  const named = history.commands.filter((each) => each.id === id && each.command !== 'CANCEL');
-  return terms === undefined ? [] : [terms, ...named, ...openReplacements(history)];
+function possibleTerms(context: TermsContext): IdentifiedCommand[] {
+  const { terms } = orderStateOf(context.history);
+  return terms === undefined ? [] : [terms, ...namedTerms(context), ...openReplacements(context.history)];
+}
+
+/** The terms that were sent with the id that a report names. */
+function namedTerms({ id, history }: TermsContext): IdentifiedCommand[] {
+  return history.commands.filter((each) => each.id === id && each.command !== 'CANCEL');
 }
 
 function differences(message: FixMessage, terms: IdentifiedCommand, unit: string): string[] {
