@@ -303,6 +303,30 @@ describe('after reports were lost', () => {
     });
   });
 
+  describe("150=5 under the order's first id", () => {
+    const NEXT = anIdentifiedCommand({ timeInForce: 'gtc', command: 'REPLACE', attempt: 2, quantity: '30' });
+    const CONFIRMED = `11=${REPLACE.id}|150=5|39=0|38=20`;
+    const REFUSED = `35=9|11=${REPLACE.id}|434=2|39=0`;
+
+    test.each<[string, string[], IdentifiedCommand[], string, string[]]>([
+      ['the open replacement', [CONFIRMED], [REPLACE, NEXT], '38=30', [NEXT.id]],
+      ['the open replacement, if it states no terms', [CONFIRMED], [REPLACE, NEXT], '14=0', [NEXT.id]],
+      ['the replacement before, as its late copy', [CONFIRMED], [REPLACE, NEXT], '38=20', [REPLACE.id]],
+      ['the first of two open replacements', [], [REPLACE, NEXT], '38=20', [REPLACE.id]],
+      ['nothing with the first terms', [], [REPLACE], '38=10', []],
+      ['no replacement that the venue has refused', [REFUSED], [REPLACE], '14=0', []],
+    ])('confirms %s', (_name, before, replacements, terms, ids) => {
+      const { last } = after([...before, `150=5|39=0|${terms}`], RESTART, [ORDER, ...replacements]);
+      const confirmations = last?.reports.filter(({ type }) => type === 'REPLACED');
+      expect(confirmations).toMatchObject(ids.map((id) => ({ id })));
+    });
+
+    test('a late copy from before a trade begins no new count', () => {
+      const texts = [CONFIRMED, `38=20|${FOUR}`, '150=5|39=0|38=20|14=0|151=20'];
+      expect(after(texts, RESTART, [ORDER, REPLACE, NEXT])).toMatchObject({ filled: '4', faults: [] });
+    });
+  });
+
   test('an order is unknown only if the id of its open replacement is unknown, too', () => {
     const answer = (id: string) => after([`11=${id}|150=I|39=8|103=5|14=0`], RESTART, [ORDER, REPLACE]).last;
     expect(answer(ORDER.id)).toEqual({ reports: [], ask: REPLACE.id, isAnswer: true });

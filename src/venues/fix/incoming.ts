@@ -1,18 +1,12 @@
 import { decimalText, ZERO, type Decimal } from '../../domain/decimal';
 import type { ExecutionType, ReportedStatus } from '../../domain/execution';
 import type { CommandName } from '../../domain/venue-command';
-import { openReplacements, orderStateOf, type IdentifiedCommand, type VenueReport } from '../kit';
+import { openReplacements, orderStateOf, type VenueReport } from '../kit';
 import type { Dialect } from './dialect';
 import { withFees } from './fees';
 import { fixDecimal, type FixMessage } from '../../fix/fix-message';
-import {
-  changedTerms,
-  earlyEnd,
-  latestId,
-  otherOrder,
-  shownReplacement,
-  type TermsContext,
-} from './order-terms';
+import { changedTerms, earlyEnd, latestId, otherOrder, type TermsContext } from './order-terms';
+import { confirmedBy } from './replacements';
 import { common, ENDS, kindOf, statusOf, type Kind } from './report-fields';
 import {
   beginsRecount,
@@ -63,16 +57,7 @@ export interface Translation {
 /** An acknowledgement can be ahead of its trades, and Tekil itself compares the total of an order that has ended. */
 const STATES_TOTAL: ReadonlySet<Kind> = new Set(['FILL', 'STATUS', 'REPLACED', 'NOTICE']);
 const STATES_TERMS: ReadonlySet<Kind> = new Set(['NEW', 'STATUS', 'REPLACED', 'NOTICE']);
-const SHOWS_REPLACEMENT: ReadonlySet<Kind> = new Set([
-  'NEW',
-  'FILL',
-  'STATUS',
-  'NOTICE',
-  'CANCELLED',
-  'EXPIRED',
-]);
 
-const PENDING_REPLACE = 'E';
 /** OrdStatus (39): new, partially filled, replaced and suspended. */
 const WORKING: ReadonlySet<string | undefined> = new Set(['0', '1', '5', '9']);
 /** ExecType (150). It may repeat the order's last trade. */
@@ -158,19 +143,16 @@ function translateProgress(
 
 /** The replacement that a report confirms or shows. */
 function replacementsOf(kind: Kind, message: FixMessage, context: OrderContext): Report[] {
-  const report: Report = { type: 'REPLACED', ...recountOf(kind, message, context) };
-  // A change that the venue has made by itself confirms none of Tekil's replacements.
-  if (kind === 'REPLACED')
-    return context.command === 'REPLACE' || changedTerms(message, context) === undefined ? [report] : [];
-  const mayBeReplaced = SHOWS_REPLACEMENT.has(kind) && message.get(39) !== PENDING_REPLACE;
-  const replacement = mayBeReplaced ? shownReplacement(message, context) : undefined;
-  return replacement === undefined ? [] : [{ ...report, id: replacement.id }];
+  return confirmedBy(kind, message, context).map((named) => ({
+    type: 'REPLACED',
+    ...named,
+    ...recountOf(kind, message, context, named.id ?? context.id),
+  }));
 }
 
-function recountOf(kind: Kind, message: FixMessage, context: OrderContext): Report {
+function recountOf(kind: Kind, message: FixMessage, context: OrderContext, id: string): Report {
   const traded = (kind === 'FILL' ? inUnits(message.get(32), context.unit) : undefined) ?? ZERO;
-  const isMeant = ({ id }: IdentifiedCommand): boolean => id === context.id || context.command !== 'REPLACE';
-  const isLateCopy = kind === 'REPLACED' && !openReplacements(context.history).some(isMeant);
+  const isLateCopy = kind === 'REPLACED' && !openReplacements(context.history).some((each) => each.id === id);
   return !isLateCopy && beginsRecount(message, traded, context) ? { reason: RECOUNTED } : {};
 }
 

@@ -57,11 +57,21 @@ function plainName(name: string): string {
  * none, and nor do those of the id that the report names, because it may be a late copy.
  */
 export function shownReplacement(message: FixMessage, context: TermsContext): IdentifiedCommand | undefined {
+  const open = openReplacements(context.history);
+  if (open.length === 0) return undefined;
   const fits = (command: IdentifiedCommand | undefined): boolean =>
     command === undefined || differences(message, command, context.unit).length === 0;
   const hasNewTerms = ![orderStateOf(context.history).terms, ...namedTerms(context)].some(fits);
-  return openReplacements(context.history).findLast(
-    (each) => fits(each) && (each.id === context.id || hasNewTerms),
+  return open.findLast((each) => fits(each) && (each.id === context.id || hasNewTerms));
+}
+
+/** The replacement whose terms a confirmation states: an open one, or else the present one, because it may be a late copy. */
+export function statedReplacement(
+  message: FixMessage,
+  { history, unit }: TermsContext,
+): IdentifiedCommand | undefined {
+  return [orderStateOf(history).terms, ...openReplacements(history)].findLast(
+    (each) => each?.command === 'REPLACE' && differences(message, each, unit).length === 0,
   );
 }
 
