@@ -24,14 +24,15 @@ function after(
   const history = { commands, executions };
   const { orderId, accountId, clientOrderId, symbol, side } = ORDER;
   const store = ({ id, ...report }: Translation['reports'][number]): void => {
-    const { type, executionId = type, orderStatus, cumulativeQuantity, ...rest } = report;
+    const own = commands.find((each) => each.id === id)?.attempt ?? 1;
+    const { type, executionId = `${type}:${own}`, orderStatus, cumulativeQuantity, ...rest } = report;
     if (
       type === undefined ||
       type === 'STATUS' ||
       executions.some((each) => each.type === type && each.executionId === executionId)
     )
       return;
-    const attempt = /^REPLACE|_REJECTED/.test(type) ? 1 : undefined;
+    const attempt = /^REPLACE|_REJECTED/.test(type) ? own : undefined;
     const order = { source: 'FIX', accountId, clientOrderId, symbol, side };
     executions.push(executionEvent.parse({ ...order, ...rest, type, executionId, attempt }));
   };
@@ -319,6 +320,31 @@ describe('after reports were lost', () => {
       const { last } = after([...before, `150=5|39=0|${terms}`], RESTART, [ORDER, ...replacements]);
       const confirmations = last?.reports.filter(({ type }) => type === 'REPLACED');
       expect(confirmations).toMatchObject(ids.map((id) => ({ id })));
+    });
+
+    describe('after two confirmations', () => {
+      const AGAIN = anIdentifiedCommand({
+        timeInForce: 'gtc',
+        command: 'REPLACE',
+        attempt: 3,
+        quantity: '20',
+      });
+      const at = (second: number) => `60=20260314-08:00:0${second}`;
+      const BEFORE = [`${CONFIRMED}|${at(1)}`, `38=20|${at(2)}|${FOUR}`, `150=5|39=1|38=30|14=4|${at(3)}`];
+
+      test.each<[string, string, IdentifiedCommand[], string[]]>([
+        ['the first confirmation', `150=5|39=0|38=20|${at(1)}`, [AGAIN], []],
+        ['the same if no replacement is open', `150=5|39=0|38=20|${at(1)}`, [], []],
+        ['a trade between them', `38=20|${at(2)}|${FOUR}`, [AGAIN], []],
+        ['the second confirmation without terms', `150=5|39=1|${at(3)}`, [AGAIN], []],
+        ['a third confirmation of the same second', `150=5|39=1|38=20|${at(3)}`, [AGAIN], [AGAIN.id]],
+        ['a third confirmation without terms', `150=5|39=1|${at(4)}`, [AGAIN], [AGAIN.id]],
+      ])('the venue repeats %s', (_name, text, open, ids) => {
+        const { last, faults } = after([...BEFORE, `43=Y|${text}`], {}, [ORDER, REPLACE, NEXT, ...open]);
+        const confirmations = last?.reports.filter(({ type }) => type === 'REPLACED');
+        expect(confirmations).toMatchObject(ids.map((id) => ({ id })));
+        expect(faults).toEqual([]);
+      });
     });
 
     test('a late copy from before a trade begins no new count', () => {

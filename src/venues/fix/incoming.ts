@@ -6,7 +6,7 @@ import type { Dialect } from './dialect';
 import { withFees } from './fees';
 import { fixDecimal, type FixMessage } from '../../fix/fix-message';
 import { changedTerms, earlyEnd, latestId, otherOrder, type TermsContext } from './order-terms';
-import { confirmedBy } from './replacements';
+import { confirmedBy, isOutdated } from './replacements';
 import { common, ENDS, kindOf, statusOf, type Kind } from './report-fields';
 import {
   beginsRecount,
@@ -174,7 +174,9 @@ function discrepancyOf(kind: Kind, message: FixMessage, context: OrderContext, f
   const differing = STATES_TOTAL.has(kind) && isCurrent ? compareTotal(total, filled) : undefined;
   if (differing !== undefined) return kind === 'STATUS' ? { ...differing, fault: undefined } : differing;
   if (kind === 'FILL') return { fault: earlyEnd(message, context, filled) };
-  return STATES_TERMS.has(kind) ? { fault: changedTerms(message, context) } : {};
+  return STATES_TERMS.has(kind) && !isOutdated(message, context)
+    ? { fault: changedTerms(message, context) }
+    : {};
 }
 
 function compareTotal(total: Decimal | undefined, filled: Decimal): Discrepancy | undefined {

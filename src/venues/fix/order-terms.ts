@@ -75,6 +75,11 @@ export function statedReplacement(
   );
 }
 
+export function hasPresentTerms(message: FixMessage, { history, unit }: TermsContext): boolean {
+  const { terms } = orderStateOf(history);
+  return terms !== undefined && differences(message, terms, unit).length === 0;
+}
+
 /** The id under which the venue may work the order if it replaces an order by cancelling it and entering another. */
 export function latestId({ history }: TermsContext): string | undefined {
   return (openReplacements(history).at(-1) ?? orderStateOf(history).terms)?.id;
