@@ -6,6 +6,7 @@ import './internals/aborted-transactions';
 import './internals/batch-decoder';
 import './internals/idle-connections';
 import './internals/stopped-fetchers';
+import './internals/stopped-members';
 import './internals/partial-metadata';
 import './internals/leaderless-requests';
 import './internals/leaderless-consumers';

@@ -46,3 +46,55 @@ test('a consumer that could not leave its group is removed before its successor 
     await topics.drop();
   }
 });
+
+test('a consumer that is stopped after it has heard of a rebalance does not join again', async () => {
+  const topics = await createTestTopics(1);
+  const groupId = `test-${randomUUID()}`;
+  const topic = topics.names.executions;
+  const sessionTimeout = 299_000;
+  const rebalance = Promise.withResolvers<true>();
+  const release = Promise.withResolvers<true>();
+  const member = new GroupMember(
+    topics.kafka,
+    {
+      topic,
+      consumer: { groupId, sessionTimeout, heartbeatInterval: 100, maxWaitTimeInMs: 100 },
+      eachBatch: async (payload) => {
+        joining = other.run({ eachMessage: () => Promise.resolve() });
+        const refusal = await waitFor('the rebalance', () =>
+          payload.heartbeat().then(
+            () => undefined,
+            (error: unknown) => error as Error,
+          ),
+        );
+        rebalance.resolve(true);
+        // A fetch from a silent broker holds the consumer in the same way.
+        await release.promise;
+        throw refusal;
+      },
+      onFatal: () => undefined,
+    },
+    silentLogger(),
+  );
+  const other = topics.kafka.consumer({ groupId, maxWaitTimeInMs: 100 });
+  let joining: Promise<void> | undefined;
+  try {
+    await other.connect();
+    await other.subscribe({ topic });
+    await member.start();
+    await topics.publish([{ value: 'any' }]);
+    await rebalance.promise;
+    const joins = jest.spyOn(Broker.prototype as unknown as GroupRequests, 'joinGroup');
+    const stopping = member.stop();
+    release.resolve(true);
+    await stopping;
+    expect(joins).not.toHaveBeenCalledWith(expect.objectContaining({ sessionTimeout }));
+    await joining;
+    const { groups } = await topics.admin.describeGroups([groupId]);
+    expect(groups[0]!.members).toHaveLength(1);
+  } finally {
+    release.resolve(true);
+    await Promise.all([member.stop(), other.disconnect()]);
+    await topics.drop();
+  }
+});

@@ -103,8 +103,9 @@ declare module 'kafkajs/src/consumer/runner' {
     fetch: (this: Runner, brokerId: number) => Promise<unknown[]>;
     readonly eachBatch: EachBatchHandler | null;
     handleBatch: (this: Runner, batch: Batch) => Promise<void>;
+    readonly consumerGroup: { joinAndSync: () => Promise<void> };
     start(): Promise<void>;
-    stop(): Promise<void>;
+    stop: (this: Runner) => Promise<void>;
   }
   export = Runner;
 }
