@@ -62,6 +62,7 @@ export class Instance {
         command: process.execPath,
         args: args.map((file) => join(this.root, file)),
         logFile: this.#logFile,
+        hasOwnSession: true,
       });
       this.pid = started.pid;
       return started;

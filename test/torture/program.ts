@@ -15,6 +15,8 @@ export interface ProgramOptions {
   readonly isReady: (output: string) => boolean | Promise<boolean>;
   /** Receives all output. */
   readonly logFile?: string | undefined;
+  /** Linux divides a busy processor among sessions. With its own, the program gets as much as a server does. */
+  readonly hasOwnSession?: boolean;
 }
 
 const KEPT_CHARACTERS = 8_000;
@@ -23,10 +25,11 @@ const STOP_TIMEOUT_MS = 20_000;
 
 /** Starts a program that needn't have Tekil's admin server, and waits until it is ready. */
 export async function startProgram(options: ProgramOptions): Promise<Program> {
-  const { command = process.execPath, args, env, isReady, logFile } = options;
+  const { command = process.execPath, args, env, isReady, logFile, hasOwnSession = false } = options;
   const child = spawn(command, args, {
     cwd: packageRoot(),
     env: { PATH: process.env['PATH'], ...env },
+    detached: hasOwnSession,
   });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {
