@@ -168,6 +168,8 @@ export async function ageBooks(at: Installation, { days, orders, accounts }: His
     select account_id, group_id from order_groups where status = 'OPEN' or updated_at > now() - interval '7 days';
     insert into margin_marks (account_id) select account_id from trading_rules where plan = 'fx'`);
   await at.pool.query('vacuum analyze');
+  // Prices can lapse during that work, and a refusal would be the answer to each repeat.
+  await until(at, `(select count(price) from unnest('{${TRADED},${HELD}}'::text[]) s, symbol_price(s)) = 2`);
   // A holding without a stop, which none of its closed brackets may claim.
   await (await traderOf(at, BUSY_ACCOUNT)).trade('latest', 'buy');
   await untilQuiet(at);
