@@ -36,7 +36,7 @@ x-environment: &environment
   TEMPORAL_UI_URL: http://127.0.0.1:${TEKIL_TEMPORAL_UI_PORT:-8233}
 
 x-tekil: &tekil
-  image: tekil:0.10.0
+  image: tekil:0.11.0
   # Only bootstrap builds the image, because parallel builds of one tag can collide.
   pull_policy: never
   init: true

@@ -16,9 +16,9 @@ resources:
   - fix-adapter.yaml
 images:
   - name: tekil
-    newTag: 0.10.0
+    newTag: 0.11.0
   - name: tekil-fix
-    newTag: 0.10.0
+    newTag: 0.11.0
 # A FIX session allows one logon.
 replicas:
   - name: quote-health
