@@ -16,9 +16,9 @@ export function launch(name: ProcessName, root: string, env: Env, path = '/ready
       : [join(root, 'dist/src/cli/main.js'), 'run', name];
   return startProgram({
     command: 'sh',
-    // Linux divides a busy processor among sessions, so each process gets its own, as under a supervisor.
-    args: ['-c', 'exec setsid "$@" >> "$LOG_FILE" 2>&1', 'sh', process.execPath, ...program],
+    args: ['-c', 'exec "$@" >> "$LOG_FILE" 2>&1', 'sh', process.execPath, ...program],
     env,
+    hasOwnSession: true,
     isReady: async () => (await askAdmin(env, path)).ok,
   });
 }
