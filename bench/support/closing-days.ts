@@ -6,7 +6,7 @@ import type { Pool } from '../../src/db/pool';
 import { nextDay, startOfTradingDay } from '../../src/domain/trading-day';
 import { forEachLimited } from '../../src/platform/limiter';
 import { pollUntil } from '../../src/platform/repeat';
-import { asReleased, loadReportsOf } from '../../test/cluster/released-reports';
+import { loadReportsOf } from '../../test/cluster/released-reports';
 import { buildRelease, PREVIOUS_RELEASE } from '../../test/cluster/versions';
 import { tradingDayEnd } from '../../test/nights/broker';
 import { TESTER } from '../../test/support/author';
@@ -30,7 +30,7 @@ const WAIT = { timeoutMs: 600_000, intervalMs: 250 };
 export async function measureClosing(rig: Rig): Promise<void> {
   const { pool } = rig;
   const { version } = PREVIOUS_RELEASE;
-  const released = await loadReportsOf(await buildRelease(), pool);
+  const released = loadReportsOf(await buildRelease());
   const ids = Array.from({ length: ACCOUNTS }, (_, index) => `account-${index + 1}`);
   // The offset gives the sample all kinds of account.
   const sample = ids.filter(
@@ -108,5 +108,5 @@ async function besideOrders(rig: Rig, accounts: number, close: () => Promise<unk
 async function listStored(pool: Pool, ids: readonly string[], day: string): Promise<object[]> {
   const text =
     'select report, places from day_reports where day = $1 and account_id = any ($2) order by account_id';
-  return asReleased((await pool.query<object>(text, [day, ids])).rows);
+  return (await pool.query<object>(text, [day, ids])).rows;
 }

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { packageRoot } from '../../src/platform/package-root';
 
 /** The release from which drills upgrade. */
-export const PREVIOUS_RELEASE = { version: '0.10.0', commit: 'c95111bb' };
+export const PREVIOUS_RELEASE = { version: '0.11.0', commit: 'af750615' };
 const TIMEOUT_MS = 600_000;
 
 const run = promisify(execFile);

@@ -6,7 +6,7 @@ import { findDayReport } from '../../src/db/reconciliation/day-reports';
 import { findMonthReport } from '../../src/db/reconciliation/month-report';
 import type { TradingDayEnd } from '../../src/domain/deadlines';
 import { nextDay } from '../../src/domain/trading-day';
-import { asReleased, loadReportsOf, type ReleasedReports } from '../cluster/released-reports';
+import { loadReportsOf, type ReleasedReports } from '../cluster/released-reports';
 import { buildRelease } from '../cluster/versions';
 import { walk } from '../money/model/walk';
 import { World } from '../money/model/world';
@@ -27,7 +27,7 @@ beforeEach(async () => {
   database = await createTestDatabase();
   ({ pool } = database);
   releasedPool = new Pool({ connectionString: database.url, max: 1 });
-  released = await loadReportsOf(await buildRelease(), pool);
+  released = loadReportsOf(await buildRelease());
 }, TIMEOUT_MS);
 afterEach(async () => {
   await releasedPool.end();
@@ -41,7 +41,7 @@ async function listStored(queryable: Queryable, day: string): Promise<unknown[]>
       join audit_log on action = 'close day' and subject = day || ' of ' || account_id where day = $1 order by account_id`,
     values: [day],
   });
-  return asReleased(rows);
+  return rows;
 }
 
 /** Returns what the release would store. */
@@ -60,12 +60,10 @@ async function closeAsReleased(accountIds: readonly string[], day: string): Prom
 
 async function compareShown(accountId: string, days: readonly string[], end: TradingDayEnd): Promise<void> {
   for (const key of days.map((day) => ({ accountId, day })))
-    expect(asReleased(await findDayReport(pool, key, end))).toEqual(
-      asReleased(await released.findDayReport(releasedPool, key, end)),
-    );
+    expect(await findDayReport(pool, key, end)).toEqual(await released.findDayReport(releasedPool, key, end));
   for (const key of ['2026-02', '2026-03'].map((month) => ({ accountId, month })))
-    expect(asReleased(await findMonthReport(pool, key, end))).toEqual(
-      asReleased(await released.findMonthReport(releasedPool, key, end)),
+    expect(await findMonthReport(pool, key, end)).toEqual(
+      await released.findMonthReport(releasedPool, key, end),
     );
 }
 

@@ -14,7 +14,6 @@ const KUSTOMIZATION = 'deploy/kubernetes/kustomization.yaml';
 const twice = (name: string): string[] => [name, name];
 const SCALED = ['console', ...['fill-bridge', 'order-api', 'order-worker'].flatMap(twice)];
 const PROCESSES = [...SCALED, 'fix-adapter', 'quote-health'];
-const RELEASED_PROCESSES = [...SCALED, ...twice('quote-health')];
 const VARIABLES =
   'DATABASE_URL=service DATABASE_OWNER_URL=owner VENUE_DATABASE_URL=venue FIX_PASSWORD=secret';
 const CONTROL_PLANE = `
@@ -54,7 +53,7 @@ const setReady = (pod: string, status: 'True' | 'False') =>
   setStatus(`pod/${pod}`, { phase: 'Running', conditions: [{ type: 'Ready', status }] });
 
 /** Follows the manual, in a new namespace. */
-async function install(namespace: string, processes = PROCESSES): Promise<void> {
+async function install(namespace: string): Promise<void> {
   const manual = codeBlocks().find(
     ({ info, place }) => info === 'sh kubernetes' && place.includes('production'),
   )!;
@@ -64,7 +63,7 @@ async function install(namespace: string, processes = PROCESSES): Promise<void> 
     kubectl config set-context --current --namespace ${namespace}
     echo {} > fix.json
     ${manual.text}`);
-  await rollOut('tekil', processes);
+  await rollOut('tekil');
 }
 
 /** Starts new pods and ends the job, until all pods are there and have this text in their container. */
@@ -147,11 +146,11 @@ describeWith(
     expect(await shell('kubectl get configmaps --output yaml')).toContain('other-kafka:9092');
   });
 
-  test('upgrades the previous release, whose two gates become one with a FIX session', async () => {
+  test('upgrades the previous release', async () => {
     await shell(
       `rm -rf deploy; git -C ${quoted(packageRoot())} archive ${PREVIOUS_RELEASE.commit} deploy | tar -x`,
     );
-    await install('released', RELEASED_PROCESSES);
+    await install('released');
     await copyManifests();
     await shell(`
       sed -i 's/newTag: .*/newTag: next/' ${KUSTOMIZATION}

@@ -21,7 +21,6 @@ interface Place {
   readonly log: RunLog;
 }
 
-type Servers = Awaited<ReturnType<typeof startServers>>;
 export type Installation = Awaited<ReturnType<typeof install>>;
 
 const INSTRUMENTS = `symbol,baseCurrency,quoteCurrency,lotSize,tickSize,minQuantity,maxQuantity,stopOrders,settlement,moneyDecimals,marginRate
@@ -79,8 +78,7 @@ export async function install(place: Place, lifecycle: Lifecycle) {
     const settings = { ...env, DATABASE_OWNER_URL: asOwner.DATABASE_URL };
     await runTekilOf(root, settings, 'bootstrap', '--journal=acme-adapter');
   };
-  if (place.root === packageRoot()) await bootstrap(place.root);
-  else await installEarlierRelease(servers, place.root, asOwner);
+  await bootstrap(place.root);
   await runTekilOf(place.root, asOwner, 'installation', 'pin', `--address=${new URL(pooledUrl).host}/tekil`);
   const url = `http://127.0.0.1:${env.API_PORT}`;
   const accounts = await createClients(postgres.url, url, place.root, CLIENTS);
@@ -103,21 +101,6 @@ export async function install(place: Place, lifecycle: Lifecycle) {
     bootstrap,
     tekil,
   };
-}
-
-async function installEarlierRelease({ postgres }: Servers, root: string, asOwner: Env): Promise<void> {
-  await runTekilOf(root, asOwner, 'bootstrap');
-  await postgres.run(
-    'psql',
-    postgres.urlOf('tekil_owner'),
-    '--set=ON_ERROR_STOP=1',
-    `--file=${join(root, 'deploy/postgres/service-role.sql')}`,
-    `--command=create role tekil login password '${PASSWORD}' in role tekil_service`,
-    '--set=schema=acme_adapter',
-    '--set=role=tekil_venue',
-    `--set=password=${PASSWORD}`,
-    `--file=${join(root, 'deploy/postgres/venue-role.sql')}`,
-  );
 }
 
 async function enterFirstData({ folder, root }: Place, env: Env): Promise<void> {

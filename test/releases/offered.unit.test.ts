@@ -1,20 +1,14 @@
 import { brokenOffers, describeBroken } from './broken-offers';
 import { EXCEPTIONS } from './exceptions';
-import { offeredToday, type Offers, type Subject } from './offered';
+import { offeredToday, type Subject } from './offered';
 import { loadDecoder } from '../../src/quotes/feed/quote-decoder';
 import { LATEST_RELEASE, offeredFile, readRecord } from './records';
 
 const today = offeredToday();
 const subjects = Object.keys(today) as Subject[];
 
-/** The record of 0.10.0 also lists the npm scripts, which are no part of what is offered. */
-function released(subject: Subject): Offers {
-  const { known: { 'npm run': _, ...known } = {}, ...offers } = readRecord(subject);
-  return { ...offers, known };
-}
-
 describe(`a program written for release ${LATEST_RELEASE}`, () => {
-  const broken = subjects.flatMap((subject) => brokenOffers(subject, released(subject), today[subject]));
+  const broken = subjects.flatMap((subject) => brokenOffers(subject, readRecord(subject), today[subject]));
   const isException = (change: { readonly place: string; readonly what: string }): boolean =>
     EXCEPTIONS.some(({ place, what }) => place === change.place && what === change.what);
 
