@@ -17,7 +17,7 @@ import { endDay, secondsOf } from './nights';
 import { measureLatency, measureLatencyUntil } from './order-loads';
 import type { Rig } from './rig';
 
-/** Closes a day in this build and in the previous release, on the same books, while orders are filled. */
+/** Closes a day while orders are filled: all accounts in this build, and one by one in the previous release, on the same books. */
 
 const ACCOUNTS = 20_000;
 /** The release closes every fiftieth account. */
@@ -66,7 +66,7 @@ export async function measureClosing(rig: Rig): Promise<void> {
   printRounds('closing a day', cases, false);
   const ratio = (before[EACH] ?? NaN) / (now[EACH] ?? NaN);
   console.log(
-    `${ratio.toFixed(1)} times as fast as ${version}. ${equal} of its ${sample.length} reports are equal.`,
+    `${ratio.toFixed(1)} times as fast as one by one in ${version}. ${equal} of ${sample.length} reports are equal.`,
   );
   if (equal < sample.length || rowCount !== ACCOUNTS) throw new Error('reports differ or are missing');
 }
