@@ -21,13 +21,18 @@ function script(path: string, text = ''): void {
   writeFileSync(join(folder, path), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
 }
 
-/** Runs a copy of .ci/run that installs nothing, and whose system tests have this outcome. */
-function runCi(skipped: readonly string[], failed = 0, args: readonly string[] = []) {
+/** Runs a copy of .ci/run that installs nothing. Its system tests have this outcome, and `npm test` prints `first`. */
+function runCi(
+  skipped: readonly string[],
+  failed = 0,
+  args: readonly string[] = [],
+  first = '1 passed, 0 failed, 0 skipped',
+) {
   const totals = `1 passed, ${failed} failed, ${skipped.length} skipped`;
   const rotate = `case "$*" in *--rotate*) printf 'rotation: part 1\\nlater: a.e2e\\nlater: b.fault\\n';; esac`;
   const results = [...skipped.map((name) => `skipped: ${name}`), totals].join('\n');
   script('bin/npm', `echo "npm $*"; ${rotate}; echo '${results}'`);
-  script('fresh/npm', 'echo "npm $*"; echo 1 passed, 0 failed, 0 skipped');
+  script('fresh/npm', `echo "npm $*"; echo '${first}'`);
   script('clone/.ci/fresh-path', 'cp -R ../fresh "$1"');
   script('bin/apt-get');
   script('bin/python3');
@@ -66,6 +71,15 @@ describe('.ci/run', () => {
   test('fails for any other skipped test, and for a failed one', () => {
     expect(runCi([UNRECORDED, 'a page']).status).toBe(1);
     expect(runCi([UNRECORDED], 1).status).toBe(1);
+  });
+
+  test('ends with what has failed in npm test, and why', () => {
+    const failure = ['✗ 1/2 orders/ids.unit (0.1 s)', 'failed: an id is refused', 'Error: it was accepted'];
+    const { status, stdout } = runCi([], 0, [], [...failure, '0 passed, 1 failed, 0 skipped'].join('\n'));
+    const end = stdout.slice(stdout.indexOf('\nWhat failed:\n'));
+    for (const line of failure) expect(end).toContain(`| ${line}\n`);
+    expect(end).toMatch(/\n1 passed, 1 failed, 0 skipped\n$/);
+    expect(status).toBe(1);
   });
 
   test('allows no skipped test with ../shared', () => {
