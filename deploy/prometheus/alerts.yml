@@ -695,7 +695,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: 'The FIX line of {{ $labels.source }} is down'
-          action: Read the reason of the venue in the log of fix-adapter; new orders expire until the line is back.
+          action: Read the venue's reason in the log of fix-adapter; new orders expire, or with VENUE_HEALTH_URLS fail over or are refused.
           runbook: docs/fix.md#what-must-i-do-about-an-alert
 
       - alert: FixNumbersLost

@@ -191,6 +191,11 @@ describe('the search', () => {
     ['Can I give support staff read-only access?', 'security.md#scopes-and-permissions'],
     ["How do I erase a client's personal data under GDPR?", 'database.md#keep-peoples-names-out'],
     ['What do I need to back up?', 'backup.md#what-must-be-copied'],
+    ['How does my app get notified of fills: webhooks, a stream, or do I have to poll?', 'events.md#events'],
+    [
+      'What happens when a customer gets a margin call, and are positions liquidated automatically?',
+      'margin.md#margin-and-close-out',
+    ],
     ['fat finger', 'limits.md#set-limits'],
   ])('answers "%s" first, although the manual has other words for it', (query, expected) => {
     expect(search(query)[0]?.address).toBe(`/docs/${expected}`);

@@ -47,7 +47,7 @@ export const KEYWORDS: Readonly<Record<string, Readonly<Record<string, string>>>
   },
   'docs/events.md': {
     events:
-      'WebSocket, real-time updates, push feed, subscribe, subscription, downstream systems, execution stream',
+      'WebSocket, real-time updates, push feed, subscribe, subscription, downstream systems, execution stream, webhooks, polling, notified of fills, missed fills, back office',
     'how-does-a-client-learn-of-a-margin-call': 'margin warning, margin notification, stop-out alert',
     'how-does-a-client-continue-after-a-lost-connection':
       'resume stream, reconnect, catch up, missed events, replay events, backfill',
@@ -143,6 +143,7 @@ export const KEYWORDS: Readonly<Record<string, Readonly<Record<string, string>>>
     'which-rule-applies': 'limit precedence, override, hierarchy, exemption, conflicting limits',
   },
   'docs/margin.md': {
+    'margin-and-close-out': 'margin call, automatic liquidation, liquidated automatically',
     'set-margin-rates': 'margin requirement, leverage per symbol, raise margin, margin percentage, gearing',
     'set-margin-terms':
       'leverage cap, maximum leverage, change account leverage, ESMA, FCA, ASIC, disable automatic liquidation',
@@ -298,7 +299,7 @@ export const KEYWORDS: Readonly<Record<string, Readonly<Record<string, string>>>
   },
   'docs/limitations.md': {
     trading:
-      'B-book or dealing desk, internalise or internalize, MT4 or MT5, PAMM MAM social trading, smart order routing SOR, best price aggregation, webhooks, charts, front end, MetaTrader, inbound FIX acceptor, clients connect over FIX',
+      'B-book or dealing desk, internalise or internalize, MT4 or MT5, PAMM MAM social trading, smart order routing SOR, best price aggregation, charts, front end, MetaTrader, inbound FIX acceptor, clients connect over FIX',
     accounts:
       'spread markup or mark-up, hedging long and short, tiered or dynamic leverage, introducing broker IB rebates, MiFID or EMIR transaction reporting, best execution, regulator, T+1 T+2 unsettled cash, drawdown limit, CFD dividend adjustment',
     operation: 'data center, multi-region, active-active, DR site, geo-redundancy',
