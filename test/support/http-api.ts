@@ -93,7 +93,8 @@ export async function startHttpApi(change: Partial<AppDeps> = {}, given?: TestDa
     orderQueue: new OrderQueue({
       maxOrders: 100,
       acceptWindowMs: DEADLINE_RULES.acceptWindowMs,
-      maxWaitMs: 100,
+      // Longer than the pause that slow answers give each account.
+      maxWaitMs: 25_000,
     }),
     reads: new SharedReads(pool, 100),
     duplicates: new DuplicateLog(pool, logger),
