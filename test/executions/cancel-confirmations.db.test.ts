@@ -21,6 +21,7 @@ import {
   keyOf,
   verdictsOf,
 } from '../support/orders';
+import { secondText } from '../support/report-time';
 import { accountRows } from '../support/rows';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
@@ -35,9 +36,11 @@ beforeEach(() =>
   ),
 );
 
-const NOW_MS = Date.now();
-const at = (second: number): string =>
-  new Date(NOW_MS - (NOW_MS % 1_000) + second * 1_000).toISOString().replace('.000', '');
+let startMs: number;
+beforeEach(() => {
+  startMs = Date.now();
+});
+const at = (second: number): string => secondText(startMs + second * 1_000);
 
 async function requestCancel({ request }: AcceptOrderCommand): Promise<void> {
   await recordCancels(database.pool, [(await findOrder(database.pool, request))!.id]);

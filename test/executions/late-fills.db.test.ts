@@ -21,11 +21,11 @@ beforeAll(async () => {
 afterAll(() => database.drop());
 
 const SIX_FILLED: Statement = { type: 'STATUS', status: 'LIVE', total: '6' };
-const EARLIER = new Date(Date.now() - 60_000).toISOString();
 const WAITING = [REASONS.set_aside, 1];
 const CLEARED = [null, 0];
 
 async function setup() {
+  const earlier = new Date(Date.now() - 60_000).toISOString();
   const { pool } = database;
   const order = await anAcceptedOrder(pool, { quantity: '10' });
   const key = keyOf(order);
@@ -51,7 +51,7 @@ async function setup() {
     },
     /** Books an execution of a source that isn't the adapter's. */
     relay: (type: ExecutionType, change: Partial<Execution>) =>
-      applyTo(pool, order, anExecutionOf(order, type, { source: 'RELAY', executedAt: EARLIER, ...change })),
+      applyTo(pool, order, anExecutionOf(order, type, { source: 'RELAY', executedAt: earlier, ...change })),
     bustedFill: (quantity: string, executionId: string) => {
       const executedAt = new Date(Date.now() - 60_000).toISOString();
       const fill = anExecutionOf(order, 'FILL', { quantity, executedAt, executionId });

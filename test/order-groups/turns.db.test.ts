@@ -89,7 +89,10 @@ describe('a trailing stop', () => {
 });
 
 describe('the confirmation of a move', () => {
-  const executedAt = secondText(Date.now() + 60_000);
+  let executedAt: string;
+  beforeEach(() => {
+    executedAt = secondText(Date.now() + 60_000);
+  });
 
   async function aMovingStop(stopLoss: object = TRAILING) {
     const stop = await aTrailingStop(stopLoss);

@@ -61,7 +61,7 @@ async function setup() {
 }
 
 /** Later than every report without a time of its own, however long the tests take. */
-const LATER_MS = Date.now() + 1_200_000;
+const LATER_MS = Date.now() + 3_600_000;
 const at = (second: number) => ({ executedAt: secondText(LATER_MS + second * 1_000) });
 const fill = (quantity: string, executionId = 'F'): Report => ['FILL', { executionId, quantity }];
 const bust = (second: number, refExecutionId = 'F'): Report => ['BUST', { refExecutionId, ...at(second) }];

@@ -9,14 +9,15 @@ import { aClosedVerdict, aVerdict, FakeQuotes } from '../support/quote-source';
 const MINUTE_MS = 60_000;
 
 describe('the recorder of quotes', () => {
-  const now = Date.now();
-  const startMs = now - (now % MINUTE_MS) - 10 * MINUTE_MS;
+  let startMs: number;
   const at = (second: number): number => startMs + second * 1_000;
   const timeOf = (second: number): string => new Date(at(second)).toISOString().replace('Z', '000Z');
   const quotes = new FakeQuotes(aVerdict('EURUSD'), aVerdict('GBPUSD', { bid: 1.27, ask: 1.28 }));
   let api: HttpApi;
   let observer: HttpClient;
   beforeAll(async () => {
+    const now = Date.now();
+    startMs = now - (now % MINUTE_MS) - 10 * MINUTE_MS;
     api = await startHttpApi();
     observer = await api.client('ana', 'observer');
     await anAcceptedOrder(api.pool, { symbol: 'XAUUSD' });

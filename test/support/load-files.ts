@@ -18,12 +18,31 @@ function keepOnlySharedModules(): void {
   jest.resetModules();
 }
 
+/**
+ * All files are loaded before the first test, so on a busy machine the last one runs much later. A file that can share its process
+ * always sees that delay. Otherwise a time that it takes while loading would be too old only on such a machine.
+ */
+const LOAD_DELAY_MS = 20 * 60_000;
+
+function load(name: string): void {
+  const { now } = Date;
+  let delayMs = /\.(unit|property|db|workflow)$/.test(name) ? LOAD_DELAY_MS : 0;
+  Date.now = () => now() - delayMs;
+  try {
+    jest.requireActual(join(TESTS, `${name}.test.ts`));
+  } finally {
+    // A module may have kept the function.
+    delayMs = 0;
+    Date.now = now;
+  }
+}
+
 for (const [index, name] of names.entries()) {
   if (index > 0) keepOnlySharedModules();
   describe(name, () => {
     if (name.endsWith('.property')) jest.requireActual('./same-inputs');
     try {
-      jest.requireActual(join(TESTS, `${name}.test.ts`));
+      load(name);
     } catch (error) {
       // The other files still run.
       test('can be loaded', () => {
