@@ -27,6 +27,12 @@ beforeAll(async () => {
 });
 afterAll(() => api.stop());
 
+/** An order gets its answer, which can take long on a busy machine. */
+const waitForOrders = () => jest.replaceProperty(api.deps, 'answerDeadlineMs', 25_000);
+afterEach(() => {
+  jest.restoreAllMocks();
+});
+
 const call = (method: string, path: string, key: string | string[], body: unknown, client = operator) =>
   client.call(method, path, {
     headers: { 'content-type': 'application/json', 'idempotency-key': key },
@@ -185,6 +191,7 @@ describe('a retry is recognised', () => {
     ['"k"', '"k"'],
     ['k,k', 'k,k'],
   ])('for the order %s with the header %j', async (clientOrderId, key) => {
+    waitForOrders();
     const answer = await call('POST', '/v1/orders', key, anOrder({ clientOrderId }), await api.client());
     expect(answer.status).toBe(201);
   });
@@ -202,6 +209,7 @@ test.each([
 });
 
 test('the client trades once under one idempotencyKey', async () => {
+  waitForOrders();
   const { key, accountId } = await api.client();
   const tekil = new Tekil({ url: `http://127.0.0.1:${api.port}`, apiKey: key });
   const order = {

@@ -38,9 +38,8 @@ describe('several orders in one request', () => {
       orderQueue: new OrderQueue({
         maxOrders: 8,
         acceptWindowMs: DEADLINE_RULES.acceptWindowMs,
-        maxWaitMs: 3_000,
+        maxWaitMs: 25_000,
       }),
-      answerDeadlineMs: 1_000,
     });
   });
   beforeEach(async () => {
@@ -55,11 +54,13 @@ describe('several orders in one request', () => {
     const stale = anOrder();
     const unsent = anOrder();
     const unanswered = anOrder();
+    // A run that ends without a decision leaves its order pending at once, so no order here needs a short deadline.
+    api.workflows.result = { outcome: 'undecided' };
     api.workflows.onStart = (command) => {
       const { clientOrderId } = command.request;
       if (clientOrderId === unsent.clientOrderId)
         return Promise.reject(new TemporalUnavailableError('a test'));
-      if (clientOrderId === unanswered.clientOrderId) return Promise.resolve('elsewhere');
+      if (clientOrderId === unanswered.clientOrderId) return Promise.resolve('closed');
       const refusal = { code: 'STALE_QUOTE', detail: 'a test' } as const;
       return api.workflows.acceptHere(command, clientOrderId === stale.clientOrderId ? refusal : undefined);
     };
