@@ -21,6 +21,7 @@ const RESTING = { status: 'NEW', quantity: '10', cumulative: '0', attention: '' 
 const FILLED = { status: 'FILLED', cumulative: '10' };
 const CALLING = { attention: 'fills are missing' };
 const ALERT = { unresolved: 1 };
+const OUTAGE = { isBridgeDown: true };
 const LATE = 'a lost report is booked or pages in time';
 const FALSE_ALARM = 'only a loss calls for a person';
 
@@ -91,6 +92,18 @@ test.each(HOPS)('a run fails if nothing was lost at the hop %s', (spared) => {
 test.each<[string, Sample[], Partial<LedgerOrder>, string[]]>([
   ['short attention', [at(1, CALLING), at(300, CALLING), at(301, FILLED)], {}, []],
   ['attention for five minutes', [at(1, CALLING), at(301, CALLING), at(302, FILLED)], {}, [FALSE_ALARM]],
+  [
+    'the same with an outage',
+    [at(1, CALLING), at(2, CALLING, OUTAGE), at(301, CALLING), at(302, FILLED)],
+    {},
+    [],
+  ],
+  [
+    'five minutes beside an outage',
+    [at(1, CALLING), at(2, CALLING, OUTAGE), at(302, CALLING), at(303, FILLED)],
+    {},
+    [FALSE_ALARM],
+  ],
   ['attention at the end', [at(1, CALLING)], {}, [FALSE_ALARM]],
   ['a gap', [at(1, {}, { lostData: 1 }), at(2)], {}, [FALSE_ALARM]],
   [

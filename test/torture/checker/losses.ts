@@ -32,6 +32,8 @@ export interface Sample {
   /** The values behind the alerts OrdersUnresolved and DataLost. */
   readonly unresolved: number;
   readonly lostData: number;
+  /** True if the run has stopped fill-bridge, so that no report or answer can end an order's attention. */
+  readonly isBridgeDown?: boolean;
 }
 
 export interface Pace {
@@ -239,10 +241,11 @@ function checkPages(run: LossRun): Violation[] {
     : violations;
 }
 
-/** The attention that an order has at the end, or has had for long enough to page. */
+/** The attention that an order has at the end, or has had for long enough to page while fill-bridge ran. */
 function lastingAttention(samples: readonly Sample[], order: string, pace: Pace): string | undefined {
   let sinceMs = Infinity;
-  for (const sample of samples) {
+  for (const [index, sample] of samples.entries()) {
+    if (sample.isBridgeDown === true) sinceMs += sample.atMs - (samples[index - 1] ?? sample).atMs;
     sinceMs = hasAttention(sample, order) ? Math.min(sinceMs, sample.atMs) : Infinity;
     const leastMs = sample === samples.at(-1) ? 0 : PENDING_INTERVALS * pace.intervalMs;
     if (sample.atMs - sinceMs >= leastMs) return sample.orders[order]?.attention;

@@ -71,6 +71,7 @@ export async function startStage(
   const count = (name: ServiceName, result: string) =>
     running.get(name)!.metric('tekil_order_checks_total', { result });
   let answeredBefore = 0;
+  let isBridgeDown = false;
   return {
     system,
     venue,
@@ -78,15 +79,17 @@ export async function startStage(
     samples,
     watch: async (signal) => {
       while (!signal.aborted) {
-        samples.push(await takeSample(system, running.get('order-worker')!));
+        samples.push({ ...(await takeSample(system, running.get('order-worker')!)), isBridgeDown });
         await sleep(SAMPLE_MS);
       }
     },
     withoutBridge: async (work) => {
       answeredBefore += await count('fill-bridge', 'answered');
+      isBridgeDown = true;
       await bridge.stop();
       await work();
       await bridge.start();
+      isBridgeDown = false;
     },
     countChecks: async () => ({
       sent: await count('order-worker', 'sent'),
