@@ -62,6 +62,47 @@ describe('a replaced order', () => {
     expect([await answers(), await faults()]).toEqual([['LIVE'], []]);
   });
 
+  describe('whose answers have shown the cancelled half twice', () => {
+    const next = anIdentifiedCommand({ command: 'REPLACE', attempt: 2, sendBy: '2026-03-14T10:00:12Z' });
+
+    async function lagging() {
+      const journalled = await replaced();
+      await journalled.report({ ...status('CANCELLED'), ...soon });
+      await journalled.pass(2);
+      await journalled.report({ ...status('CANCELLED'), ...soon });
+      await storeCommands(journal.lock, [{ command: next, state: 'doubtful', isForeign: false }]);
+      return journalled;
+    }
+
+    test.each([
+      ['reports its end', { id, type: 'CANCELLED' }, 0],
+      ['confirms a later replacement', { id: next.id, type: 'REPLACED' }, 0],
+      ['refuses a later replacement', { id: next.id, type: 'REPLACE_REJECTED' }, 1],
+      ['only repeats its confirmation', { id: replacement.id, type: 'REPLACED', executedAt: REPLACED_AT }, 1],
+    ])('calls a person only if it may still be cancelled: the venue %s', async (_, news, calls) => {
+      const { report, passGrace } = await lagging();
+      await report(news);
+      await passGrace();
+      expect(await faults()).toHaveLength(calls);
+    });
+  });
+
+  test.each([
+    ['a cancel', { doubt: 'it may be cancelled', isDoubtOfCancel: true }, []],
+    ['a gap', { doubt: 'a gap' }, ['a gap']],
+    [
+      'a gap in an answer that shows the cancelled half',
+      { ...status('CANCELLED'), ...soon, doubt: 'a gap' },
+      [containing('a gap')],
+    ],
+  ])('loses only a doubt about a cancel by ending: %s', async (_, doubt, expected) => {
+    const { report, passGrace } = await replaced();
+    await report({ id, ...doubt });
+    await report({ id, type: 'CANCELLED' });
+    await passGrace();
+    expect(await faults()).toEqual(expected);
+  });
+
   test("is not ended by the answer to the kit's own question", async () => {
     const { report, pass } = await replaced();
     await report({ ...status('LIVE'), ...soon }, { id, doubt: 'a gap' });

@@ -361,10 +361,10 @@ export class FixAdapter {
 /** A message that changes nothing is stored, too. */
 function reportsOf(
   message: FixMessage,
-  { reports, fault, doubt, isAnswer }: Translation,
+  { reports, fault, doubt, isDoubtOfCancel, isAnswer }: Translation,
 ): Translation['reports'] {
   if ((fault ?? doubt) === undefined && reports.length > 0) return reports;
   // With an id, the kit sets aside only one copy of a report, and one of a day's equal answers.
   const executionId = dayId(message, isAnswer === true ? 'status' : message.get(17));
-  return [...reports, { fault, doubt, executionId }];
+  return [...reports, { fault, doubt, isDoubtOfCancel, executionId }];
 }

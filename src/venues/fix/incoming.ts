@@ -44,6 +44,7 @@ export interface Translation {
   readonly fault?: string | undefined;
   /** Why the message isn't booked, if the order's status can show that nothing is missing. */
   readonly doubt?: string | undefined;
+  readonly isDoubtOfCancel?: boolean;
   /** The message answers an OrderStatusRequest. */
   readonly isAnswer?: boolean;
   /** The id to ask about, if only the venue can say what the message means for the order. */
@@ -135,10 +136,16 @@ function translateProgress(
       ...total,
     ].map((report) => ({ ...common(message), ...report })),
     isAnswer: kind === 'STATUS',
-    doubt,
-    ...question,
+    ...besideTrades(question, doubt),
     ...discrepancy,
   };
+}
+
+type Question = Omit<Translation, 'reports'>;
+
+/** One question also serves a doubt about the trades, which the order's end doesn't settle. */
+function besideTrades(question: Question, doubt: string | undefined): Question {
+  return { doubt, ...question, ...(doubt !== undefined && { isDoubtOfCancel: false }) };
 }
 
 /** The replacement that a report confirms or shows. */
@@ -245,7 +252,7 @@ function doubtfulCancel(
   if (!statusRequests) return { reports: [{ type: 'CANCELLED', ...total }], doubt };
   // This status counts if the venue refuses the replacement, and then doesn't know the order.
   const reports = [{ orderStatus: isReplacing ? ('CANCELLED' as const) : undefined, ...total }];
-  if (kind !== 'STATUS') return { reports, doubt };
+  if (kind !== 'STATUS') return { reports, doubt, isDoubtOfCancel: true };
   // Each answer has a new time, with which it would raise a new doubt.
   return { reports: [{ ...reports[0], executedAt: undefined }], ask: latest, isCancelled: true };
 }

@@ -21,14 +21,23 @@ export function doubtsOf(report: VenueReport, effect: Effect, order: OrderRecord
   const { type, doubt: text } = report;
   // Nothing can be missing from an order that goes on to be filled completely.
   const until = fits('FILLED', order) ? {} : { status: 'FILLED' as const };
+  const kind = {
+    ...(type === 'STATUS' && { isOfAnswer: true }),
+    ...(report.isDoubtOfCancel === true && ofCancel(order)),
+  };
   const doubts = [
-    text === undefined ? undefined : { text, ...until, ...(type === 'STATUS' ? { isOfAnswer: true } : {}) },
+    text === undefined ? undefined : { text, ...until, ...kind },
     doubtOfStatus(report, effect, order),
     doubtOfTotal(report, effect, order) ?? doubtOfSequence(report, effect, order),
   ].filter((doubt) => doubt !== undefined);
   // An answer that raises a doubt again hasn't settled it. Any other report that does so is a repetition.
   if (type === 'STATUS') return doubts;
   return doubts.filter((doubt) => !order.statements.some((each) => each.doubt?.text === doubt.text));
+}
+
+function ofCancel({ commands }: OrderRecord): Pick<Doubt, 'cancelledAfter'> {
+  const attempts = commands.filter(({ command }) => command === 'REPLACE').map(({ attempt }) => attempt);
+  return { cancelledAfter: Math.max(0, ...attempts) };
 }
 
 /** The reason why the books of an order may differ from the venue's; undefined if there is none. */
@@ -141,10 +150,16 @@ export function openDoubts(
 }
 
 /** True if the books have come to show what the venue had said. */
-function isResolved({ status, total, filled }: Doubt, order: OrderRecord): boolean {
+function isResolved({ status, total, filled, cancelledAfter }: Doubt, order: OrderRecord): boolean {
+  if (cancelledAfter !== undefined) return fits('CANCELLED', order) || isReplacedAfter(cancelledAfter, order);
   if (filled !== undefined) return orderStateOf(order).filled.eq(filled);
   if (total !== undefined) return sumOfFills(order).gte(total);
   return status !== undefined && fits(status, order);
+}
+
+/** No venue replaces an order that it has cancelled. */
+function isReplacedAfter(earlier: number, { executions }: OrderRecord): boolean {
+  return executions.some(({ type, attempt = 0 }) => type === 'REPLACED' && attempt > earlier);
 }
 
 /** "Unknown order" confirms an end, but no total. For an open order, `checkStatements` judges it. */
@@ -161,7 +176,8 @@ function doubtOfStatus(report: VenueReport, effect: Effect, order: OrderRecord):
   if (type === 'STATUS' ? effect === 'published' : isOld(report, effect, order)) return undefined;
   const when = type === 'STATUS' || executedAt === undefined ? '' : ` at ${executedAt}`;
   const booked = endOf(order) ?? 'open';
-  return { text: `the venue reports ${id} as ${status}${when}, but the order is ${booked}`, status };
+  const text = `the venue reports ${id} as ${status}${when}, but the order is ${booked}`;
+  return { text, status, ...(status === 'CANCELLED' && ofCancel(order)) };
 }
 
 function doubtOfTotal(report: VenueReport, effect: Effect, order: OrderRecord): Doubt | undefined {

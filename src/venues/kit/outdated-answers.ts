@@ -17,15 +17,26 @@ export function doubtIfOutdated(
   { receivedAt, isListed }: { readonly receivedAt: string; readonly isListed: boolean },
   venue: Declarations,
 ): VenueReport {
-  const { type, orderStatus, raw } = report;
+  const { type, orderStatus } = report;
   if (type === 'STATUS' ? orderStatus === 'UNKNOWN' : !isListed) return report;
-  const own =
-    type === 'STATUS' && mayPrecedeChange(report, order) && contradictsBooks(report, order)
-      ? `the status ${orderStatus}, received at ${receivedAt}, may be older than the order's last change`
-      : doubtOfReplaced(report, order, receivedAt, venue);
-  if (own === undefined) return report;
-  const doubt = report.doubt === undefined ? own : `${report.doubt}; ${own}`;
-  return { ...report, type: undefined, orderStatus: undefined, doubt, raw: raw ?? JSON.stringify(report) };
+  if (type === 'STATUS' && mayPrecedeChange(report, order) && contradictsBooks(report, order)) {
+    const doubt = `the status ${orderStatus}, received at ${receivedAt}, may be older than the order's last change`;
+    return asDoubt(report, doubt, false);
+  }
+  const doubt = doubtOfReplaced(report, order, receivedAt, venue);
+  return doubt === undefined ? report : asDoubt(report, doubt, true);
+}
+
+/** Keeps a doubt that the adapter has given the report. */
+function asDoubt(report: VenueReport, doubt: string, isOfCancel: boolean): VenueReport {
+  return {
+    ...report,
+    type: undefined,
+    orderStatus: undefined,
+    doubt: report.doubt === undefined ? doubt : `${report.doubt}; ${doubt}`,
+    isDoubtOfCancel: isOfCancel && (report.doubt === undefined || report.isDoubtOfCancel),
+    raw: report.raw ?? JSON.stringify(report),
+  };
 }
 
 function mayPrecedeChange(

@@ -75,6 +75,8 @@ export interface VenueReport {
    * status, and calls a person unless the answer settles it. A text that the order has had before counts as a repetition.
    */
   readonly doubt?: string | undefined;
+  /** True if the `doubt` is only whether the order is cancelled. It also ends with the order, or when a later replacement is confirmed. */
+  readonly isDoubtOfCancel?: boolean | undefined;
   /** The venue's message as it came, for people who have to find out what happened. */
   readonly raw?: string | undefined;
 }
@@ -142,6 +144,8 @@ export interface Doubt {
   readonly isOfTrade?: boolean;
   /** True if the adapter has found it in an answer. It may be about something that a check doesn't compare. */
   readonly isOfAnswer?: boolean;
+  /** Present if it is only whether the order is cancelled: the attempt of the latest replacement until then, or 0. */
+  readonly cancelledAfter?: number;
 }
 
 /** Says which fills one of the `orderFees` covers. */
@@ -211,11 +215,16 @@ export function readReport(value: unknown): VenueReport {
     raw: storableText(raw ?? (isIncomplete ? value : undefined), MAX_RAW_CHARACTERS),
     fault: explanationOf(fault) ?? ownFault,
     doubt: explanationOf(doubt),
+    isDoubtOfCancel: flagOf(given['isDoubtOfCancel']),
     stated: stated === undefined ? undefined : { symbol: storableText(symbol), side: storableText(side) },
     askedAtMs: Number.isFinite(askedAtMs) ? Number(askedAtMs) : undefined,
-    neverReceived: neverReceived === true || undefined,
+    neverReceived: flagOf(neverReceived),
     isCheck: [true, false].find((each) => each === given['isCheck']),
   };
+}
+
+function flagOf(value: unknown): true | undefined {
+  return value === true || undefined;
 }
 
 function explanationOf(value: unknown): string | undefined {
