@@ -227,7 +227,11 @@ export const limitField = z
 
 const DAY_MESSAGE = 'must be a date such as "2026-03-14"';
 
-export const dayField = z.iso.date({ error: DAY_MESSAGE }).meta({ examples: ['2026-03-14'] });
+/** PostgreSQL has no year 0. */
+export const dayField = z.iso
+  .date({ error: DAY_MESSAGE })
+  .refine((day) => !day.startsWith('0000'), DAY_MESSAGE)
+  .meta({ examples: ['2026-03-14'] });
 
 const MONTH_MESSAGE = 'must be a month such as "2026-03"';
 

@@ -8,6 +8,7 @@ import {
   allowCloseOutField,
   choiceField,
   currencyField,
+  dayField,
   quantityField,
   rateField,
   reasonField,
@@ -135,7 +136,7 @@ const dayHoursField = z.string().refine((text) => openMinutesOfDay(text) !== und
 /** One line of the file that `tekil holidays import` reads: a day on which other hours count than in other weeks. */
 export const holidayLine = z.strictObject({
   calendar: calendarField,
-  date: z.iso.date({ error: 'must be a date such as 2026-12-24' }),
+  date: dayField,
   tradingHours: optionalText(dayHoursField),
 });
 

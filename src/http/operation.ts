@@ -6,7 +6,7 @@ import type { Once } from '../db/once';
 import type { BackendRight } from '../domain/api-key-scopes';
 import type { ApiDeps, OperatorDeps } from './dependencies';
 import type { DocumentedHeaders } from './openapi-responses';
-import { parseBody, parseQuery } from './parse-request';
+import { checkPath, parseBody, parseQuery } from './parse-request';
 import { sendJson, type JsonResponse } from './responses';
 import { admitKey, markReplay, throwKeyProblem, type RetryRules } from './retries';
 
@@ -41,7 +41,7 @@ interface Declaration<
   readonly backend?: Exclude<BackendRight, 'trade'>;
   readonly summary: string;
   readonly description?: string;
-  /** A value that doesn't fit still reaches the handler, which answers as for anything else that doesn't exist. */
+  /** A value that doesn't fit gets the 404 among `errors`, or else INVALID_REQUEST. */
   readonly params?: z.ZodObject & z.ZodType<Path>;
   /** Default: every query parameter is refused. */
   readonly query?: z.ZodType<Query, Record<string, unknown>>;
@@ -113,6 +113,7 @@ export function operation<Path, Query, Body, Result, Deps extends ApiDeps = ApiD
     const { request, response } = exchange;
     const query = parseQuery(declared.query, request);
     const body = declared.body === undefined ? undefined : parseBody(declared.body.schema, request);
+    checkPath(declared.params, request, declared.errors);
     const input = { ...exchange, params: request.params, query, body } as Input<Path, Query, Body>;
     const call = { ...input, once: dryRun ?? (await admitKey(declared, deps, input)) };
     if ('respond' in declared) return declared.respond(deps, call).catch(throwKeyProblem);

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { Request } from 'express';
 import { z } from 'zod';
+import { ERROR_CODES, type ErrorCode } from '../contracts/error-codes';
 import { fieldFaults, type FieldFault } from '../contracts/fields';
 import { FieldRefusedError } from '../db/known-names';
 import { ProblemError } from './responses';
@@ -20,6 +21,23 @@ export function parseQuery<T>(schema: z.ZodType<T> | undefined, request: Request
   if (schema !== undefined) return parseValue(schema, request.query);
   if (request.url.includes('?')) parseValue(NO_PARAMETERS, request.query);
   return undefined;
+}
+
+/**
+ * Nothing has an id that doesn't fit its schema. So an operation that has a 404 answers with it, and any other refuses the request.
+ * @param errors those of the operation
+ * @throws {ProblemError}
+ */
+export function checkPath(
+  schema: z.ZodType | undefined,
+  request: Request,
+  errors: readonly ErrorCode[] = [],
+): void {
+  const error = schema?.safeParse(request.params).error;
+  if (error === undefined) return;
+  const refusal = invalidRequest(fieldFaults(error));
+  const notFound = errors.find((code) => ERROR_CODES[code].status === 404);
+  throw notFound === undefined ? refusal : new ProblemError(notFound, refusal.message);
 }
 
 /** @throws {ProblemError} INVALID_REQUEST if the work finds a name that doesn't exist, or refuses another member */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { balancePageBody, entryPageBody, fundsBody } from '../../contracts/balances';
-import { accountIdField, currencyField, fieldFaults, pageQuery } from '../../contracts/fields';
+import { accountIdField, currencyField, pageQuery } from '../../contracts/fields';
 import { allPositionsQuery } from '../../contracts/operator-views';
 import { findFunds, listBalances } from '../../db/money/balances';
 import { findStop } from '../../db/money/payment-checks';
@@ -11,7 +11,6 @@ import { roundPayable } from '../../domain/payments';
 import { accountOf } from '../authentication';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
-import { invalidRequest } from '../parse-request';
 
 const EXAMPLE_BALANCE = {
   accountId: 'acme',
@@ -84,8 +83,7 @@ export const OPERATOR_BALANCE_OPERATIONS = {
     summary: "Get an account's balance, and how much of it can be withdrawn",
     params: balancePath,
     answer: { schema: fundsBody },
-    async handle({ pool }, { params }) {
-      const { accountId, currency } = checked(params);
+    async handle({ pool }, { params: { accountId, currency } }) {
       const funds = await findFunds(pool, accountId, currency);
       const stopped = await findStop(pool, accountId);
       if (stopped !== undefined) return { ...funds, payable: '0', stopped };
@@ -126,14 +124,7 @@ async function pageOfEntries(
   { cursor, limit }: z.output<typeof pageQuery>,
 ): Promise<z.output<typeof entryPageBody>> {
   const before = cursor === undefined ? undefined : Number(decodeCursor(cursor, /^\d{1,15}$/));
-  const rows = await listEntries(pool, checked(key), { before, limit: limit + 1 });
+  const rows = await listEntries(pool, key, { before, limit: limit + 1 });
   const { items, nextCursor } = pageOf(rows, limit, (row) => String(row.sequence));
   return { entries: items, nextCursor };
-}
-
-/** An empty answer for "usd" would look as if nothing had been booked. */
-function checked(key: BalanceKey): BalanceKey {
-  const { error } = balancePath.safeParse(key);
-  if (error !== undefined) throw invalidRequest(fieldFaults(error));
-  return key;
 }

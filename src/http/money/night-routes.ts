@@ -20,7 +20,6 @@ import type { TradingDayEnd } from '../../domain/deadlines';
 import { operatorOf } from '../authentication';
 import { noting, setNotes } from '../notes';
 import { operation } from '../operation';
-import { parseValue } from '../parse-request';
 
 const NEEDS_FUNDS = 'Needs an API key that was created with `--operator --funds`.';
 const LIST_LIMIT_BYTES = 4_000_000;
@@ -109,7 +108,7 @@ export const NIGHT_OPERATIONS = {
     summary: 'Show the closing prices, swap rates and totals of a night',
     params: nightPath,
     answer: { schema: nightBody },
-    handle: ({ pool }, { params }) => findNight(pool, parseValue(nightPath, params).day),
+    handle: ({ pool }, { params }) => findNight(pool, params.day),
   }),
   setClosingPrices: operation({
     route: 'POST /v1/operator/nights/{day}',
@@ -125,8 +124,7 @@ export const NIGHT_OPERATIONS = {
     },
     answer: { schema: nightBody },
     errors: ['CHANGED_MEANWHILE', 'ORDERS_MISSING'],
-    async handle({ pool, tradingDayEnd }, { params, body, response, once }) {
-      const { day } = parseValue(nightPath, params);
+    async handle({ pool, tradingDayEnd }, { params: { day }, body, response, once }) {
       const notes = await once.run(pool, async (connection) =>
         setJudgedPrices(
           connection,

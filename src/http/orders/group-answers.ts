@@ -4,8 +4,7 @@ import type { Author } from '../../db/audit-log';
 import { acceptGroup, findGroupOutcome, type GroupOutcome } from '../../db/order-groups/accept-group';
 import { cancelGroup } from '../../db/order-groups/cancel-group';
 import { describeGroup, findGroup, isCancelPublished, type GroupRow } from '../../db/order-groups/groups';
-import { ACCOUNT_ID } from '../../domain/order';
-import { isGroupId, type GroupKey, type GroupRequest } from '../../domain/order-groups/group';
+import { type GroupKey, type GroupRequest } from '../../domain/order-groups/group';
 import { kindNameOf, kindOf } from '../../domain/order-groups/kinds';
 import type { OperatorDeps } from '../dependencies';
 import { ProblemError, type JsonResponse } from '../responses';
@@ -126,10 +125,9 @@ export async function requireGroup(deps: OperatorDeps, key: GroupKey): Promise<G
 }
 
 export async function requireGroupRow({ pool, books }: OperatorDeps, key: GroupKey): Promise<GroupRow> {
-  const isPossible = ACCOUNT_ID.test(key.accountId) && isGroupId(key.groupId);
-  const group = isPossible ? await findGroup(pool, key) : undefined;
+  const group = await findGroup(pool, key);
   if (group !== undefined) return group;
-  if (isPossible && books.state === 'incomplete') throw groupsMissing();
+  if (books.state === 'incomplete') throw groupsMissing();
   throw new ProblemError('ORDER_NOT_FOUND', 'the account has no order group with this groupId');
 }
 

@@ -1,5 +1,5 @@
 import { findOrder, type OrderRow } from '../../db/orders/orders';
-import { ACCOUNT_ID, isClientOrderId, orderWorkflowId, type OrderKey } from '../../domain/order';
+import { orderWorkflowId, type OrderKey } from '../../domain/order';
 import { TemporalUnavailableError } from '../../temporal/interfaces';
 import type { OperatorDeps } from '../dependencies';
 import { ProblemError } from '../responses';
@@ -24,7 +24,6 @@ export async function requireOrder(
   key: OrderKey,
   reader: 'client' | 'operator' = 'operator',
 ): Promise<OrderRow> {
-  if (!ACCOUNT_ID.test(key.accountId) || !isClientOrderId(key.clientOrderId)) throw noSuchOrder();
   const order = await findOrder(deps.pool, key);
   if (order !== undefined) return order;
   if (reader === 'client' && deps.books.state === 'incomplete') throw ordersMissing();
@@ -33,14 +32,11 @@ export async function requireOrder(
   // The workflow may have stored the order and ended since the first read.
   const decided = await findOrder(deps.pool, key);
   if (decided !== undefined) return decided;
-  if (doubt === undefined) throw noSuchOrder();
+  if (doubt === undefined)
+    throw new ProblemError('ORDER_NOT_FOUND', 'the account has no order with this clientOrderId');
   throw new ProblemError('ORDER_NOT_FOUND', doubt.detail, {
     facts: { undecided: true, ...(reader === 'operator' ? { lastFailure: doubt.lastFailure } : {}) },
   });
-}
-
-function noSuchOrder(): ProblemError {
-  return new ProblemError('ORDER_NOT_FOUND', 'the account has no order with this clientOrderId');
 }
 
 async function findDoubt({ orderQueue, findRuns }: OperatorDeps, key: OrderKey): Promise<Doubt | undefined> {

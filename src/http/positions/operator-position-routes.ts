@@ -19,7 +19,6 @@ import {
 } from '../../db/positions/positions';
 import { listPeriodProfits, listPeriodProfitsByTrade } from '../../db/positions/profits';
 import { listVenueQuantities } from '../../db/positions/venue-positions';
-import { ACCOUNT_ID, SYMBOL } from '../../domain/order';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
 import { ProblemError } from '../responses';
@@ -49,10 +48,10 @@ export const OPERATOR_POSITION_OPERATIONS = {
     params: positionPath,
     answer: { schema: positionLifeBody },
     errors: ['POSITION_NOT_FOUND'],
-    async handle({ pool }, { params }) {
-      const key = positionKeyOf(params);
+    async handle({ pool }, { params: key }) {
       const position = await findPosition(pool, key);
-      if (position === undefined) throw positionNotFound();
+      if (position === undefined)
+        throw new ProblemError('POSITION_NOT_FOUND', 'the account has never traded this symbol');
       const [[shown = position], changes, fills, venues] = await Promise.all([
         withExits(pool, [position], () => key.accountId),
         listPositionChanges(pool, key, { limit: SHOWN_ROWS }),
@@ -71,7 +70,7 @@ export const OPERATOR_POSITION_OPERATIONS = {
     answer: { schema: fillPageBody },
     errors: ['POSITION_NOT_FOUND'],
     handle: ({ pool }, { params, query }) =>
-      pageOfFills(query, (page) => listFills(pool, { ...query, ...positionKeyOf(params), ...page })),
+      pageOfFills(query, (page) => listFills(pool, { ...query, ...params, ...page })),
   }),
   listAllFills: operation({
     route: 'GET /v1/operator/fills',
@@ -111,11 +110,3 @@ function placeOf(cursor: string | undefined): {
 }
 
 /** @throws {ProblemError} if the path can't be that of a position */
-function positionKeyOf(key: PositionKey): PositionKey {
-  if (ACCOUNT_ID.test(key.accountId) && SYMBOL.test(key.symbol)) return key;
-  throw positionNotFound();
-}
-
-function positionNotFound(): ProblemError {
-  return new ProblemError('POSITION_NOT_FOUND', 'the account has never traded this symbol');
-}

@@ -209,7 +209,7 @@ function rowsAfter(
 /** Finds the position in the path. An account that has never traded the symbol has none. */
 async function requirePosition(deps: OrderDeps, symbol: string, response: Response): Promise<PositionRow> {
   const accountId = accountOf(response);
-  const position = SYMBOL.test(symbol) ? await findPosition(deps.pool, { accountId, symbol }) : undefined;
+  const position = await findPosition(deps.pool, { accountId, symbol });
   if (position === undefined) {
     throw new ProblemError('POSITION_NOT_FOUND', 'the account has never traded this symbol');
   }

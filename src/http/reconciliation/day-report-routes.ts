@@ -26,11 +26,12 @@ import type { OperatorDeps } from '../dependencies';
 import { noting } from '../notes';
 import { operation, OPERATOR_ACTION } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
-import { parseValue } from '../parse-request';
 import { ProblemError, send, sendJson } from '../responses';
 import { formatReport, type ReportFormat } from './day-report-formats';
 
-const dayPath = z.object({ accountId: accountIdField, day: dayField });
+/** A report states when its day begins and ends, which needs a year that a timestamp can have. */
+const reportDayField = dayField.refine((day) => day > '1000', 'must be in the year 1000 or later');
+const dayPath = z.object({ accountId: accountIdField, day: reportDayField });
 const monthPath = z.object({ accountId: accountIdField, month: monthField });
 const ownDayPath = dayPath.omit({ accountId: true });
 const ownMonthPath = monthPath.omit({ accountId: true });
@@ -48,7 +49,7 @@ export const CLIENT_REPORT_OPERATIONS = {
     query: dayReportQuery,
     answer: { description: 'The statement', schema: clientDayBody, textTypes: [CSV, HTML] },
     async respond({ pool, tradingDayEnd, firmName }, { params, query: { format }, response }) {
-      const key = { ...parseValue(ownDayPath, params), accountId: accountOf(response) };
+      const key = { ...params, accountId: accountOf(response) };
       const report = clientReport(await findDayReport(pool, key, tradingDayEnd));
       await sendReport({ pool, firmName }, response, report, format);
     },
@@ -61,7 +62,7 @@ export const CLIENT_REPORT_OPERATIONS = {
     query: dayReportQuery,
     answer: { description: 'The statement', schema: clientMonthBody, textTypes: [CSV, HTML] },
     async respond({ pool, tradingDayEnd, firmName }, { params, query: { format }, response }) {
-      const key = { ...parseValue(ownMonthPath, params), accountId: accountOf(response) };
+      const key = { ...params, accountId: accountOf(response) };
       const report = clientReport(await findMonthReport(pool, key, tradingDayEnd));
       await sendReport({ pool, firmName }, response, report, format);
     },
@@ -105,8 +106,7 @@ export const DAY_REPORT_OPERATIONS = {
     params: dayPath,
     query: dayReportQuery,
     answer: { description: 'The report', schema: dayReportBody, textTypes: [CSV, HTML] },
-    async respond({ pool, tradingDayEnd, firmName }, { params, query: { format }, response }) {
-      const key = parseValue(dayPath, params);
+    async respond({ pool, tradingDayEnd, firmName }, { params: key, query: { format }, response }) {
       await refuseMisspeltNames(pool, key);
       await sendReport({ pool, firmName }, response, await findDayReport(pool, key, tradingDayEnd), format);
     },
@@ -118,8 +118,7 @@ export const DAY_REPORT_OPERATIONS = {
     params: monthPath,
     query: dayReportQuery,
     answer: { description: 'The report', schema: monthReportBody, textTypes: [CSV, HTML] },
-    async respond({ pool, tradingDayEnd, firmName }, { params, query: { format }, response }) {
-      const key = parseValue(monthPath, params);
+    async respond({ pool, tradingDayEnd, firmName }, { params: key, query: { format }, response }) {
       await refuseMisspeltNames(pool, key);
       await sendReport({ pool, firmName }, response, await findMonthReport(pool, key, tradingDayEnd), format);
     },
@@ -132,8 +131,7 @@ export const DAY_REPORT_OPERATIONS = {
     params: dayPath,
     answer: { schema: dayReportBody },
     errors: ['DECISION_IMPOSSIBLE', 'ORDERS_MISSING'],
-    async handle({ pool, tradingDayEnd }, { params, body: { reason }, response }) {
-      const key = parseValue(dayPath, params);
+    async handle({ pool, tradingDayEnd }, { params: key, body: { reason }, response }) {
       try {
         return noting(response, await closeDay(pool, key, tradingDayEnd, authorOf(response, reason)));
       } catch (error) {

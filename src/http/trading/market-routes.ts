@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { fieldFaults, pageQuery, symbolField } from '../../contracts/fields';
+import { pageQuery, symbolField } from '../../contracts/fields';
 import {
   accountLimitsBody,
   instrumentPageBody,
@@ -21,7 +21,6 @@ import { accountOf, holderOf, releaseRequest } from '../authentication';
 import type { AppDeps } from '../dependencies';
 import { operation } from '../operation';
 import { decodeCursor, pageOf } from '../paging';
-import { invalidRequest } from '../parse-request';
 import { ProblemError } from '../responses';
 import { quoteBodyOf } from './watched-quotes';
 
@@ -41,8 +40,7 @@ export const MARKET_OPERATIONS = {
       example: EXAMPLE_QUOTE,
     },
     errors: ['GATE_UNAVAILABLE'],
-    async handle(deps: AppDeps, { params }) {
-      const symbol = symbolOf(params);
+    async handle(deps: AppDeps, { params: { symbol } }) {
       const verdict = (await readVerdicts(deps, [symbol])).get(symbol);
       return quoteBodyOf(symbol, verdict);
     },
@@ -90,7 +88,7 @@ export const MARKET_OPERATIONS = {
     params: symbolPath,
     answer: { description: 'The limits', schema: accountLimitsBody },
     async handle({ pool, tradingDayEnd }, { params, response }) {
-      const key = { accountId: accountOf(response), symbol: symbolOf(params) };
+      const key = { accountId: accountOf(response), symbol: params.symbol };
       const limits = await findAccountLimits(pool, key);
       return { ...limits, swap: await findAccountSwap(pool, key, tradingDayEnd) };
     },
@@ -115,12 +113,6 @@ export const MARKET_OPERATIONS = {
     },
   }),
 };
-
-function symbolOf(params: unknown): string {
-  const parsed = symbolPath.safeParse(params);
-  if (parsed.success) return parsed.data.symbol;
-  throw invalidRequest(fieldFaults(parsed.error));
-}
 
 function symbolIn(cursor: string | undefined): string | undefined {
   return cursor === undefined ? undefined : decodeCursor(cursor, SYMBOL);
