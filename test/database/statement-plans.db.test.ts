@@ -37,12 +37,12 @@ import { claimCommands, markPublished } from '../../src/db/orders/outbox';
 import { areGroupsBehind, endHandOvers, forgetSettled, takeHandOvers } from '../../src/db/hand-overs';
 import { checkProtection } from '../../src/db/order-groups/protection';
 import { isStopUnfunded } from '../../src/db/order-groups/unfunded';
+import { wakeByCorrections } from '../../src/db/order-groups/share-wakes';
 import {
   forgetShownChanges,
   listTrailingSymbols,
   takeDueGroups,
   takeUnshownGroups,
-  wakeByCorrections,
   wakeByFunds,
   wakeByPositions,
 } from '../../src/db/order-groups/wakes';
@@ -114,7 +114,7 @@ const SWEPT: Readonly<Record<string, RegExp>> = {
   'find-unsettled-close': /^Index Only Scan on position_closes$| on position_closes_unsettled$/,
   'list-aftermath-changes': /^Index Scan on close_out_watches$/,
   'list-early-cancels': / on early_cancels(_pkey)?$/,
-  'list-spare-positions': / on (order_groups_live|open_brackets)$/,
+  'list-shrunk-positions': / on (order_groups_live|open_brackets)$/,
   'list-trailing-symbols': / on order_groups_live$/,
   'list-valued-symbols':
     / on (instrument\w+|commission_schedules|plan_commissions)$|^Index.* on (balances|trading_rules)$/,

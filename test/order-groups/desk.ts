@@ -3,12 +3,8 @@ import { bookMovements } from '../../src/db/executions/movements';
 import { decideTransfer } from '../../src/db/money/transfers';
 import { checkProtection } from '../../src/db/order-groups/protection';
 import { SoundPositions } from '../../src/db/order-groups/sound-positions';
-import {
-  wakeByCorrections,
-  wakeByFunds,
-  wakeByPositions,
-  wakeByQuotes,
-} from '../../src/db/order-groups/wakes';
+import { wakeByCorrections } from '../../src/db/order-groups/share-wakes';
+import { wakeByFunds, wakeByPositions, wakeByQuotes } from '../../src/db/order-groups/wakes';
 import { markOrderSeen } from '../../src/db/orders/attention';
 import { inTransaction } from '../../src/db/transaction';
 import { sentenceOf, type Reason } from '../../src/domain/attention';

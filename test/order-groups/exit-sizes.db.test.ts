@@ -1,4 +1,4 @@
-import { findKept } from '../../src/db/order-groups/unreserved';
+import { findShare } from '../../src/db/order-groups/unreserved';
 import { bookFeesInKind } from '../../src/db/positions/adjustments';
 import { inTransaction } from '../../src/db/transaction';
 import { aClosedVerdict } from '../support/quote-source';
@@ -57,7 +57,7 @@ test('a change of the margin level does not move the end of a cancelled bracket'
     `insert into order_events (account_id, client_order_id, sequence, type, detail) values ($1, 'g:sl:1', 99, 'MARGIN_CHANGED', '{}')`,
     [accountId],
   );
-  expect(await findKept(pool, { accountId, groupId: 'h' })).toBe('50');
+  expect((await findShare(pool, { accountId, groupId: 'h' })).kept).toBe('50');
 });
 
 test('exits without a fill have not closed too much if the entry is corrected after a sale', async () => {

@@ -1,5 +1,5 @@
 import { checkProtection } from '../../src/db/order-groups/protection';
-import { wakeByCorrections } from '../../src/db/order-groups/wakes';
+import { wakeByCorrections } from '../../src/db/order-groups/share-wakes';
 import { Closing } from './closing';
 import { Desk } from './desk';
 import { BRACKET, OCO } from './played-venues';

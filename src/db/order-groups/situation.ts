@@ -1,6 +1,6 @@
 import { assert } from '../../domain/assert';
 import type { DeadlineRules } from '../../domain/deadlines';
-import { ZERO } from '../../domain/decimal';
+import { decimal, decimalText, smallest, ZERO } from '../../domain/decimal';
 import { needsRoom } from '../../domain/order-groups/bracket';
 import { inSequence, OWN_REPLACEMENT, type Child } from '../../domain/order-groups/children';
 import { MAX_REJECTED_MOVES } from '../../domain/order-groups/exit-changes';
@@ -18,7 +18,7 @@ import { firstRow, millisecondsOf, type Queryable } from '../pool';
 import { announcedOfExits, heldForExits } from './held';
 import { isLive, linkOf, type GroupRow } from './groups';
 import { isStopUnfunded } from './unfunded';
-import { findKept, hasCashCheck, lockRoom } from './unreserved';
+import { findShare, hasCashCheck, lockRoom } from './unreserved';
 
 /** The columns of `order_groups` that name a position, as SQL. */
 export const POSITION = 'account_id, symbol, side, venue';
@@ -202,8 +202,22 @@ async function completed(
 ): Promise<StoredSituation> {
   const { request, before, isCancelRequested } = given;
   if (isCancelRequested || before.state.interruption !== undefined) return given;
-  // After a correction of its entry, a bracket can have released more than it has entered.
-  const readsKept = needsKept(given) && (isOutOfStep || quantitiesOf(given).open.lt(ZERO));
-  const situation = readsKept ? { ...given, kept: await findKept(queryable, request) } : given;
+  const situation = await withHistory(queryable, isOutOfStep, given);
   return needsRoom(situation) ? { ...situation, room: await lockRoom(queryable, request) } : situation;
+}
+
+/** A bracket that the present position already makes smaller doesn't read the history. */
+async function withHistory(
+  queryable: Queryable,
+  isOutOfStep: boolean,
+  given: StoredSituation,
+): Promise<StoredSituation> {
+  const { request, before, held } = given;
+  const { open, released } = quantitiesOf(given);
+  // After a correction of its entry, a bracket can have released more than it has entered.
+  const readsKept = needsKept(given) && (isOutOfStep || open.lt(ZERO));
+  const mayDisplace = isOutOfStep && open.gt(ZERO) && released.eq(before.state.released);
+  if (held === null || !(readsKept || mayDisplace)) return given;
+  const { kept, limit = held } = await findShare(queryable, request);
+  return { ...given, held: decimalText(smallest(decimal(held), decimal(limit))), ...(readsKept && { kept }) };
 }

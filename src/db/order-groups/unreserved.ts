@@ -1,9 +1,11 @@
 import { assert } from '../../domain/assert';
 import type { GroupKey } from '../../domain/order-groups/group';
+import { findDisplacing, type ClaimingBracket } from '../../domain/order-groups/share-checks';
 import { sharePosition, type PositionHistory } from '../../domain/order-groups/shares';
 import { exclusive, LOCKS } from '../locks';
 import { isClosingOrder } from '../orders/close-link';
 import { firstRow, type Queryable } from '../pool';
+import { isPlanned } from './groups';
 import { heldForExits, positionOf } from './held';
 
 /** What a bracket has to know before its exits take a quantity that they had given up. */
@@ -13,13 +15,35 @@ const GROUP = 'g.account_id = $1::text and g.group_id = $2::text';
 export const positionHistory = (group: string): string => `position_history(${positionOf(group)})`;
 export const releasedOf = (group: string): string => `${group}.progress #>> '{state,released}'`;
 
-/** Finds `Situation.kept`. Undefined if the bracket ended too long ago, or before a split. */
-export async function findKept(queryable: Queryable, key: GroupKey): Promise<string | undefined> {
-  const row = await firstRow<{ history: PositionHistory | null }>(queryable, {
-    text: `select ${positionHistory('g')} as "history" from watched_brackets() g where ${GROUP} and ${releasedOf('g')} <> '0'`,
+/** Each `ClaimingBracket` in the `history` of a position, as SQL. */
+export const claimingBrackets = (position: string, history: string): string => `(
+  select coalesce(json_agg(json_build_object(
+    'groupId', b.group_id, 'open', b.progress ->> 'openQuantity', 'released', ${releasedOf('b')},
+    'claimed', trim_scale(b.claimed_quantity)::text) order by place), '[]')
+  from json_array_elements_text(${history} -> 'groupIds') with ordinality listed (id, place), lateral (
+    select * from order_groups where (account_id, group_id) = (${position}.account_id, listed.id) offset 0) b
+  where ${isPlanned('b')} and b.cancel_requested_at is null)`;
+
+export interface HistoricalShare {
+  /** `Situation.kept` */
+  readonly kept?: string | undefined;
+  /** The most that the bracket may keep, if it displaces a younger one. */
+  readonly limit?: string | undefined;
+}
+
+/** Empty if no bracket of the position has released anything, or if this one ended too long ago, or before a split. */
+export async function findShare(queryable: Queryable, key: GroupKey): Promise<HistoricalShare> {
+  const row = await firstRow<{ history: PositionHistory | null; brackets: ClaimingBracket[] }>(queryable, {
+    text: `
+      select history as "history", ${claimingBrackets('g', 'history')} as "brackets"
+      from watched_brackets() g, lateral (select ${positionHistory('g')} as history offset 0) h where ${GROUP}`,
     values: [key.accountId, key.groupId],
   });
-  return row?.history == null ? undefined : sharePosition(row.history).get(key.groupId)?.kept;
+  if (row?.history == null) return {};
+  return {
+    kept: sharePosition(row.history).get(key.groupId)?.kept,
+    limit: findDisplacing(row.brackets, row.history).get(key.groupId),
+  };
 }
 
 /** Without the offset, PostgreSQL may read all rules. */

@@ -2,28 +2,19 @@ import type { Reason } from '../../domain/attention';
 import { MIN_PLACES, PACE_WINDOW_MS } from '../../domain/closes/admission';
 import type { GroupKey, GroupRequest } from '../../domain/order-groups/group';
 import type { StopBehind } from '../../domain/order-groups/move-turns';
-import {
-  findTooLarge,
-  findTooSmall,
-  type PlannedBracket,
-  type ShrunkBracket,
-} from '../../domain/order-groups/share-checks';
-import type { PositionHistory } from '../../domain/order-groups/shares';
+import { findTooLarge, type PlannedBracket } from '../../domain/order-groups/share-checks';
 import { quoteText, type Quote } from '../../domain/price';
 import { isUnsettled } from '../close-status';
-import { isolateBatch, isolateInTurn } from '../isolation';
+import { isolateBatch } from '../isolation';
 import { isOpen } from '../order-status';
 import { allRows, firstRow, type Queryable } from '../pool';
 import { defineQueue, type Queue } from '../queue';
 import type { FailureKey } from '../task-failures';
 import { BLOCKED_VENUES } from '../orders/outbox';
-import { LISTED_BRACKETS, takeCorrections } from './ended-brackets';
 import { hasExits, isLive, isPlanned } from './groups';
 import { announcedOfExits, heldForExits } from './held';
-import { exitLot, isTrading, POSITION, REDEFINITIONS } from './situation';
-import { positionState, SoundPositions, type PositionState } from './sound-positions';
+import { isTrading, POSITION, REDEFINITIONS } from './situation';
 import { unfundedStops } from './unfunded';
-import { hasCashCheck, positionHistory, releasedOf, takenByExits } from './unreserved';
 
 /**
  * The rows of `group_wakes`. A trigger adds one for each change of a child, and only the group's next plan deletes it. Groups wait
@@ -213,7 +204,7 @@ function wakingOnce(cause: 'market' | 'position', selection: string): string {
     where not exists (select from group_wakes w where (w.account_id, w.group_id, w.cause) = (g.account_id, g.group_id, '${cause}'))`;
 }
 
-async function wakeFor(
+export async function wakeFor(
   cause: 'market' | 'position',
   queryable: Queryable,
   keys: readonly GroupKey[],
@@ -225,10 +216,10 @@ async function wakeFor(
   });
 }
 
-const OPEN = `g.progress ->> 'openQuantity'`;
+export const OPEN = `g.progress ->> 'openQuantity'`;
 
 /** The booked position of `g`. `heldForExits` is never more, and costs many times as much. */
-const BOOKED = `(
+export const BOOKED = `(
   select coalesce(there, 0) from held_against(g.account_id, g.symbol, case g.side when 'buy' then 'sell' else 'buy' end, g.venue))`;
 
 /** True if `held_for_exits` or announced fills may take something off that. */
@@ -264,67 +255,6 @@ export async function wakeByPositions(queryable: Queryable): Promise<void> {
     );
     await wakeFor('position', queryable, keys);
   });
-}
-
-/** Wakes the brackets that have released what the books now show as kept, unless other orders have taken the place of their exits. */
-export async function wakeByCorrections(queryable: Queryable, sound = new SoundPositions()): Promise<void> {
-  await takeCorrections(queryable);
-  const positions = await listSparePositions(queryable, sound);
-  await isolateInTurn(queryable, 'protection', positions, async ({ brackets, history, ...position }) => {
-    const grown = history === null ? [] : findTooSmall(brackets, history);
-    if (grown.length === 0) sound.add(position);
-    const limited = grown.find(({ needsRoom }) => needsRoom);
-    const room = limited === undefined ? '0' : await findFreeRoom(queryable, limited);
-    await wakeFor(
-      'position',
-      queryable,
-      grown.filter(({ needsRoom, growth }) => !needsRoom || growth.lte(room)),
-    );
-  });
-}
-
-interface SparePosition extends FailureKey, PositionState {
-  readonly brackets: readonly (ShrunkBracket & GroupKey & { readonly needsRoom: boolean })[];
-  readonly history: PositionHistory | null;
-}
-
-/** Lists the positions that are larger than their brackets claim, with the brackets that have released something. */
-function listSparePositions(queryable: Queryable, sound: SoundPositions): Promise<SparePosition[]> {
-  return allRows<SparePosition>(queryable, {
-    name: 'list-spare-positions',
-    text: `
-      with positions as materialized (
-        select ${POSITION}, sum(claimed_quantity) as claimed, array_agg(group_id) filter (where ${releasedOf('g')} <> '0') as shrunk,
-               row(count(*), sum(revision), max(updated_at), count(cancel_requested_at))::text as plans
-        from ${LISTED_BRACKETS} g where ${isPlanned('g')}
-        group by ${POSITION} having bool_or(${releasedOf('g')} <> '0') and ${BOOKED} > sum(claimed_quantity)
-      ), larger as materialized (
-        select g.*, ${positionState('g', 'claimed, plans')} from positions g where ${heldForExits('g')} - ${announcedOfExits('g')} > claimed
-      ), spare as materialized (
-        select account_id, symbol, position, state, shrunk, ${hasCashCheck('g')} as is_checked, ${positionHistory('g')} as history
-        from larger g where state not in (select unnest($1::text[]))
-      )
-      select account_id as "accountId", symbol as "item", position, state, history as "history", (
-        select json_agg(json_build_object(
-          'accountId', g.account_id, 'groupId', g.group_id, 'open', ${OPEN}, 'released', ${releasedOf('g')},
-          'lot', trim_scale(${exitLot('g', 'i')})::text,
-          'needsRoom', p.is_checked or not ${isLive('g')}))
-        from order_groups g left join instruments i using (symbol)
-        where g.account_id = p.account_id and g.group_id = any (p.shrunk)) as "brackets"
-      from spare p`,
-    values: [sound.listStates()],
-  });
-}
-
-/** Finds what no exit has taken of a group's position. */
-async function findFreeRoom(queryable: Queryable, key: GroupKey): Promise<string> {
-  const row = await firstRow<{ room: string | null }>(queryable, {
-    text: `
-      select trim_scale(${heldForExits('g')} - ${takenByExits('g', () => 'true')})::text as "room"
-      from order_groups g where g.account_id = $1::text and g.group_id = $2::text`,
-    values: [key.accountId, key.groupId],
-  });
-  return row?.room ?? '0';
 }
 
 /** Wakes the brackets whose account can no longer pay for their stop, or can do so again. */

@@ -1,4 +1,4 @@
-import { decimal, decimalText, roundDownTo, smallest, ZERO, type Decimal } from '../decimal';
+import { decimal, decimalText, largest, roundDownTo, smallest, ZERO, type Decimal } from '../decimal';
 import { sharePosition, type PositionHistory } from './shares';
 
 /** Compares the shares of a position with what its brackets have planned, and with their stops. */
@@ -48,6 +48,32 @@ export function findTooSmall<B extends ShrunkBracket>(
     const growth = spare.gte(released) ? decimal(released) : roundDownTo(spare, lot);
     return growth.gt(ZERO) ? [{ ...bracket, growth }] : [];
   });
+}
+
+export interface ClaimingBracket extends Omit<ShrunkBracket, 'lot'> {
+  readonly claimed: string;
+}
+
+/**
+ * Finds the brackets that claim a part of a younger one's share, and the most that each may keep. That happens if the younger one
+ * has bought before they have shrunk for a sale. None goes below its own share, and none yields what a spare quantity can provide.
+ * @param brackets oldest first
+ */
+export function findDisplacing(
+  brackets: readonly ClaimingBracket[],
+  history: PositionHistory,
+): Map<string, string> {
+  const shares = sharePosition(history);
+  const unclaimed = brackets.reduce((rest, { claimed }) => rest.minus(claimed), decimal(history.held));
+  let needed = ZERO.minus(largest(unclaimed, ZERO));
+  const limits = new Map<string, string>();
+  for (const { groupId, open, claimed, released } of brackets.toReversed()) {
+    const kept = largest(decimal(shares.get(groupId)?.kept ?? open), ZERO);
+    const excess = largest(smallest(decimal(claimed).minus(kept), needed), ZERO);
+    if (excess.gt(ZERO)) limits.set(groupId, decimalText(decimal(claimed).minus(excess)));
+    needed = needed.minus(excess).plus(largest(smallest(kept.minus(open), decimal(released)), ZERO));
+  }
+  return limits;
 }
 
 /** A bracket that wants a stop, by its orders alone. */

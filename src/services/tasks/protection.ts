@@ -3,7 +3,8 @@ import { checkAftermath } from '../../db/margin/aftermath';
 import { SETTLE_MS } from '../../db/order-groups/ended-brackets';
 import { checkProtection } from '../../db/order-groups/protection';
 import { SoundPositions } from '../../db/order-groups/sound-positions';
-import { wakeByCorrections, wakeByFunds } from '../../db/order-groups/wakes';
+import { wakeByCorrections } from '../../db/order-groups/share-wakes';
+import { wakeByFunds } from '../../db/order-groups/wakes';
 import { inTransaction } from '../../db/transaction';
 import { defineTask } from './task';
 
