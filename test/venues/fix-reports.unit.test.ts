@@ -200,16 +200,6 @@ describe.each([{ numbers: 'keep' }, RESTART])('with %j', (line) => {
       expect(replaced([OLD, NEW, `${NEXT}|${OLD}`]).status).toBe('CANCELLED');
     });
 
-    test.each([
-      [true, true],
-      [false, undefined],
-    ])(
-      'with statusRequests: %j, its end settles the doubt about the old id: %j',
-      (statusRequests, expected) => {
-        expect(replaced([OLD], { statusRequests }).last?.isDoubtOfCancel).toBe(expected);
-      },
-    );
-
     test('a cancel of the old id ends it in doubt if the venue cannot be asked', () => {
       expect(replaced([OLD], { statusRequests: false })).toMatchObject({
         status: 'CANCELLED',

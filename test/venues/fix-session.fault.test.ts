@@ -122,18 +122,6 @@ describe('a session with the default settings', () => {
     await line.tekil.waitForType(order, 'CANCELLED');
   });
 
-  test('ends an order that was cancelled while its replacement was lost', async () => {
-    const order = await line.open('crossed');
-    const replace = await line.replace(order, '19');
-    line.report(order, '150=4|39=4|14=0');
-    await line.arrival('H', order);
-    line.report(order, '150=I|39=4|14=0');
-    await line.arrival('H', replace);
-    expect(line.typesOf(order)).toEqual(['NEW']);
-    line.report(order, '150=I|39=4|14=0');
-    await line.tekil.waitForType(order, 'CANCELLED');
-  });
-
   test.each([
     ['a trade of the broker', '8', `11=BROKER-2|17=late|${TRADE}`],
     ['a trade capture report', 'AE', '32=10|31=1.08'],

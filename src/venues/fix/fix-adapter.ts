@@ -275,6 +275,7 @@ export class FixAdapter {
     const translation = await this.#translate(message, order, {
       isAsked: refusedType === undefined ? this.#fates.mayBeAsked(id) : refusedType === 'H',
       askedId,
+      askedAtMs,
       followsCancel: questions.some((question) => question.id === id && question.followsCancel),
       awaitsCheck: isCheck === true,
     });
@@ -331,7 +332,7 @@ export class FixAdapter {
   async #translate(
     message: FixMessage,
     order: NamedOrder,
-    asked: Pick<CheckContext, 'isAsked' | 'askedId' | 'followsCancel' | 'awaitsCheck'>,
+    asked: Pick<CheckContext, 'isAsked' | 'askedId' | 'askedAtMs' | 'followsCancel' | 'awaitsCheck'>,
   ): Promise<CheckedTranslation> {
     const { id, orderId, command } = order;
     const history = await this.#kit.historyOf(orderId);

@@ -31,6 +31,7 @@ export interface OrderContext extends TradeContext, TermsContext {
   readonly isAsked: boolean;
   /** The ClOrdID of the oldest OrderStatusRequest for the order that has no answer. */
   readonly askedId?: string | undefined;
+  readonly askedAtMs?: number;
   /** True if the venue was asked about this replacement after it had answered that the order before it is cancelled. */
   readonly followsCancel?: boolean;
 }
@@ -78,6 +79,8 @@ const DUPLICATE_ORDER = '6';
 const UNKNOWN_ID = '1';
 /** MultiLegReportingType (442). */
 const LEG = '2';
+/** The time that a venue has to enter a replacement. The kit's last question about a doubt comes after 20 seconds. */
+const MAX_REPLACING_MS = 15_000;
 const NOT_REPLACED = 'the venue has cancelled the order instead';
 
 export function translate(message: FixMessage, context: OrderContext, dialect: Dialect): Translation {
@@ -219,10 +222,14 @@ function translateStatus(
   return { reports: isStated ? [{ orderStatus }] : [], doubt: tradeInNotice(message) };
 }
 
-/** A venue that has never got a replacement answers the question about it with the order's earlier id. */
-function askedReplacement({ history, askedId }: OrderContext): Report {
-  const id = openReplacements(history).at(-1)?.id;
-  return id !== undefined && id === askedId ? { id } : {};
+/**
+ * A venue that has never got a replacement answers the question about it with the order's earlier id. So does one that is still
+ * entering it, so an early answer stays a doubt of the kit.
+ */
+function askedReplacement({ history, askedId, askedAtMs = 0 }: OrderContext): Report {
+  const open = openReplacements(history).at(-1);
+  if (open === undefined || open.id !== askedId) return {};
+  return askedAtMs > Date.parse(open.sentAt) + MAX_REPLACING_MS ? { id: open.id } : {};
 }
 
 function tradeInNotice(message: FixMessage): string | undefined {
@@ -247,12 +254,13 @@ function doubtfulCancel(
   const isReplacing = openReplacements(history).length > 0;
   const isCertain = kind === 'STATUS' ? [id, askedId].includes(latest) : id === latest && !isReplacing;
   if (isCertain || command === 'CANCEL') return undefined;
-  const doubt = `${nameOf(message)} may cancel the order only to replace it`;
+  // Some venues give each cancel the same ExecID.
+  const doubt = `${nameOf(message, true)} may cancel the order only to replace it`;
   const total = totalOf(message, context);
   if (!statusRequests) return { reports: [{ type: 'CANCELLED', ...total }], doubt };
   // This status counts if the venue refuses the replacement, and then doesn't know the order.
   const reports = [{ orderStatus: isReplacing ? ('CANCELLED' as const) : undefined, ...total }];
-  if (kind !== 'STATUS') return { reports, doubt, isDoubtOfCancel: true };
+  if (kind !== 'STATUS') return { reports, doubt, isDoubtOfCancel: tradeInNotice(message) === undefined };
   // Each answer has a new time, with which it would raise a new doubt.
   return { reports: [{ ...reports[0], executedAt: undefined }], ask: latest, isCancelled: true };
 }

@@ -161,8 +161,8 @@ function secondReport(message: FixMessage): string {
 }
 
 /** Tells a message from others of its order, but not from its own copies. */
-export function nameOf(message: FixMessage): string {
-  const tags = [35, 150, 17, 14, ...(message.get(17) === undefined ? [60] : [])];
+export function nameOf(message: FixMessage, hasTime = message.get(17) === undefined): string {
+  const tags = [35, 150, 17, 14, ...(hasTime ? [60] : [])];
   const fields = tags.filter((tag) => message.get(tag) !== undefined);
   return `the message ${fields.map((tag) => `${tag}=${String(message.get(tag))}`).join(' ')}`;
 }
