@@ -25,15 +25,17 @@ describe('the examples', () => {
 });
 
 test("an account's backlog of submissions does not hold up another account", async () => {
+  const { pool } = tekil.system.database;
+  const { rowCount: ofExamples } = await pool.query('select from orders');
   await tekil.processes.get('order-api')!.kill();
   const flood = await Promise.all(Array.from({ length: BACKLOG }, () => startOrder(tekil.client, anInput())));
   const other = await startOrder(tekil.client, anInput({ accountId: 'other' }));
   tekil.processes.set('order-api', await tekil.system.start('order-api'));
   const countEarlierOrders = async (): Promise<number> => {
-    const { rows } = await tekil.system.database.pool.query<{ earlier: number }>(
+    const { rows } = await pool.query<{ earlier: number }>(
       `select count(*)::integer as earlier from orders where id < (select id from orders where account_id = 'other')`,
     );
-    return rows[0]!.earlier;
+    return rows[0]!.earlier - ofExamples!;
   };
   expect(await other.result()).toMatchObject({ status: 201 });
   expect(await countEarlierOrders()).toBeLessThan(BACKLOG / 4);
