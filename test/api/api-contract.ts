@@ -60,7 +60,7 @@ export function testGeneratedRequests(examples: number): void {
     });
 
     const runWith = async (scope: keyof typeof PATHS): Promise<unknown> => {
-      const { key } = await api.client('acme', scope);
+      const { key } = await api.client('acme', scope, { mayMoveMoney: scope === 'operator' });
       const report = join(folder, `${scope}.json`);
       const options = {
         url: `http://127.0.0.1:${api.port}`,

@@ -53,8 +53,7 @@ async function setup() {
     relay: (type: ExecutionType, change: Partial<Execution>) =>
       applyTo(pool, order, anExecutionOf(order, type, { source: 'RELAY', executedAt: earlier, ...change })),
     bustedFill: (quantity: string, executionId: string) => {
-      const executedAt = new Date(Date.now() - 60_000).toISOString();
-      const fill = anExecutionOf(order, 'FILL', { quantity, executedAt, executionId });
+      const fill = anExecutionOf(order, 'FILL', { quantity, executedAt: earlier, executionId });
       return applyTo(pool, order, fill, anExecutionOf(order, 'BUST', { refExecutionId: executionId }));
     },
     /** The attention and the number of open notices after a turn of the task. */

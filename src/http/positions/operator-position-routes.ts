@@ -108,5 +108,3 @@ function placeOf(cursor: string | undefined): {
   const [afterAccount = '', afterSymbol = ''] = decodeCursor(cursor, /^[\w-]{1,64} \S{1,32}$/).split(' ');
   return { afterAccount, afterSymbol };
 }
-
-/** @throws {ProblemError} if the path can't be that of a position */
