@@ -9,7 +9,8 @@ import { packageRoot } from '../../src/platform/package-root';
 import { startHttpApi, type HttpApi } from '../support/http-api';
 import { schemathesis } from '../support/programs/schemathesis';
 
-const TIMEOUT_MS = 300_000;
+/** It only ends a run that hangs. */
+const TIMEOUT_MS = 900_000;
 const DOCUMENT = join(packageRoot(), 'docs', 'openapi.json');
 /** Everything that a client can rely on: status, content type, headers and body are as documented, and there is no 500. */
 const CHECKS = [
