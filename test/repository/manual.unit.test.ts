@@ -196,6 +196,7 @@ describe('the search', () => {
       'What happens when a customer gets a margin call, and are positions liquidated automatically?',
       'margin.md#margin-and-close-out',
     ],
+    ['Can I cap how large a single order from one customer may be?', 'limits.md#set-limits'],
     ['fat finger', 'limits.md#set-limits'],
   ])('answers "%s" first, although the manual has other words for it', (query, expected) => {
     expect(search(query)[0]?.address).toBe(`/docs/${expected}`);

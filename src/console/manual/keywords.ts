@@ -22,7 +22,7 @@ export const KEYWORDS: Readonly<Record<string, Readonly<Record<string, string>>>
   'docs/orders.md': {
     'place-an-order': 'order entry, submit, REST endpoint, required fields, client order id format',
     'what-do-i-do-after-a-timeout':
-      'duplicate order, resend, resubmit, double submission, network error, no response',
+      'duplicate order, resend, resubmit, double submission, network error, no response, request times out, send again, two orders',
     'order-types': 'slippage, maximum deviation, weekend gap, pending order, stop trigger, marketable limit',
     'time-in-force': 'TIF, validity, duration, order expiry, expiration, good til canceled',
     'follow-an-order': 'pagination, paginate, page size, next page, poll status, query orders',

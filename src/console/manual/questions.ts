@@ -48,13 +48,23 @@ function countTerms({ heading, place, keywords = [], text }: Section): Map<strin
   return counts;
 }
 
-function weighTerms(question: string): Map<string, number> {
-  const terms = phrasesOf(question)
-    .flatMap(tokensOf)
-    .flatMap((word) => termOf(word) ?? []);
-  return new Map([
-    ...terms.map((term) => [term, isSynonym(term) ? SYNONYM_WEIGHT : 1] as const),
-    ...pairsOf(question).map((pair) => [pair, PAIR_WEIGHT] as const),
+interface Asked {
+  readonly weight: number;
+  /** The term of the word's synonyms. */
+  readonly synonym?: string | undefined;
+}
+
+function weighTerms(question: string): Map<string, Asked> {
+  const terms = phrasesOf(question).flatMap((phrase) =>
+    tokensOf(phrase)
+      .flatMap((word) => termOf(word) ?? [])
+      .map(
+        (term) => [term, { weight: isSynonym(term) ? SYNONYM_WEIGHT : 1, synonym: phrase.synonym }] as const,
+      ),
+  );
+  return new Map<string, Asked>([
+    ...terms,
+    ...pairsOf(question).map((pair) => [pair, { weight: PAIR_WEIGHT }] as const),
   ]);
 }
 
@@ -73,9 +83,10 @@ export function createRanking<T extends Section>(
     return Math.log(1 + (counted.length - holders + 0.5) / (holders + 0.5));
   };
   return (question) => {
-    const asked = [...weighTerms(question)].map(([term, weight]) => ({
+    // "Customer" is rare only because the manual says "client", so it tells no more than that.
+    const asked = [...weighTerms(question)].map(([term, { weight, synonym = term }]) => ({
       term,
-      worth: weight * rarityOf(term),
+      worth: weight * Math.min(rarityOf(term), rarityOf(synonym)),
     }));
     const answers = counted.flatMap(({ section, weight, counts }) => {
       const found = asked.filter(({ term }) => counts.has(term));

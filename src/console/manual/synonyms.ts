@@ -19,7 +19,7 @@ export const SYNONYMS: readonly (readonly string[])[] = [
   ['OCO', 'one cancels the other', 'bracket'],
   ['rate limit', 'throttle'],
   ['end of day', 'EOD', 'close the day', 'close a day'],
-  ['venue', 'LP', 'liquidity provider', 'exchange'],
+  ['venue', 'LP', 'liquidity provider', 'exchange', 'counterparty'],
   ['open order', 'working order', 'resting order', 'live order', 'pending order'],
   ['close-out', 'stop-out', 'liquidation', 'liquidate'],
   ['execution', 'execution report', 'exec report'],
