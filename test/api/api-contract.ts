@@ -53,7 +53,8 @@ export function testGeneratedRequests(examples: number): void {
     let api: HttpApi;
     const folder = mkdtempSync(join(tmpdir(), 'tekil-contract-'));
     beforeAll(async () => {
-      api = await startHttpApi();
+      // Nobody publishes the decisions about money, so their answers stay pending.
+      api = await startHttpApi({ answerDeadlineMs: 500 });
     });
     afterAll(async () => {
       await api.stop();
