@@ -6,8 +6,8 @@ import { BRACKET } from './played-venues';
 let desk: Desk;
 afterEach(() => desk.close());
 
-async function setup(): Promise<void> {
-  desk = await Desk.open();
+async function setup(symbol?: string): Promise<void> {
+  desk = await Desk.open({ symbol });
   await desk.enter(BRACKET);
   await desk.submit({ ...BRACKET, groupId: 'h' });
 }
@@ -76,4 +76,43 @@ test('a sale after the purchase is the loss of the younger bracket', async () =>
   await desk.fill('h:entry:1');
   await desk.trade('sale', -60);
   expect(await exits()).toEqual({ stops: [100, 40], takeProfits: [100, 40], attention: [] });
+});
+
+test('the older bracket yields nothing while a stop of the client leaves the younger one no room', async () => {
+  await setup();
+  await desk.tekil.account.accepted({ symbol: 'ACME', side: 'sell', quantity: '1', stopPrice: '90' });
+  await desk.serve();
+  await desk.trade('sale', -60);
+  await desk.fill('h:entry:1', 60);
+  await desk.end('h:entry:1');
+  expect(await exits()).toMatchObject({ stops: [100, 0], attention: [] });
+});
+
+test('the younger bracket grows only when the venue has made the older stop smaller', async () => {
+  await setup();
+  desk.stuck.silent.add('g:sl:1');
+  await desk.trade('sale', -60);
+  await desk.fill('h:entry:1');
+  expect(await exits()).toMatchObject({ stops: [100, 40] });
+  desk.stuck.silent.clear();
+  expect(await exits()).toEqual({ stops: [40, 100], takeProfits: [40, 100], attention: [] });
+});
+
+test('the older bracket yields no lot of which the younger one could only take a part', async () => {
+  await setup('LOTS');
+  await desk.order('sale', -60);
+  await desk.fill('sale', 3);
+  await desk.fill('h:entry:1');
+  await desk.fill('sale', 4);
+  expect(await exits()).toMatchObject({ stops: [100, 90], attention: [] });
+});
+
+test('a younger bracket that has ended comes back, however long the older stop takes to shrink', async () => {
+  await setup();
+  desk.stuck.silent.add('g:sl:1');
+  await desk.trade('sale', -100);
+  await desk.fill('h:entry:1');
+  for (let turn = 0; turn < 3; turn += 1) await desk.rest();
+  desk.stuck.silent.clear();
+  expect(await exits()).toEqual({ stops: [0, 100], takeProfits: [0, 100], attention: [] });
 });

@@ -3,7 +3,7 @@ import { closingSince } from './exit-room';
 import { hasExits, isLive } from './groups';
 import { announcedOfExits, heldForExits } from './held';
 import { POSITION } from './situation';
-import { takenByExits } from './unreserved';
+import { isPartlyTaken } from './unreserved';
 
 /**
  * A bracket whose position was closed by something else can come back for a week. The periodic checks only read it while it is in
@@ -20,7 +20,7 @@ const IS_HELD_BACK = `(
   ${closingSince('g')} is not null or g.has_later_exits
   or booked is distinct from ${heldForExits('g')} - ${announcedOfExits('g')}
     + case g.side when 'buy' then unbooked_fees_at(g.account_id, g.symbol, g.venue) else 0 end
-  or ${takenByExits('g', (order) => `coalesce(${order}.group_role, 'slice') not in ('stopLoss', 'takeProfit')`)} > 0)`;
+  or ${isPartlyTaken('g')})`;
 
 /**
  * Selects the ids of the check's `brackets` that have become settled, unless they have a gap. A bracket whose purchase was busted has not,
@@ -82,5 +82,19 @@ export async function takeCorrections(queryable: Queryable): Promise<void> {
       delete from corrected_accounts
       where id = any (array(select id from corrected_accounts order by id limit ${MAX_CORRECTIONS} for update skip locked))
       returning account_id, since`),
+  });
+}
+
+/** Keeps brackets listed that are about to come back, although their position looks settled. */
+export async function keepListed(
+  queryable: Queryable,
+  accountId: string,
+  brackets: readonly { readonly groupId: string }[],
+): Promise<void> {
+  await queryable.query({
+    text: `
+      update open_brackets set settled_at = null
+      where account_id = $1::text and group_id = any ($2::text[]) and settled_at is not null`,
+    values: [accountId, brackets.map(({ groupId }) => groupId)],
   });
 }

@@ -15,8 +15,8 @@ import { isUnpaused } from '../task-failures';
 import { inTransaction } from '../transaction';
 import { hasEnded, listCorrectedBrackets, RETURNS_FOR, SETTLED, SETTLE_MS } from './ended-brackets';
 import { isLive, listChildren } from './groups';
-import { heldForExits } from './held';
-import { exitLot, POSITION, REDEFINITIONS } from './situation';
+import { exitLot, heldForExits } from './held';
+import { POSITION, REDEFINITIONS } from './situation';
 import { positionState, SoundPositions, type PositionState } from './sound-positions';
 
 /**

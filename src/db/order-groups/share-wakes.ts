@@ -1,3 +1,4 @@
+import type { Decimal } from '../../domain/decimal';
 import type { GroupKey } from '../../domain/order-groups/group';
 import {
   findDisplacing,
@@ -9,12 +10,20 @@ import type { PositionHistory } from '../../domain/order-groups/shares';
 import { isolateInTurn } from '../isolation';
 import { allRows, firstRow, type Queryable } from '../pool';
 import type { FailureKey } from '../task-failures';
-import { LISTED_BRACKETS, takeCorrections } from './ended-brackets';
+import { keepListed, LISTED_BRACKETS, takeCorrections } from './ended-brackets';
 import { isLive, isPlanned } from './groups';
-import { announcedOfExits, heldForExits } from './held';
-import { exitLot, POSITION } from './situation';
+import { announcedOfExits, exitLot, heldForExits } from './held';
+import { POSITION } from './situation';
 import { positionState, SoundPositions, type PositionState } from './sound-positions';
-import { claimingBrackets, hasCashCheck, positionHistory, releasedOf, takenByExits } from './unreserved';
+import {
+  claimingBrackets,
+  hasCashCheck,
+  isBracketExit,
+  isPartlyTaken,
+  positionHistory,
+  releasedOf,
+  takenByExits,
+} from './unreserved';
 import { BOOKED, OPEN, wakeFor } from './wakes';
 
 /** Compares the brackets that have released something with their shares by the position's history. */
@@ -26,29 +35,38 @@ import { BOOKED, OPEN, wakeFor } from './wakes';
 export async function wakeByCorrections(queryable: Queryable, sound = new SoundPositions()): Promise<void> {
   await takeCorrections(queryable);
   const positions = await listShrunkPositions(queryable, sound);
-  await isolateInTurn(
-    queryable,
-    'protection',
-    positions,
-    async ({ brackets, claims, history, ...position }) => {
-      const { accountId, hasSpare } = position;
-      const grown = history === null || !hasSpare ? [] : findTooSmall(brackets, history);
-      const displacing = history === null ? [] : [...findDisplacing(claims, history).keys()];
-      if (grown.length + displacing.length === 0) sound.add(position);
-      const limited = grown.find(({ needsRoom }) => needsRoom);
-      const room = limited === undefined ? '0' : await findFreeRoom(queryable, limited);
-      await wakeFor('position', queryable, [
-        ...displacing.map((groupId) => ({ accountId, groupId })),
-        ...grown.filter(({ needsRoom, growth }) => !needsRoom || growth.lte(room)),
-      ]);
-    },
-  );
+  await isolateInTurn(queryable, 'protection', positions, async (position) => {
+    const { accountId, brackets, claims, history, hasSpare, isShrinking } = position;
+    const small = history === null ? [] : findTooSmall(brackets, history);
+    const displacing = history === null ? [] : [...findDisplacing(claims, history).keys()];
+    const awaitsOlder = small.length > 0 && (displacing.length > 0 || isShrinking);
+    const grown = hasSpare ? small : [];
+    if (awaitsOlder) await keepListed(queryable, accountId, small);
+    else if (grown.length === 0) sound.add(position);
+    await wakeFor('position', queryable, [
+      ...displacing.map((groupId) => ({ accountId, groupId })),
+      ...(await withRoom(queryable, grown)),
+    ]);
+  });
+}
+
+type Bracket = ShrunkBracket & GroupKey & { readonly needsRoom: boolean };
+
+async function withRoom(
+  queryable: Queryable,
+  grown: readonly (Bracket & { readonly growth: Decimal })[],
+): Promise<GroupKey[]> {
+  const limited = grown.find(({ needsRoom }) => needsRoom);
+  const room = limited === undefined ? '0' : await findFreeRoom(queryable, limited);
+  return grown.filter(({ needsRoom, growth }) => !needsRoom || growth.lte(room));
 }
 
 interface ShrunkPosition extends FailureKey, PositionState {
-  readonly brackets: readonly (ShrunkBracket & GroupKey & { readonly needsRoom: boolean })[];
-  /** True if it is larger than its brackets claim. */
+  readonly brackets: readonly Bracket[];
+  /** True if it is larger than its brackets claim and cover. */
   readonly hasSpare: boolean;
+  /** True if the venue has yet to make the exits of an older bracket smaller. */
+  readonly isShrinking: boolean;
   /** Empty unless a bracket that has released something has an older one that claims something. */
   readonly claims: readonly ClaimingBracket[];
   readonly history: PositionHistory | null;
@@ -56,6 +74,10 @@ interface ShrunkPosition extends FailureKey, PositionState {
 
 const HAS_OLDER_CLAIM = `coalesce(
   min(accepted_at) filter (where claimed_quantity > 0) < max(accepted_at) filter (where ${releasedOf('g')} <> '0'), false)`;
+
+/** What an older bracket has yielded is only spare once the venue has made its exits smaller. */
+const HAS_SPARE = `${heldForExits('g')} - ${announcedOfExits('g')} > claimed
+  and case when has_older_claim then ${heldForExits('g')} > ${takenByExits('g', isBracketExit)} else true end`;
 
 /** Lists the positions from which a bracket may get back what it has released: from a spare quantity, or from an older bracket. */
 function listShrunkPositions(queryable: Queryable, sound: SoundPositions): Promise<ShrunkPosition[]> {
@@ -68,15 +90,16 @@ function listShrunkPositions(queryable: Queryable, sound: SoundPositions): Promi
         from ${LISTED_BRACKETS} g where ${isPlanned('g')}
         group by ${POSITION} having bool_or(${releasedOf('g')} <> '0') and (${HAS_OLDER_CLAIM} or ${BOOKED} > sum(claimed_quantity))
       ), candidates as materialized (
-        select g.*, has_spare, ${positionState('g', 'claimed, plans')}
-        from positions g, lateral (select ${heldForExits('g')} - ${announcedOfExits('g')} > claimed as has_spare offset 0) s
+        select g.*, has_spare, ${positionState('g', `claimed, plans, has_spare, has_older_claim and ${isPartlyTaken('g')}`)}
+        from positions g, lateral (select ${HAS_SPARE} as has_spare offset 0) s
         where has_spare or has_older_claim
       ), changed as materialized (
-        select account_id, symbol, position, state, shrunk, has_spare, has_older_claim,
+        select ${POSITION}, position, state, claimed, shrunk, has_spare, has_older_claim,
                ${hasCashCheck('g')} as is_checked, ${positionHistory('g')} as history
         from candidates g where state not in (select unnest($1::text[]))
       )
       select account_id as "accountId", symbol as "item", position, state, history as "history", has_spare is true as "hasSpare",
+             has_older_claim and ${takenByExits('p', isBracketExit)} > claimed as "isShrinking",
              case when has_older_claim then ${claimingBrackets('p', 'history')} else '[]' end as "claims", (
         select json_agg(json_build_object(
           'accountId', g.account_id, 'groupId', g.group_id, 'open', ${OPEN}, 'released', ${releasedOf('g')},

@@ -23,11 +23,6 @@ import { findShare, hasCashCheck, lockRoom } from './unreserved';
 /** The columns of `order_groups` that name a position, as SQL. */
 export const POSITION = 'account_id, symbol, side, venue';
 
-/** The step in which the exits of a group are rounded, or a larger one. */
-export const exitLot = (group: string, instrument: string): string => `
-  case when not ${instrument}.is_sample then ${instrument}.lot_size
-       else greatest(${instrument}.lot_size, power(10::numeric, -scale((${group}.request ->> 'quantity')::numeric))) end`;
-
 /** The splits and symbol changes of all accounts, as SQL. */
 export const REDEFINITIONS = `(
   select account_id, symbol, effective_at from position_adjustments where new_units is not null

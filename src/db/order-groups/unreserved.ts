@@ -6,7 +6,7 @@ import { exclusive, LOCKS } from '../locks';
 import { isClosingOrder } from '../orders/close-link';
 import { firstRow, type Queryable } from '../pool';
 import { isPlanned } from './groups';
-import { heldForExits, positionOf } from './held';
+import { exitLot, heldForExits, positionOf } from './held';
 
 /** What a bracket has to know before its exits take a quantity that they had given up. */
 
@@ -15,14 +15,23 @@ const GROUP = 'g.account_id = $1::text and g.group_id = $2::text';
 export const positionHistory = (group: string): string => `position_history(${positionOf(group)})`;
 export const releasedOf = (group: string): string => `${group}.progress #>> '{state,released}'`;
 
-/** Each `ClaimingBracket` in the `history` of a position, as SQL. */
+/** True if an order is the exit of a bracket, as SQL. */
+export const isBracketExit = (order: string): string =>
+  `coalesce(${order}.group_role, 'slice') in ('stopLoss', 'takeProfit')`;
+
+/** True if other orders than exits take a part of a position, as SQL. A bracket may then have no room to grow. */
+export const isPartlyTaken = (position: string): string =>
+  `${takenByExits(position, (order) => `not ${isBracketExit(order)}`)} > 0`;
+
+/** Each `ClaimingBracket` in the `history` of a position, as SQL. There are none while it `isPartlyTaken`. */
 export const claimingBrackets = (position: string, history: string): string => `(
   select coalesce(json_agg(json_build_object(
     'groupId', b.group_id, 'open', b.progress ->> 'openQuantity', 'released', ${releasedOf('b')},
-    'claimed', trim_scale(b.claimed_quantity)::text) order by place), '[]')
+    'claimed', trim_scale(b.claimed_quantity)::text, 'lot', trim_scale(${exitLot('b', 'i')})::text) order by place), '[]')
   from json_array_elements_text(${history} -> 'groupIds') with ordinality listed (id, place), lateral (
     select * from order_groups where (account_id, group_id) = (${position}.account_id, listed.id) offset 0) b
-  where ${isPlanned('b')} and b.cancel_requested_at is null)`;
+  left join instruments i on i.symbol = b.symbol
+  where ${isPlanned('b')} and b.cancel_requested_at is null and not (select ${isPartlyTaken(position)}))`;
 
 export interface HistoricalShare {
   /** `Situation.kept` */

@@ -50,13 +50,13 @@ export function findTooSmall<B extends ShrunkBracket>(
   });
 }
 
-export interface ClaimingBracket extends Omit<ShrunkBracket, 'lot'> {
+export interface ClaimingBracket extends ShrunkBracket {
   readonly claimed: string;
 }
 
 /**
  * Finds the brackets that claim a part of a younger one's share, and the most that each may keep. That happens if the younger one
- * has bought before they have shrunk for a sale. None goes below its own share, and none yields what a spare quantity can provide.
+ * has bought before they have shrunk for a sale. They yield only what the younger ones will take, and never go below their own shares.
  * @param brackets oldest first
  */
 export function findDisplacing(
@@ -64,16 +64,19 @@ export function findDisplacing(
   history: PositionHistory,
 ): Map<string, string> {
   const shares = sharePosition(history);
+  // One that doesn't claim what it has open has lost its exits.
+  const working = brackets.filter(({ open, claimed }) => decimal(claimed).eq(open));
+  const growths = new Map(findTooSmall(working, history).map(({ groupId, growth }) => [groupId, growth]));
   const unclaimed = brackets.reduce((rest, { claimed }) => rest.minus(claimed), decimal(history.held));
   let needed = ZERO.minus(largest(unclaimed, ZERO));
   const limits = new Map<string, string>();
-  for (const { groupId, open, claimed, released } of brackets.toReversed()) {
-    const kept = largest(decimal(shares.get(groupId)?.kept ?? open), ZERO);
+  for (const { groupId, claimed } of brackets.toReversed()) {
+    const kept = largest(decimal(shares.get(groupId)?.kept ?? claimed), ZERO);
     const excess = largest(smallest(decimal(claimed).minus(kept), needed), ZERO);
     if (excess.gt(ZERO)) limits.set(groupId, decimalText(decimal(claimed).minus(excess)));
-    needed = needed.minus(excess).plus(largest(smallest(kept.minus(open), decimal(released)), ZERO));
+    needed = needed.minus(excess).plus(growths.get(groupId) ?? ZERO);
   }
-  return limits;
+  return needed.gt(ZERO) ? new Map<string, string>() : limits;
 }
 
 /** A bracket that wants a stop, by its orders alone. */
