@@ -12,7 +12,7 @@ import type {
 import type { VenueCommand } from '../src/contracts/venue-command';
 import { findOrder } from '../src/db/orders/orders';
 import { claimForWorkflow, isCancelWaiting, settleForWorkflow } from '../src/db/orders/outbox';
-import { storeReplacement } from '../src/db/orders/replacements';
+import { storeReplacement, type ReplacementRow } from '../src/db/orders/replacements';
 import {
   endUnsentOrder as storeEnd,
   recordCancelRequest,
@@ -99,8 +99,19 @@ export async function requestReplacement(
     if (other === undefined) return result;
     return storeReplacement(deps.pool, command, verdict, { [result.symbol]: quoteOf(other) ?? null });
   });
-  if (typeof row !== 'object' || 'code' in row || row.attempt === null || row.status !== 'PENDING') return {};
-  const { attempt, sentQuantity: quantity, sentLimitPrice: limitPrice, sentStopPrice: stopPrice } = row;
+  return typeof row !== 'object' || 'code' in row ? {} : replacementResultOf(row);
+}
+
+function replacementResultOf(row: ReplacementRow): ReplaceOrderResult {
+  const {
+    attempt,
+    status,
+    sentQuantity: quantity,
+    sentLimitPrice: limitPrice,
+    sentStopPrice: stopPrice,
+  } = row;
+  if (attempt === null) return {};
+  if (status !== 'PENDING') return status === 'UNANSWERED' ? { unanswered: attempt } : {};
   const terms = {
     ...(quantity === null ? {} : { quantity }),
     ...(limitPrice === null ? {} : { limitPrice }),

@@ -170,7 +170,7 @@ async function requestReplacement(
   { isOverdue, ...request }: SentReplacement,
 ): Promise<OrderStatus> {
   const { accountId, clientOrderId } = run.input.command.request;
-  const { pending } = await runActivity(
+  const { pending, unanswered } = await runActivity(
     run,
     'requestReplacement',
     { accountId, clientOrderId, ...request },
@@ -183,5 +183,6 @@ async function requestReplacement(
         ? withOverdueReplacement(run.ledger, pending.attempt, Date.now(), isOverdue === 'unsent')
         : withReplacement(run.ledger, pending.attempt, run.rules, Date.now());
   }
+  if (unanswered !== undefined) run.ledger = withOverdueReplacement(run.ledger, unanswered, Date.now());
   return run.status;
 }

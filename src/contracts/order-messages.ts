@@ -132,9 +132,11 @@ export type GuardedReplacement = ReplaceRequest & { readonly expected?: Values |
 
 export type ReplaceOrderCommand = OrderKey & GuardedReplacement & { readonly sentBy?: Sender };
 
-/** Present if the replacement is to be sent to the venue. */
 export interface ReplaceOrderResult {
+  /** Present if the replacement is to be sent to the venue. */
   readonly pending?: { readonly attempt: number; readonly terms: Partial<OrderTerms> };
+  /** The attempt, if it was given up without an answer. A workflow task that was lost may have done that, and asked nobody. */
+  readonly unanswered?: number;
 }
 
 /** A venue command that was never sent or got no answer. */

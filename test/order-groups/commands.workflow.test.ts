@@ -3,6 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { beginRecovery } from '../../src/db/books';
 import { bookExecutions } from '../../src/db/executions/apply-executions';
 import { recordBacklogs } from '../../src/db/orders/backlogs';
+import { findOrder } from '../../src/db/orders/orders';
+import { recordGivenUp } from '../../src/db/orders/venue-commands';
 import { findRecordedOrder } from '../../src/temporal/recorded-orders';
 import { secondText } from '../support/report-time';
 import { waitFor } from '../support/wait-for';
@@ -257,6 +259,16 @@ describe('a replacement', () => {
     const { handOver, until, sent } = await replace();
     await handOver();
     await until('g:sl:1', { replacement: { status: 'UNANSWERED' } });
+    await waitFor('the question', () => sent().length > 1);
+    expect(sent()).toEqual(ASKED);
+  });
+
+  test('is asked about if a lost workflow task has given it up', async () => {
+    const { pool, orders, keyOf, sent } = await replace();
+    const key = keyOf('g:sl:1');
+    await recordGivenUp(pool, { ...key, command: 'REPLACE', attempt: 1, sent: true });
+    const { replaceId } = (await findOrder(pool, key))!.replacement!;
+    await orders.requestReplacement(key, { replaceId, quantity: '100', isOverdue: true }, undefined);
     await waitFor('the question', () => sent().length > 1);
     expect(sent()).toEqual(ASKED);
   });
