@@ -230,7 +230,7 @@ const DAY_MESSAGE = 'must be a date such as "2026-03-14"';
 /** PostgreSQL has no year 0. */
 export const dayField = z.iso
   .date({ error: DAY_MESSAGE })
-  .refine((day) => !day.startsWith('0000'), DAY_MESSAGE)
+  .refine((day) => !day.startsWith('0000'), { error: DAY_MESSAGE, abort: true })
   .meta({ examples: ['2026-03-14'] });
 
 const MONTH_MESSAGE = 'must be a month such as "2026-03"';
