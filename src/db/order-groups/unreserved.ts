@@ -30,7 +30,7 @@ export const claimingBrackets = (position: string, history: string): string => `
     'claimed', trim_scale(b.claimed_quantity)::text, 'lot', trim_scale(${exitLot('b', 'i')})::text) order by place), '[]')
   from json_array_elements_text(${history} -> 'groupIds') with ordinality listed (id, place), lateral (
     select * from order_groups where (account_id, group_id) = (${position}.account_id, listed.id) offset 0) b
-  left join instruments i on i.symbol = b.symbol
+  left join lateral (select * from instruments where symbol = b.symbol offset 0) i on true
   where ${isPlanned('b')} and b.cancel_requested_at is null and not (select ${isPartlyTaken(position)}))`;
 
 export interface HistoricalShare {
