@@ -45,7 +45,10 @@ const ruleOf = async (accountId: string) => (await findRule(api.pool, { accountI
 async function tryExample({ method, path, body }: Operation<never>, key: string | string[], change = {}) {
   const client = path.startsWith('/v1/operator/') ? operator : trader;
   const content = { ...(body?.example as object), ...change };
-  const url = path.replace('{day}', '2026-03-13').replaceAll(/\{\w+\}/g, '1');
+  const url = path
+    .replace('{day}', '2026-03-13')
+    .replace('{venue}', 'main')
+    .replaceAll(/\{\w+\}/g, '1');
   const { json } = await call(method.toUpperCase(), url, key, content, client);
   const fields =
     json['fields'] ?? (json['errors'] as { field: string }[] | undefined)?.map(({ field }) => field);

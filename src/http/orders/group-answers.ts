@@ -4,7 +4,7 @@ import type { Author } from '../../db/audit-log';
 import { acceptGroup, findGroupOutcome, type GroupOutcome } from '../../db/order-groups/accept-group';
 import { cancelGroup } from '../../db/order-groups/cancel-group';
 import { describeGroup, findGroup, isCancelPublished, type GroupRow } from '../../db/order-groups/groups';
-import { type GroupKey, type GroupRequest } from '../../domain/order-groups/group';
+import type { GroupKey, GroupRequest } from '../../domain/order-groups/group';
 import { kindNameOf, kindOf } from '../../domain/order-groups/kinds';
 import type { OperatorDeps } from '../dependencies';
 import { ProblemError, type JsonResponse } from '../responses';
