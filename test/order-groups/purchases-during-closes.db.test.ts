@@ -1,6 +1,8 @@
+import { seeded } from '../support/seeded';
 import { Closing } from './closing';
 import { Desk } from './desk';
 import { api, BRACKET } from './played-venues';
+import { tradeDuringClose } from './random-closes';
 
 let desk: Desk;
 beforeEach(async () => {
@@ -56,3 +58,29 @@ test('a take profit makes room only once for an announced fill', async () => {
   await desk.rest();
   expect(desk.resting('takeProfit')).toEqual({ 'g:tp:1': 30 });
 });
+
+describe.each([true, false])('whether or not the groups plan before the purchase (%j)', (plans) => {
+  test.each([
+    ['waits', () => Promise.resolve(), 40],
+    ['sells', (closing: Closing) => closing.step(), 20],
+  ])('a sale while the close %s is the loss of the older bracket', async (_, advance, kept) => {
+    await desk.submit({ ...BRACKET, groupId: 'h' });
+    const closing = new Closing(desk, { quantity: '20' });
+    await closing.send();
+    await advance(closing);
+    await desk.trade('sale', -60);
+    if (plans) await desk.rest();
+    await desk.fill('h:entry:1');
+    await desk.rest();
+    expect(desk.resting()).toEqual({ 'g:sl:1': kept, 'h:sl:1': 100 });
+    expect(desk.resting('takeProfit')).toEqual({ 'g:tp:1': kept, 'h:tp:1': 100 });
+    expect([(await closing.finish()).status, desk.held]).toEqual(['DONE', kept + 100]);
+  });
+});
+
+test.each([3, 4, 6, 16])(
+  'the exits fit the position after random trades during a close, with the seed %d',
+  async (seed) => {
+    expect(await tradeDuringClose(desk, seeded(seed))).toBe('DONE');
+  },
+);

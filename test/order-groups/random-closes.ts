@@ -2,6 +2,7 @@ import assert from 'node:assert';
 import { Closing } from './closing';
 import { unfilled, type Desk, type VenueOrder } from './desk';
 import { sum } from './due-stops';
+import { BRACKET } from './played-venues';
 
 const STEPS = 10;
 
@@ -91,4 +92,40 @@ export async function sellLate(desk: Desk, random: () => number, log: string[]):
   const exits = sellable(desk, ({ role }) => role !== null);
   assert(exits <= desk.held, `the exits can sell ${exits} of ${desk.held}`);
   await desk.bookLateReports();
+}
+
+/** The position is in a bracket, and two younger ones wait. Purchases, sales and plans follow a close in a random sequence. Returns its status. */
+export async function tradeDuringClose(desk: Desk, random: () => number): Promise<string> {
+  const upTo = (most: number): number => Math.ceil(random() * most);
+  for (const groupId of ['h', 'i']) await desk.submit({ ...BRACKET, groupId });
+  const closing = new Closing(desk, { quantity: String(upTo(60)) });
+  await closing.send();
+  const check = async (): Promise<void> => {
+    await desk.rest();
+    const exits = sellable(desk, ({ role }) => role !== null);
+    assert(exits <= desk.held, `the exits can sell ${exits} of ${desk.held}`);
+  };
+  const enter = (id: string) => {
+    const open = unfilled(desk.orders.get(id)!);
+    return open > 0 && desk.fill(id, upTo(open));
+  };
+  const sell = (id: string) => {
+    const free = desk.held - sellable(desk, ({ role }) => role === null);
+    return free > 0 && desk.trade(id, -upTo(free));
+  };
+  const steps = [
+    sell,
+    sell,
+    (id: string) => desk.trade(id, upTo(30)),
+    () => enter('h:entry:1'),
+    () => enter('i:entry:1'),
+    () => desk.plan(),
+    () => closing.step(),
+    check,
+  ];
+  for (let count = 0; count < STEPS; count += 1) await steps[upTo(steps.length) - 1]!(`o${count}`);
+  await check();
+  const { status } = await closing.finish();
+  await check();
+  return status;
 }

@@ -3,6 +3,7 @@ import { MIN_PLACES, PACE_WINDOW_MS } from '../../domain/closes/admission';
 import type { GroupKey, GroupRequest } from '../../domain/order-groups/group';
 import type { StopBehind } from '../../domain/order-groups/move-turns';
 import { findTooLarge, type PlannedBracket } from '../../domain/order-groups/share-checks';
+import type { PositionHistory } from '../../domain/order-groups/shares';
 import { quoteText, type Quote } from '../../domain/price';
 import { isUnsettled } from '../close-status';
 import { isolateBatch } from '../isolation';
@@ -11,6 +12,7 @@ import { allRows, firstRow, type Queryable } from '../pool';
 import { defineQueue, type Queue } from '../queue';
 import type { FailureKey } from '../task-failures';
 import { BLOCKED_VENUES } from '../orders/outbox';
+import { historyOfClose } from './exit-room';
 import { hasExits, isLive, isPlanned } from './groups';
 import { announcedOfExits, heldForExits } from './held';
 import { isTrading, POSITION, REDEFINITIONS } from './situation';
@@ -228,20 +230,26 @@ const MAY_HOLD_LESS = `(
   or g.account_id in (select account_id from position_closes where ${isUnsettled('position_closes')})
   or g.account_id in (select account_id from orders where missing_quantity is not null))`;
 
+interface OverclaimedPosition extends FailureKey {
+  readonly held: string;
+  readonly brackets: readonly PlannedBracket[];
+  readonly history: PositionHistory | null;
+}
+
 /** Wakes the brackets whose share of a position has become too small, and the groups whose position was split or renamed. */
 export async function wakeByPositions(queryable: Queryable): Promise<void> {
   const outdated = `
     select account_id, group_id from order_groups g join ${REDEFINITIONS} r using (account_id, symbol)
     where ${isLive('g')} and ${isPlanned('g')} and r.effective_at > g.accepted_at`;
   const isExposed = `${isLive('g')} and ${isPlanned('g')} and ${hasExits('g')} and (${OPEN})::numeric > 0`;
-  const positions = await allRows<FailureKey & { held: string; brackets: PlannedBracket[] }>(queryable, {
+  const positions = await allRows<OverclaimedPosition>(queryable, {
     name: 'wake-by-positions',
     text: `
       with outdated as (${wakingOnce('position', outdated)}), positions as materialized (
         select ${POSITION}, sum((${OPEN})::numeric) as open, ${heldForExits('g')} - ${announcedOfExits('g')} as held
         from order_groups g where ${isExposed} group by ${POSITION} having ${MAY_HOLD_LESS} or sum((${OPEN})::numeric) > ${BOOKED}
       )
-      select account_id as "accountId", symbol as "item", trim_scale(held)::text as "held", (
+      select account_id as "accountId", symbol as "item", trim_scale(held)::text as "held", ${historyOfClose('p')} as "history", (
         select json_agg(json_build_object(
           'groupId', group_id, 'open', ${OPEN}, 'claimed', trim_scale(claimed_quantity)::text,
           'isChanged', exists (select from group_wakes w where (w.account_id, w.group_id, w.cause) = (g.account_id, g.group_id, 'order'))
@@ -250,8 +258,8 @@ export async function wakeByPositions(queryable: Queryable): Promise<void> {
       from positions p where open > held`,
   });
   await isolateBatch(queryable, 'group_markets', positions, async (some) => {
-    const keys = some.flatMap(({ accountId, held, brackets }) =>
-      findTooLarge(brackets, held).map(({ groupId }) => ({ accountId, groupId })),
+    const keys = some.flatMap(({ accountId, held, brackets, history }) =>
+      findTooLarge(brackets, held, history).map(({ groupId }) => ({ accountId, groupId })),
     );
     await wakeFor('position', queryable, keys);
   });

@@ -46,7 +46,9 @@ export function needsKept(situation: Situation): boolean {
 /** Corrects `Situation.held` after a purchase during a close, when the size of the position doesn't tell whose part is being sold. */
 export function heldDuringClose(held: string, share: Share | undefined): string {
   if (share === undefined) return held;
-  return share.isTakenByClose ? share.kept : decimalText(largest(decimal(held), decimal(share.kept)));
+  if (share.isTakenByClose) return share.kept;
+  // The younger brackets don't shrink below their shares, so those are not available.
+  return decimalText(largest(decimal(held).minus(share.keptByYounger), decimal(share.kept)));
 }
 
 function lackingNow(situation: Situation, held: string): Decimal {

@@ -1,4 +1,5 @@
 import { decimal, decimalText, largest, roundDownTo, smallest, ZERO, type Decimal } from '../decimal';
+import { heldDuringClose } from './open-quantity';
 import { sharePosition, type PositionHistory } from './shares';
 
 /** Compares the shares of a position with what its brackets have planned, and with their stops. */
@@ -14,8 +15,14 @@ export interface PlannedBracket {
 /**
  * Finds the brackets that have more open than the older ones leave. A changed one plans anyway, and only has to be told about older ones.
  * @param brackets oldest first
+ * @param history `PositionInClose.history`
  */
-export function findTooLarge(brackets: readonly PlannedBracket[], held: string): PlannedBracket[] {
+export function findTooLarge(
+  brackets: readonly PlannedBracket[],
+  held: string,
+  history: PositionHistory | null,
+): PlannedBracket[] {
+  const duringClose = history === null ? undefined : sharePosition(history);
   const shares = sharePosition({
     groupIds: brackets.map(({ groupId }) => groupId),
     moves: brackets.flatMap(({ groupId, claimed, isChanged }) =>
@@ -25,7 +32,8 @@ export function findTooLarge(brackets: readonly PlannedBracket[], held: string):
   });
   return brackets.filter(({ groupId, open, isChanged }) => {
     const older = decimal(shares.get(groupId)?.keptByOlder ?? '0');
-    return older.plus(open).gt(held) && (older.gt(ZERO) || !isChanged);
+    const left = heldDuringClose(decimalText(decimal(held).minus(older)), duringClose?.get(groupId));
+    return decimal(open).gt(left) && (older.gt(ZERO) || !isChanged);
   });
 }
 

@@ -31,6 +31,7 @@ export interface Share {
   readonly kept: string;
   /** What the older brackets have kept together. */
   readonly keptByOlder: string;
+  readonly keptByYounger: string;
   /** True if a close has taken some of it, and has spared a later purchase. */
   readonly isTakenByClose: boolean;
 }
@@ -156,6 +157,7 @@ class Claims {
       shares.set(groupId, {
         kept: fixedPointText(quantity),
         keptByOlder: fixedPointText(older),
+        keptByYounger: fixedPointText(this.#total - older - positive(quantity)),
         isTakenByClose: this.#takenByClose.has(groupId),
       });
       older += positive(quantity);
