@@ -47,7 +47,7 @@ async function tryExample({ method, path, body }: Operation<never>, key: string 
   const content = { ...(body?.example as object), ...change };
   const url = path
     .replace('{day}', '2026-03-13')
-    .replace('{venue}', 'main')
+    .replace('{venue}', 'another')
     .replaceAll(/\{\w+\}/g, '1');
   const { json } = await call(method.toUpperCase(), url, key, content, client);
   const fields =
