@@ -45,8 +45,12 @@ test('after a halt no order is accepted, and cancel-all ends all others although
         client.submit(aBody({ type: 'limit', limitPrice: '0.9', timeInForce: 'gtc' })),
       );
     const before = submitAll();
-    // One has its answer, and the others are on their way.
-    await Promise.race(before);
+    // One is accepted, and the others are on their way. The first answer may be OVERLOADED, because most must wait for a turn.
+    await Promise.any(
+      before.map(async (answer) => {
+        expect(await answer).toMatchObject({ status: 201 });
+      }),
+    );
     const halt = await operate('PATCH', 'trading-rules', { state: 'HALTED', reason: 'a test' });
     await Promise.all([...before, ...submitAll()]);
     await operate('POST', 'cancel-all', { acceptedBefore: halt['changedAt'], reason: 'a test' });
