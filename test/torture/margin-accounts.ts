@@ -1,5 +1,6 @@
 import { pollUntil } from '../../src/platform/repeat';
 import type { ApiClient, TestSystem } from '../support/system';
+import { OPEN } from './checker/judge';
 import type { Payment } from './checker/money';
 import type { MarginAccount } from './checker/valuation';
 import type { Enter } from './operators';
@@ -12,8 +13,10 @@ export const MARKETS = [
   { symbol: 'OIL', hard: 'ZINC', dark: 'TIN', side: 'buy', exit: 'sell', farLoss: '0.5', farGain: '1.7' },
   { symbol: 'GAS', hard: 'LEAD', dark: 'CORN', side: 'sell', exit: 'buy', farLoss: '1.7', farGain: '0.5' },
 ] as const;
-/** Faults can hold up an account's first order and its close-out. The market waits for each at most this long. */
+/** Faults can hold up a price's samples and a close-out. The market waits for each at most this long. */
 export const PATIENCE = { timeoutMs: 20_000, intervalMs: 500 };
+/** Without its position an account proves nothing, so the market outwaits several faults for it. */
+const ENTRY = { timeoutMs: 90_000, intervalMs: 1_000 };
 /** It covers 92 units. */
 const DEPOSIT = '1000';
 /** An account whose closing orders are rejected stays busy for the rest of the run. */
@@ -46,6 +49,15 @@ export function anOrder(
   change: object = {},
 ): Body {
   return { clientOrderId, symbol, side, quantity, type: 'market', timeInForce: 'gtc', ...change };
+}
+
+/** Tekil's own rows only set the pace. The result is undefined while the database is down. */
+export async function peek<Row extends object>(
+  { system }: Desk,
+  text: string,
+  ...values: unknown[]
+): Promise<Row[] | undefined> {
+  return (await system.database.pool.query<Row>(text, values).catch(() => undefined))?.rows;
 }
 
 export function transfer(
@@ -104,27 +116,28 @@ async function openAccount(
   return client;
 }
 
-function parse(answer = '{}'): { readonly code?: string; readonly allowedQuantity?: string | null } {
+function parse(answer = '{}'): { readonly allowedQuantity?: string | null } {
   return JSON.parse(answer) as object;
 }
 
-async function enterPosition(
-  { market, submit, signal }: Desk,
-  client: ApiClient,
-  symbol: string,
-  quantity: string,
-): Promise<void> {
+/** Orders until the account holds the symbol. There may be no price or no venue yet, and in an outage an accepted order expires. */
+async function enterPosition(desk: Desk, client: ApiClient, symbol: string, quantity: string): Promise<void> {
+  const { market, submit, signal } = desk;
+  const progress = `
+    select
+      exists (select from positions where account_id = $1 and symbol = $2 and quantity <> 0) as "isHeld",
+      exists (select from orders where account_id = $1 and symbol = $2 and status = any ($3)) as "isOrdered"`;
   let attempts = 0;
-  // There may be no price or no venue yet.
-  await pollUntil(
-    async () => {
-      const { code } = parse(
-        await submit(client, anOrder(market, `${symbol}-${(attempts += 1)}`, quantity, { symbol })),
-      );
-      return signal.aborted || code === undefined || undefined;
-    },
-    { ...PATIENCE, intervalMs: 1_000 },
-  );
+  await pollUntil(async () => {
+    const [now] =
+      (await peek<{ isHeld: boolean; isOrdered: boolean }>(desk, progress, client.accountId, symbol, [
+        ...OPEN,
+      ])) ?? [];
+    if (signal.aborted || now?.isHeld === true) return true;
+    if (now?.isOrdered === false)
+      await submit(client, anOrder(market, `${symbol}-${(attempts += 1)}`, quantity, { symbol }));
+    return undefined;
+  }, ENTRY);
 }
 
 async function enterWithStop(desk: Desk, client: ApiClient, symbol: string, quantity: string): Promise<void> {

@@ -12,6 +12,7 @@ import {
   MARKETS,
   openAccounts,
   PATIENCE,
+  peek,
   transfer,
   type Clients,
   type Desk,
@@ -97,11 +98,6 @@ function holdGap({ tape, market }: Stage): void {
   tape.hold(market.symbol, quoteAt(market, 'gap'));
   tape.hold(market.hard, quoteAt(market, 'hardGap'));
   tape.hold(market.dark, NO_QUOTE);
-}
-
-/** Tekil's own rows only set the pace. The result is undefined while the database is down. */
-async function peek({ system }: Stage, text: string, ...values: unknown[]): Promise<object[] | undefined> {
-  return (await system.database.pool.query<object>(text, values).catch(() => undefined))?.rows;
 }
 
 async function awaitSamples(stage: Stage, count: number): Promise<void> {
