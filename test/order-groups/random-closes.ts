@@ -88,10 +88,14 @@ export async function sellLate(desk: Desk, random: () => number, log: string[]):
     await closing.passDeadline();
     await closing.finish();
   }
+  await checkExitsAtRest(desk);
+  await desk.bookLateReports();
+}
+
+async function checkExitsAtRest(desk: Desk): Promise<void> {
   await desk.rest();
   const exits = sellable(desk, ({ role }) => role !== null);
   assert(exits <= desk.held, `the exits can sell ${exits} of ${desk.held}`);
-  await desk.bookLateReports();
 }
 
 /** The position is in a bracket, and two younger ones wait. Purchases, sales and plans follow a close in a random sequence. Returns its status. */
@@ -100,11 +104,7 @@ export async function tradeDuringClose(desk: Desk, random: () => number): Promis
   for (const groupId of ['h', 'i']) await desk.submit({ ...BRACKET, groupId });
   const closing = new Closing(desk, { quantity: String(upTo(60)) });
   await closing.send();
-  const check = async (): Promise<void> => {
-    await desk.rest();
-    const exits = sellable(desk, ({ role }) => role !== null);
-    assert(exits <= desk.held, `the exits can sell ${exits} of ${desk.held}`);
-  };
+  const check = () => checkExitsAtRest(desk);
   const enter = (id: string) => {
     const open = unfilled(desk.orders.get(id)!);
     return open > 0 && desk.fill(id, upTo(open));

@@ -14,6 +14,7 @@ export interface PlannedBracket {
 
 /**
  * Finds the brackets that have more open than the older ones leave. A changed one plans anyway, and only has to be told about older ones.
+ * After a purchase during a close, `heldDuringClose` decides what they leave.
  * @param brackets oldest first
  * @param history `PositionInClose.history`
  */

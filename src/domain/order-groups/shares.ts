@@ -31,6 +31,7 @@ export interface Share {
   readonly kept: string;
   /** What the older brackets have kept together. */
   readonly keptByOlder: string;
+  /** What the younger brackets have kept together. */
   readonly keptByYounger: string;
   /** True if a close has taken some of it, and has spared a later purchase. */
   readonly isTakenByClose: boolean;
