@@ -14,10 +14,10 @@ import { findCollisions } from '../../src/venues/kit/id-collisions';
 import { changeStates, readOwnership, storeCommands } from '../../src/venues/kit/journal-commands';
 import { openJournal } from '../../src/venues/kit/open-journal';
 import { anExecutionOf, anOrderCommand, keyOf } from '../support/orders';
+import { rowRanges } from '../support/row-ranges';
 import { anIdentifiedCommand } from '../venues/venue-commands';
 
 const JOURNAL = 'grown';
-const ROWS_PER_INSERT = 250_000;
 const TIMEOUT_MS = 60_000;
 
 /** One connection for each process, with its settings. */
@@ -129,8 +129,7 @@ async function insertRanges(
   size: number,
   inserts: (range: string) => string,
 ): Promise<void> {
-  for (let first = from; first < size; first += ROWS_PER_INSERT) {
-    const range = `generate_series(${first}, ${Math.min(first + ROWS_PER_INSERT, size) - 1}) n`;
+  for (const range of rowRanges(from, size - 1)) {
     // Checking the foreign keys would take most of the time.
     await pool.query(
       `set local session_replication_role = replica; ${inserts(range)}; select pg_stat_force_next_flush()`,

@@ -13,6 +13,7 @@ import { listAllFills, listFills, listSources, withOrderFees } from '../../src/d
 import { listAllPositions, listPositionChanges } from '../../src/db/positions/positions';
 import { listPeriodProfits } from '../../src/db/positions/profits';
 import { inTransaction } from '../../src/db/transaction';
+import { rowRanges } from '../support/row-ranges';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
 /** The tables that grow with every order. */
@@ -54,9 +55,7 @@ describe('with 100,000 orders, no table is read completely', () => {
     await connection.query('set session_replication_role = replica');
     const key = `'a' || n % 100, 'o' || n`;
     const time = `now() - n * interval '1 minute'`;
-    const range = 'generate_series(1, 100000) n';
-    // One after the other, because each has the time limit of a statement.
-    for (const insert of [
+    const inserts = (range: string): string[] => [
       `insert into orders (account_id, client_order_id, request_hash, symbol, side, order_type, quantity, time_in_force,
                           status, accepted_at)
       select ${key}, sha256(n::text::bytea), 'EURUSD', 'buy', 'market', 1, 'day', 'FILLED', ${time} from ${range}`,
@@ -73,9 +72,8 @@ describe('with 100,000 orders, no table is read completely', () => {
       `insert into position_changes (account_id, symbol, sequence, source, event_type, execution_id, client_order_id,
                                     quantity, average_price, realised_profit)
       select 'a' || n % 100, 'EURUSD', n, 'TEST', 'FILL', 'e' || n, 'o' || n, 1, 1, 0 from ${range}`,
-    ]) {
-      await connection.query(insert);
-    }
+    ];
+    for (const insert of rowRanges(1, 100_000).flatMap(inserts)) await connection.query(insert);
     connection.release(true);
     await database.pool.query('analyze');
   }, SETUP_TIMEOUT_MS);

@@ -8,6 +8,7 @@ import { inTransaction } from '../../src/db/transaction';
 import type { Execution } from '../../src/domain/execution';
 import { CHECKPOINT_INTERVAL } from '../../src/domain/position-steps';
 import { anExecutionOf, anOrderCommand, applyTo } from '../support/orders';
+import { rowRanges } from '../support/row-ranges';
 import { runTekil } from '../support/run-tekil';
 import { createTestDatabase, type TestDatabase } from '../support/test-database';
 
@@ -37,15 +38,16 @@ describe('a position of 100,000 fills', () => {
     await Promise.all(commands.map((command) => storeOrder(database.pool, command, {})));
     // Without statistics, the foreign key check of each fill would scan all orders.
     await database.pool.query('analyze orders');
-    await database.pool.query(
-      `insert into fills (source, execution_id, account_id, client_order_id, symbol, side, quantity, price,
-                          effective_quantity, effective_price, executed_at, position_sequence)
-       select 'TEST', 'E' || n, $1, 'o-' || (n - 1) / 100, 'EURUSD',
-              case (n - 1) / 100 % 2 when 0 then 'buy' else 'sell' end, q, p, q, p, now(), n
-       from (select n, 1 + n * 31 % 97 as q, 1 + (n * 17 % 1000) / 1000.0 as p
-             from generate_series(1, $2::integer) n) fills`,
-      [accountId, FILLS],
-    );
+    for (const range of rowRanges(1, FILLS)) {
+      await database.pool.query(
+        `insert into fills (source, execution_id, account_id, client_order_id, symbol, side, quantity, price,
+                            effective_quantity, effective_price, executed_at, position_sequence)
+         select 'TEST', 'E' || n, $1, 'o-' || (n - 1) / 100, 'EURUSD',
+                case (n - 1) / 100 % 2 when 0 then 'buy' else 'sell' end, q, p, q, p, now(), n
+         from (select n, 1 + n * 31 % 97 as q, 1 + (n * 17 % 1000) / 1000.0 as p from ${range}) fills`,
+        [accountId],
+      );
+    }
     await database.pool.query(
       `insert into positions (account_id, symbol, quantity, last_sequence) values ($1, 'EURUSD', 0, $2)`,
       [accountId, FILLS],
