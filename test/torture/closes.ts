@@ -3,11 +3,9 @@ import { pollUntil } from '../../src/platform/repeat';
 import { SYMBOL, type ApiClient } from '../support/system';
 import type { ClientAnswer } from './checker/check';
 import type { GroupTrader } from './groups';
-import type { Desk } from './margin-accounts';
+import { peek, type Desk } from './margin-accounts';
 import { openUnchecked } from './night/set-up';
 
-/** Each plays one position after the other, so a slow machine gets fewer. */
-const TRADERS = 2;
 const COPIES = 2;
 const PAUSE_MS = 2_000;
 /** A position whose entry or stop takes longer is closed as it is. */
@@ -32,17 +30,22 @@ const twice = (terms: object = {}) => [...once(terms), { closeId: 'phone', ...te
 const stopAt = (stopPrice: string) => ({ stopLoss: { stopPrice } });
 const BOTH_EXITS = { ...stopAt('0.9'), takeProfit: { limitPrice: '1.3' } };
 
-/** In turns, with a position of 10. The venue trades at 1.08, and soon reaches 1.04. It misses many cancels, so many closes fail. */
-const PLAYS: readonly Play[] = [
-  { side: 'buy', closes: twice({ quantity: '4' }) },
+/** With a position of 10. The venue trades at 1.08, and soon reaches 1.04. It misses many cancels, so many closes fail. */
+const WITH_STOPS: readonly Play[] = [
   { side: 'buy', exits: BOTH_EXITS, closes: once({ quantity: '4' }) },
   { side: 'buy', exits: stopAt('0.9'), closes: twice(), entersAgain: true },
-  { side: 'sell', closes: twice(), entersAgain: true },
   { side: 'buy', exits: stopAt('1.04'), closes: twice() },
   { side: 'sell', exits: stopAt('1.3'), closes: twice({ quantity: '6' }) },
   { side: 'buy', plainStop: { side: 'sell', stopPrice: '0.9' }, closes: twice({ cancelOrders: true }) },
   { side: 'buy', exits: BOTH_EXITS, closes: twice() },
 ];
+/** These wait for no cancel. On a busy machine, no other close can sell within its time. */
+const WITHOUT_STOPS: readonly Play[] = [
+  { side: 'buy', closes: twice({ quantity: '4' }) },
+  { side: 'sell', closes: twice(), entersAgain: true },
+];
+/** Each trader takes the next play of its list. It plays one position after the other, so a slow machine gets fewer. */
+const TRADERS = [WITH_STOPS, WITH_STOPS, WITHOUT_STOPS];
 
 interface Parts extends Pick<Desk, 'system' | 'enter' | 'submit' | 'signal'> {
   readonly answers: readonly ClientAnswer[];
@@ -52,12 +55,13 @@ interface Parts extends Pick<Desk, 'system' | 'enter' | 'submit' | 'signal'> {
 export function closePositions(parts: Parts): GroupTrader {
   const { system, enter, signal } = parts;
   const played: { readonly client: ApiClient; readonly play: Play }[] = [];
-  const trade = async (): Promise<void> => {
+  const trade = async (plays: readonly Play[]): Promise<void> => {
     while (!signal.aborted) {
       // The database may be down.
       const client = await openUnchecked(system).catch(() => undefined);
       if (client !== undefined) {
-        const play = PLAYS[played.length % PLAYS.length]!;
+        const turn = played.filter(({ play }) => plays.includes(play)).length;
+        const play = plays[turn % plays.length]!;
         played.push({ client, play });
         await openPosition(parts, client, play);
         await closePosition(parts, client, play);
@@ -66,7 +70,7 @@ export function closePositions(parts: Parts): GroupTrader {
     }
   };
   const run = async (): Promise<void> => {
-    await Promise.all(Array.from({ length: TRADERS }, trade));
+    await Promise.all(TRADERS.map(trade));
     for (const { client, play } of played) await sendCloses(parts, client, play);
   };
   return {
@@ -98,9 +102,9 @@ async function openPosition(
   await awaitOrders(parts, client);
 }
 
-/** Waits until the entry has ended and the exits rest. Tekil's own rows only set the pace. */
+/** Waits until the entry has ended and the exits rest. */
 export async function awaitOrders(
-  { system, signal }: Pick<Parts, 'system' | 'signal'>,
+  parts: Pick<Parts, 'system' | 'signal'>,
   { accountId }: ApiClient,
 ): Promise<void> {
   const unsettled = `
@@ -109,8 +113,8 @@ export async function awaitOrders(
     union all
     select from group_wakes where account_id = $1 and cause = 'order'`;
   await pollUntil(async () => {
-    const found = await system.database.pool.query(unsettled, [accountId]).catch(() => undefined);
-    return signal.aborted || found?.rows.length === 0 || undefined;
+    const found = await peek(parts, unsettled, accountId);
+    return parts.signal.aborted || found?.length === 0 || undefined;
   }, PATIENCE);
 }
 

@@ -53,7 +53,7 @@ export function anOrder(
 
 /** Tekil's own rows only set the pace. The result is undefined while the database is down. */
 export async function peek<Row extends object>(
-  { system }: Desk,
+  { system }: Pick<Desk, 'system'>,
   text: string,
   ...values: unknown[]
 ): Promise<Row[] | undefined> {
