@@ -45,7 +45,8 @@ export interface ApiAnswer {
 export interface ApiClient {
   readonly accountId: string;
   readonly apiKey: string;
-  request(method: string, path: string, body?: unknown): Promise<ApiAnswer>;
+  /** A retry has to pass the `key` of the first attempt, see `newKeyFor`. Without it, each call is a new request. */
+  request(method: string, path: string, body?: unknown, key?: Record<string, string>): Promise<ApiAnswer>;
   submit(body: Readonly<Record<string, unknown>>): Promise<ApiAnswer>;
 }
 
@@ -165,13 +166,13 @@ async function createClient(
 ): Promise<ApiClient> {
   const accountId = given ?? `acc-${randomUUID().slice(0, 8)}`;
   const { key: apiKey } = await createApiKey(database.pool, accountId, scope, keyOptions);
-  const request: ApiClient['request'] = async (method, path, body) => {
+  const request: ApiClient['request'] = async (method, path, body, key = newKeyFor(method, path)) => {
     const response = await fetch(`${apiUrl}${path}`, {
       method,
       headers: {
         authorization: `Bearer ${apiKey}`,
         'content-type': 'application/json',
-        ...newKeyFor(method, path),
+        ...key,
       },
       ...(body === undefined ? {} : { body: typeof body === 'string' ? body : JSON.stringify(body) }),
       signal: AbortSignal.timeout(30_000),

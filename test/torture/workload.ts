@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { newKeyFor } from '../support/idempotency-keys';
 import { seeded } from '../support/seeded';
 import { SYMBOL, type ApiClient, type TestSystem } from '../support/system';
 import type { ClientAnswer } from './checker/check';
@@ -81,13 +82,14 @@ export async function startWorkload(
       clientOrderId,
       isDifferent = false,
     }: { readonly clientOrderId: string; readonly isDifferent?: boolean },
+    key?: Record<string, string>,
   ): Promise<number | undefined> => {
     const close = 'closeId' in body ? { close: body as { closeId: string } } : {};
     const exits = path.endsWith('/exits') || 'groupId' in body ? { exits: body as Exits } : {};
     const order = `${client.accountId}/${clientOrderId}`;
     const request = { method, path, order, isDifferent, sentMs: Date.now(), ...close, ...exits };
     try {
-      const answer = await client.request(method, path, body);
+      const answer = await client.request(method, path, body, key);
       answers.push({ ...request, status: answer.status, body: answer.body, atMs: Date.now() });
       log.write('answer', `${method} ${path}: ${answer.status} ${answer.body.slice(0, 300)}`, request.order);
       return answer.status;
@@ -99,10 +101,11 @@ export async function startWorkload(
   };
   const sendUntil = async (
     isFinal: (status: number | undefined) => boolean,
-    request: Parameters<typeof send>,
+    [client, route, body, subject]: Parameters<typeof send>,
   ): Promise<void> => {
+    const key = newKeyFor(...route);
     for (let attempt = 1; attempt <= MAX_ATTEMPTS && !isAborted; attempt += 1) {
-      if (isFinal(await send(...request))) return;
+      if (isFinal(await send(client, route, body, subject, key))) return;
       // Otherwise the retries of impatient clients would take the whole machine.
       await sleep(RETRY_AFTER_MS * (isImpatient ? Math.min(attempt ** 2, MAX_BACKOFF) : 1));
     }

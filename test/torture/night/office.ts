@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { runNight } from '../../../src/db/nights/run-night';
 import { packageRoot } from '../../../src/platform/package-root';
 import { pollUntil } from '../../../src/platform/repeat';
+import { newKeyFor } from '../../support/idempotency-keys';
 import type { ApiAnswer, ApiClient, TestSystem } from '../../support/system';
 import { POSTING_LOCK } from '../checker/night-evidence';
 import type { RunLog } from '../log';
@@ -50,12 +51,10 @@ export async function insist<T>(
 
 /** Sends an operator's request until it succeeds. With a body, it is a POST. */
 export function ask(office: Office, path: string, body?: object): Promise<ApiAnswer> {
+  const route = [body ? 'POST' : 'GET', `/v1/operator/${path}`] as const;
+  const key = newKeyFor(...route);
   return insist(office, path, async () => {
-    const answer = await office.operator.request(
-      body ? 'POST' : 'GET',
-      `/v1/operator/${path}`,
-      body && { ...body, reason: 'a test' },
-    );
+    const answer = await office.operator.request(...route, body && { ...body, reason: 'a test' }, key);
     if (answer.status === 200 || answer.status === 201) return answer;
     office.log.write('answer', `${path}: ${answer.status} ${answer.body}`);
     throw new Error(answer.body);
