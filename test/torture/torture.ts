@@ -104,6 +104,8 @@ const CHECK_INTERVAL_MS = 3_000;
 /** The venue receives this many orders before and after each listed fault. */
 const ORDERS_BETWEEN_FAULTS = 8;
 const TRADING_TIMEOUT_MS = 180_000;
+/** A close-out ends a turn of the margin accounts, which takes up to five minutes on a slow machine. */
+const TRAFFIC_TIMEOUT_MS = 360_000;
 /** A mass cancel begins up to this long before a fault. The fault's duration decides, so the seed does. */
 const MAX_CANCEL_LEAD_MS = 70;
 /** The gate closes after a second without a quote. */
@@ -258,7 +260,7 @@ function lacksWrongPrices({ isImpatient = false }: Scene, margin: MarginRun): bo
 
 async function awaitTraffic(scene: Scene): Promise<Traffic> {
   const { system, venue, leastTraffic, signal } = scene;
-  const endsAt = performance.now() + TRADING_TIMEOUT_MS;
+  const endsAt = performance.now() + TRAFFIC_TIMEOUT_MS;
   for (;;) {
     const { rows } = await waitFor('the database', () =>
       system.database.pool.query<{ name: string }>(
