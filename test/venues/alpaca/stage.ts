@@ -7,6 +7,7 @@ import { readInstrument } from '../../../src/venues/alpaca/instruments';
 import { TradingApi } from '../../../src/venues/alpaca/trading-api';
 import { schemaOf } from '../../../src/venues/kit/open-journal';
 import { DEFAULT_ID_FORMAT, orderId } from '../../../src/venues/kit/order-ids';
+import { finalAnswer } from '../../orders/final-answer';
 import { startService } from '../../support/service-process';
 import { aBody, startSystem } from '../../support/system';
 import { waitFor } from '../../support/wait-for';
@@ -98,11 +99,7 @@ export async function startStage(ledger: Ledger) {
       /** Matches its POST. */
       post: new RegExp(`^POST .*${id}`),
       /** Retries like a client, because a busy API turns a part of a burst away. */
-      submit: () =>
-        waitFor('a final answer', async () => {
-          const answer = await owner.submit(body);
-          return !answer.headers.has('retry-after') && answer;
-        }),
+      submit: () => finalAnswer(owner, body),
       change: (action: string, content?: object) => owner.request('POST', `${path}/${action}`, content),
       reaches: (...statuses: string[]) =>
         waitFor(statuses.join(' or '), async () => {
