@@ -100,7 +100,8 @@ export async function prepareTemporalOnPostgres(
     await sql('setup-schema', '-v', '0.0');
     await sql('update-schema', '--schema-name', schema);
   }
-  await removeIndexes(postgresUrl);
+  await runSetting(postgresUrl, DATABASES.temporal.name, 'sessions.sql');
+  await runSetting(postgresUrl, DATABASES.visibility.name, 'visibility.sql');
   const files = filesOf(dataDir, 'temporal-server');
   mkdirSync(files.folder, { recursive: true });
   // The cluster is new, and each measurement has a task queue of its own.
@@ -117,12 +118,12 @@ export function limitNamespaces(dataDir: string, perSecond: number): void {
   writeFileSync(file, readFileSync(file, 'utf8').replace(setting, String(perSecond)));
 }
 
-async function removeIndexes(postgresUrl: string): Promise<void> {
+async function runSetting(postgresUrl: string, database: string, file: string): Promise<void> {
   const url = new URL(postgresUrl);
-  url.pathname = `/${DATABASES.visibility.name}`;
+  url.pathname = `/${database}`;
   const client = new Client({ connectionString: url.href });
   await client.connect();
-  await client.query(readSetting('visibility.sql'));
+  await client.query(readSetting(file));
   await client.end();
 }
 
