@@ -53,6 +53,7 @@ test('a standby takes the journal and the FIX session from a frozen adapter, whi
   await spare.stop();
   expect(await spare.exited).toBe(0);
 
+  await waitFor('the FIX line', () => active.log().includes('the FIX line is up'));
   const engine = `from pg_stat_activity where datname = current_database() and application_name = 'tekil FIX engine'`;
   const { pool } = stage.database;
   const { rows } = await pool.query<{ pid: number }>(`select pid, pg_terminate_backend(pid) ${engine}`);

@@ -16,7 +16,8 @@ export interface TcpRelay {
   readonly stop: () => Promise<void>;
 }
 
-export async function startTcpRelay(targetPort: number): Promise<TcpRelay> {
+/** @param firstDelayMs how long each new connection stands still */
+export async function startTcpRelay(targetPort: number, firstDelayMs = 0): Promise<TcpRelay> {
   const sockets = new Set<Socket>();
   let mode: Mode = 'on';
   let connections = 0;
@@ -34,7 +35,9 @@ export async function startTcpRelay(targetPort: number): Promise<TcpRelay> {
         other.destroy();
       });
     }
-    if (mode === 'on') near.setNoDelay(true).pipe(far.setNoDelay(true)).pipe(near);
+    const pass = (): void => void near.setNoDelay(true).pipe(far.setNoDelay(true)).pipe(near);
+    if (mode === 'on' && firstDelayMs === 0) pass();
+    else if (mode === 'on') setTimeout(pass, firstDelayMs);
     if (mode === 'off') near.destroy();
   });
   await new Promise<void>((resolve) => {

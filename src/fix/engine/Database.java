@@ -22,6 +22,8 @@ class Database {
       + "where locktype = 'advisory' and granted and objsubid = 1 and (classid::bigint << 32 | objid::bigint) = " + KEY
       + " and datname = current_database() and application_name = '" + NAME + "'";
   private static final int CONNECT_TIMEOUT_SECONDS = 5;
+  /** The first login also loads the driver. If it fails, the process ends, and the next one has the same work again. */
+  private static final int FIRST_CONNECT_TIMEOUT_SECONDS = 30;
   private static final int ANSWER_TIMEOUT_SECONDS = 10;
   private static final long CHECK_INTERVAL_MS = 500;
 
@@ -33,7 +35,7 @@ class Database {
   /** @param onCheck gets the reason why each regular check has failed, or an empty text */
   Database(Properties settings, Consumer<String> onCheck) throws SQLException {
     this.settings = settings;
-    connection = open();
+    connection = open(FIRST_CONNECT_TIMEOUT_SECONDS);
     try (Statement statement = connection.createStatement()) {
       statement.execute(TABLES);
     }
@@ -50,7 +52,7 @@ class Database {
     if (isChecked && !connection.isClosed()) return connection;
     if (!connection.isValid(ANSWER_TIMEOUT_SECONDS)) {
       connection.close();
-      connection = open();
+      connection = open(CONNECT_TIMEOUT_SECONDS);
       lock(0);
     }
     checkedAt = System.nanoTime();
@@ -78,12 +80,12 @@ class Database {
     }
   }
 
-  private Connection open() throws SQLException {
+  private Connection open(int timeoutSeconds) throws SQLException {
     var properties = new Properties();
     properties.setProperty("user", settings.getProperty("username"));
     properties.setProperty("password", URLDecoder.decode(settings.getProperty("password"), StandardCharsets.UTF_8));
     properties.setProperty("ApplicationName", NAME);
-    properties.setProperty("loginTimeout", Integer.toString(CONNECT_TIMEOUT_SECONDS));
+    properties.setProperty("loginTimeout", Integer.toString(timeoutSeconds));
     properties.setProperty("socketTimeout", Integer.toString(ANSWER_TIMEOUT_SECONDS));
     Connection opened = DriverManager.getConnection(settings.getProperty("jdbcUrl"), properties);
     opened.setSchema(settings.getProperty("schema"));
