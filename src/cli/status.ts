@@ -12,7 +12,7 @@ import { parseField, printNotes } from './shared';
 /** A daily backup, and another day until the recovery has run. */
 const BACKUP_AGE_HOURS = 48;
 const HOUR_MS = 3_600_000;
-/** A third of the time limit of a check. */
+/** A third of the usual time limit of a check. */
 const MAX_BUSY_MS = 1_000;
 const BUSY_NOTE = 'this machine is overloaded, so a check may have timed out although its server works';
 const hours = z
@@ -49,8 +49,8 @@ export function registerStatus(program: Command): void {
     .addOption(jsonOption())
     .action(async ({ backupAgeHours, wait, json, table }: StatusOptions) => {
       const config = loadConfig();
-      const check = () =>
-        checkAgainIfBusy(() => readStatus(config, backupAgeHours * HOUR_MS), hasTimedOut, MAX_BUSY_MS);
+      const read = (patience: number) => readStatus(config, backupAgeHours * HOUR_MS, patience);
+      const check = () => checkAgainIfBusy(read, hasTimedOut, MAX_BUSY_MS);
       const { result: lines, isDoubtful } = await checkUntilSafe(check, wait * 1_000);
       const width = Math.max(...lines.map(({ name }) => name.length));
       const text = lines.map(

@@ -8,16 +8,17 @@ interface Judged<Result> {
 
 /**
  * Runs checks with time limits, and repeats them if they fail while this process is busy for over `maxBusyMs`. On a loaded machine,
- * loading and compiling the clients uses up those limits, and a sound server would get the blame.
+ * its own work uses up those limits, and a sound server would get the blame.
+ * @param check gets the factor for its time limits, which doubles with each run
  */
 export async function checkAgainIfBusy<Result>(
-  check: () => Promise<Result>,
+  check: (patience: number) => Promise<Result>,
   hasFailed: (result: Result) => boolean,
   maxBusyMs: number,
 ): Promise<Judged<Result>> {
   for (let runs = 1; ; runs += 1) {
     const startedAtMs = busyMs();
-    const result = await check();
+    const result = await check(2 ** (runs - 1));
     const isDoubtful = hasFailed(result) && busyMs() - startedAtMs > maxBusyMs;
     if (!isDoubtful || runs === MAX_RUNS) return { result, isDoubtful };
   }

@@ -13,7 +13,9 @@ test.each([
   jest.spyOn(performance, 'now').mockImplementation(() => clock.now);
   jest.spyOn(performance, 'eventLoopUtilization').mockReturnValue(clock);
   const waiting = [...runs];
-  const check = () => {
+  const factors: number[] = [];
+  const check = (patience: number) => {
+    factors.push(patience);
     const run = waiting.shift();
     clock.now += 3_000;
     if (run === 'silent') clock.idle += 2_900;
@@ -22,4 +24,5 @@ test.each([
   const judged = await checkAgainIfBusy(check, (run) => run !== 'good', 1_000);
   expect(judged).toEqual({ result: runs[count - 1], isDoubtful });
   expect(waiting).toEqual(runs.slice(count));
+  expect(factors).toEqual([1, 2, 4].slice(0, count));
 });

@@ -64,8 +64,8 @@ function logChanges(before: readonly string[], result: ProbeResult, logger: Logg
 }
 
 /** Describes the latest result for a pool's database. A command has none, so it probes now. */
-export async function checkProbe(pool: Pool): Promise<CheckResult> {
-  const options = { connectionString: pool.options.connectionString, timeoutMs: SHORT_TIMEOUT_MS };
+export async function checkProbe(pool: Pool, timeoutMs = SHORT_TIMEOUT_MS): Promise<CheckResult> {
+  const options = { connectionString: pool.options.connectionString, timeoutMs };
   const findings = findingsOf(watches.get(options.connectionString)?.latest() ?? (await probeOnce(options)));
   if (findings.length === 0)
     return { state: 'ok', detail: 'a new connection commits; no blocking session, no wrong clock' };

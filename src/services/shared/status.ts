@@ -42,7 +42,7 @@ import { createKafkaClient, topicOptions } from './kafka-settings';
 import { openJournals } from './operator-connections';
 import { openPool } from './process-resources';
 import { judgeInstallation, judgeSettings, type StatusLine } from './safeguards';
-import { answerInTime, checkSystem, runCheck } from './system-checks';
+import { answerInTime, CHECK_TIMEOUT_MS, checkSystem, runCheck } from './system-checks';
 import { temporalServer } from './temporal-server';
 
 const CONNECTIONS = 4;
@@ -52,8 +52,14 @@ const CLOSE_TIMEOUT_MS = 200;
  * Checks the three servers with their settings, everything that the console's System page shows, and then the safeguards. Each
  * check has a time limit.
  * @param backupAgeMs how far back a recovery must be able to read
+ * @param patience the factor for the time limits
  */
-export async function readStatus(config: Config, backupAgeMs: number): Promise<StatusLine[]> {
+export async function readStatus(settings: Config, backupAgeMs: number, patience = 1): Promise<StatusLine[]> {
+  const timeoutMs = CHECK_TIMEOUT_MS * patience;
+  const config = {
+    ...settings,
+    DATABASE_CONNECT_TIMEOUT_MS: settings.DATABASE_CONNECT_TIMEOUT_MS * patience,
+  };
   const logger = silentLogger();
   const lifecycle = new Lifecycle(logger, CLOSE_TIMEOUT_MS);
   const pool = openPool(lifecycle, config, logger, 'tekil status', { size: CONNECTIONS });
@@ -61,20 +67,20 @@ export async function readStatus(config: Config, backupAgeMs: number): Promise<S
   const journals = openJournals(lifecycle, config, pool, logger);
   const venues = requireAllVenues(pool, config.VENUES).then(() => checkVenues(pool));
   const [postgres, ...others] = await Promise.all([
-    checkPostgres(pool, journals),
-    checkTemporal(temporal, config.TEMPORAL_ADDRESS, backupAgeMs),
-    checkKafka(config, backupAgeMs),
-    runCheck('recovery', checkRecovery(pool)),
-    checkSystem(config, { temporal, pool, logger }),
-    runCheck('venues', venues),
-    runCheck('processes', checkProcesses(pool)),
-    journals === pool ? [] : probeJournals(journals),
-    nameRefusal(config),
-    nameMassCancels(pool),
+    checkPostgres(pool, journals, timeoutMs),
+    checkTemporal(temporal, config.TEMPORAL_ADDRESS, backupAgeMs, timeoutMs),
+    checkKafka(config, backupAgeMs, timeoutMs),
+    runCheck('recovery', checkRecovery(pool), timeoutMs),
+    checkSystem(config, { temporal, pool, logger }, timeoutMs),
+    runCheck('venues', venues, timeoutMs),
+    runCheck('processes', checkProcesses(pool), timeoutMs),
+    journals === pool ? [] : probeJournals(journals, timeoutMs),
+    nameRefusal(config, timeoutMs),
+    nameMassCancels(pool, timeoutMs),
   ]);
   const isReadable = postgres.some(({ state }) => state === 'ok');
   const safeguards = isReadable ? await checkSafeguards(config, pool, journals) : [];
-  const states = await answerInTime(readTradingStates(pool)).catch(() => undefined);
+  const states = await answerInTime(readTradingStates(pool), timeoutMs).catch(() => undefined);
   await lifecycle.stop();
   const lines = [...postgres, ...others.flat(), ...safeguards];
   return [
@@ -107,11 +113,15 @@ async function checkSafeguards(config: Config, pool: Pool, journals: Pool): Prom
 }
 
 /** Checks Tekil's database, and the sequences in it and in the adapters' journals. */
-export async function checkPostgres(pool: Pool, journals: Pool): Promise<NamedResult[]> {
+export async function checkPostgres(
+  pool: Pool,
+  journals: Pool,
+  timeoutMs = CHECK_TIMEOUT_MS,
+): Promise<NamedResult[]> {
   const [server, ...sequences] = await Promise.all([
-    runCheck('PostgreSQL', inspectPostgres(pool), 'DATABASE_URL: '),
-    checkSequences(pool, 'DATABASE_URL', ['public']),
-    journals === pool ? [] : checkSequences(journals, 'VENUE_DATABASE_URL', []),
+    runCheck('PostgreSQL', inspectPostgres(pool), timeoutMs, 'DATABASE_URL: '),
+    checkSequences(pool, 'DATABASE_URL', ['public'], timeoutMs),
+    journals === pool ? [] : checkSequences(journals, 'VENUE_DATABASE_URL', [], timeoutMs),
   ]);
   if (server.some(({ state }) => state === 'FAILED')) return server;
   // Both users may see the same journal.
@@ -119,7 +129,12 @@ export async function checkPostgres(pool: Pool, journals: Pool): Promise<NamedRe
 }
 
 /** @param schemas are checked besides all journals */
-function checkSequences(pool: Pool, setting: string, schemas: readonly string[]): Promise<NamedResult[]> {
+function checkSequences(
+  pool: Pool,
+  setting: string,
+  schemas: readonly string[],
+  timeoutMs: number,
+): Promise<NamedResult[]> {
   const name = 'PostgreSQL';
   const unchecked = (reason: string): NamedResult[] => [
     { state: 'pending', name, detail: `${setting}: sequences were not checked: ${reason}` },
@@ -134,15 +149,20 @@ function checkSequences(pool: Pool, setting: string, schemas: readonly string[])
       ...(isComplete ? [] : unchecked(`the user can't read all; ${GRANT_REMEDY}`)),
     ];
   };
-  return answerInTime(check()).catch((error: unknown) => unchecked(failureText(error)));
+  return answerInTime(check(), timeoutMs).catch((error: unknown) => unchecked(failureText(error)));
 }
 
 /** Only a query shows the search attributes. Orders need no queries, so one that is slow or forbidden fails nothing. */
-async function checkTemporal(temporal: Client, address: string, neededMs: number): Promise<NamedResult[]> {
+async function checkTemporal(
+  temporal: Client,
+  address: string,
+  neededMs: number,
+  timeoutMs: number,
+): Promise<NamedResult[]> {
   const [name, { namespace }] = ['Temporal', temporal.options];
   const [server, missing] = await Promise.all([
-    runCheck(name, inspectTemporal(temporal, neededMs), `${address}: `),
-    answerInTime(findUnsearchable(temporal.connection, namespace)).catch(failureText),
+    runCheck(name, inspectTemporal(temporal, neededMs), timeoutMs, `${address}: `),
+    answerInTime(findUnsearchable(temporal.connection, namespace), timeoutMs).catch(failureText),
   ]);
   if (server.some(({ state }) => state === 'FAILED')) return server;
   if (typeof missing === 'string')
@@ -154,20 +174,20 @@ async function checkTemporal(temporal: Client, address: string, neededMs: number
 }
 
 /** Adapters with a database of their own show their findings there. Its address may be closed to this machine, so nothing fails. */
-async function probeJournals(journals: Pool): Promise<NamedResult[]> {
-  const { state, detail } = await checkProbe(journals);
+async function probeJournals(journals: Pool, timeoutMs: number): Promise<NamedResult[]> {
+  const { state, detail } = await checkProbe(journals, timeoutMs);
   return state === 'ok' ? [] : [{ state: 'pending', name: 'probe', detail: `VENUE_DATABASE_URL: ${detail}` }];
 }
 
 /** No process would start with these settings. The other checks only read, so they run all the same. */
-async function nameRefusal(config: Config): Promise<NamedResult[]> {
-  const failure = await answerInTime(guardCommand(config)).catch((error: unknown) => error);
+async function nameRefusal(config: Config, timeoutMs: number): Promise<NamedResult[]> {
+  const failure = await answerInTime(guardCommand(config), timeoutMs).catch((error: unknown) => error);
   return failure instanceof PinError ? [{ state: 'FAILED', name: 'pin', detail: failure.message }] : [];
 }
 
 /** A running cancel-all is no fault: an operator has decided it. If PostgreSQL doesn't answer, its own line says so. */
-async function nameMassCancels(pool: Pool): Promise<NamedResult[]> {
-  const requests = await answerInTime(listMassCancels(pool)).catch(() => []);
+async function nameMassCancels(pool: Pool, timeoutMs: number): Promise<NamedResult[]> {
+  const requests = await answerInTime(listMassCancels(pool), timeoutMs).catch(() => []);
   return requests
     .filter(({ endedAt }) => endedAt === undefined)
     .map((request) => ({ state: 'pending', name: 'cancel-all', detail: noteOfMassCancel(request) }));
@@ -201,8 +221,8 @@ async function inspectTemporal(temporal: Client, neededMs: number): Promise<Chec
   return working(`has the namespace ${namespace}`, [...(keptMs < neededMs ? [risk] : []), ...outdated]);
 }
 
-function checkKafka(config: Config, neededMs: number): Promise<StatusLine[]> {
-  return answerInTime(inspectKafka(config, neededMs)).catch((error: unknown) => [
+function checkKafka(config: Config, neededMs: number, timeoutMs: number): Promise<StatusLine[]> {
+  return answerInTime(inspectKafka(config, neededMs), timeoutMs).catch((error: unknown) => [
     { state: 'FAILED', name: 'Kafka', detail: `${config.KAFKA_BROKERS.join(',')}: ${failureText(error)}` },
   ]);
 }

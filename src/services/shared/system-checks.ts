@@ -30,7 +30,7 @@ import { createKafkaClient, executionFeeds } from './kafka-settings';
 import { lossChecks } from '../../recovery/loss-sampling';
 import { storesOf } from './stores';
 
-const CHECK_TIMEOUT_MS = 3_000;
+export const CHECK_TIMEOUT_MS = 3_000;
 const NAMED_WORKFLOWS = 3;
 
 interface SystemParts {
@@ -43,6 +43,7 @@ interface SystemParts {
 export async function checkSystem(
   config: Config,
   { temporal, pool, logger }: SystemParts,
+  timeoutMs = CHECK_TIMEOUT_MS,
 ): Promise<NamedResult[]> {
   const checks: Readonly<Record<string, () => Promise<CheckResult>>> = {
     'quote gate': () => checkQuotes(config, () => listMarkets(pool).catch(() => [])),
@@ -59,9 +60,11 @@ export async function checkSystem(
     schedules: () => checkSchedules(temporal, config),
     positions: () => checkPositions(temporal, config),
   };
-  const others = Promise.all(Object.entries(checks).map(([name, check]) => runCheck(name, check())));
+  const others = Promise.all(
+    Object.entries(checks).map(([name, check]) => runCheck(name, check(), timeoutMs)),
+  );
   // The probe has its own time limits, after which it names the cause.
-  const { state, ...words } = await checkProbe(pool);
+  const { state, ...words } = await checkProbe(pool, timeoutMs);
   return [{ state, name: 'probe', ...words }, ...(await others).flat()];
 }
 
@@ -69,18 +72,21 @@ export async function checkSystem(
 export async function runCheck(
   name: string,
   check: Promise<CheckResult | CheckResult[]>,
+  timeoutMs = CHECK_TIMEOUT_MS,
   prefix = '',
 ): Promise<NamedResult[]> {
   try {
-    return [await answerInTime(check)].flat().map(({ state, ...words }) => ({ state, name, ...words }));
+    return [await answerInTime(check, timeoutMs)]
+      .flat()
+      .map(({ state, ...words }) => ({ state, name, ...words }));
   } catch (error) {
     return [{ state: 'FAILED', name, detail: `${prefix}${failureText(error)}` }];
   }
 }
 
-export function answerInTime<T>(check: Promise<T>): Promise<T> {
-  return settleWithin(check, CHECK_TIMEOUT_MS, () => {
-    throw new Error(`no answer within ${CHECK_TIMEOUT_MS} ms`);
+export function answerInTime<T>(check: Promise<T>, timeoutMs: number): Promise<T> {
+  return settleWithin(check, timeoutMs, () => {
+    throw new Error(`no answer within ${timeoutMs} ms`);
   });
 }
 
