@@ -11,7 +11,7 @@ import { suiteOf } from './suites.cjs';
 import { jobsOf, runJobs, shardOf } from './test-jobs.mjs';
 import { keepTime, printTimes, readJson, saveDurations } from './test-times.mjs';
 
-/** A run has no overall limit. It fails if no check or test file ends for this long. */
+/** A run has no overall limit. It fails if no check or test ends for this long. */
 const SILENCE_TIMEOUT_MS = 20 * 60_000;
 /** The end of the output repeats this much of each failure. */
 const MAX_FAILURE_CHARACTERS = 1_500;
@@ -160,6 +160,7 @@ async function runJest(names, { addresses, slot, counter = () => '', testTimeout
   const outcome = await execute(process.execPath, [...HEAP_FLAGS, JEST, `--config=${config}`, ...options], {
     timeoutMs: SILENCE_TIMEOUT_MS + (testTimeoutMs ?? 0),
     onProgress: (line) => {
+      if (line === '') return;
       const result = JSON.parse(line);
       keepTime(result);
       console.log(`${result.failed ? '✗' : '✓'} ${counter()}${result.name} (${result.seconds.toFixed(1)} s)`);

@@ -14,14 +14,18 @@ function processorSeconds() {
   return ticks.reduce((sum, each) => sum + Number(each), 0) / TICKS_PER_SECOND;
 }
 
-/** Reports each test file when it ends. test/support/load-files.ts has put each in a `describe` block with its name. */
+/** test/support/load-files.ts has put each test file in a `describe` block with its name. */
+const isFile = (block) => block?.parent !== undefined && block.parent.parent === undefined;
+
+/** Reports each test file when it ends. The end of a test is an empty line, so that a long file isn't taken for one that hangs. */
 module.exports = class TimedEnvironment extends FastEnvironment {
   #start;
 
   handleTestEvent({ name, describeBlock, test }) {
+    if (name === 'test_done') writeFileSync(PROGRESS, '\n');
     if (name === 'hook_failure' || (name === 'test_done' && test.errors.length > 0))
       this.#start.failed = true;
-    if (describeBlock?.parent === undefined || describeBlock.parent.parent !== undefined) return;
+    if (!isFile(describeBlock)) return;
     if (name === 'run_describe_start') this.#start = { ms: performance.now(), used: processorSeconds() };
     if (name !== 'run_describe_finish') return;
     const { ms, used, failed = false } = this.#start;
