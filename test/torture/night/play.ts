@@ -25,6 +25,8 @@ const BACKUP_LEAD_MS = 10_000;
 const REFUSAL_PAUSE_MS = 2_000;
 /** An order without a fill by then may be lost. */
 const FILL = { timeoutMs: 10_000, intervalMs: 500 };
+/** The venue's market never comes near these limits. */
+const FAR_LIMITS: Readonly<Record<string, string>> = { buy: '1.02', sell: '1.14' };
 
 export interface Stage extends Office, Pick<Desk, 'pay' | 'submit'> {
   readonly venue: Venues;
@@ -51,7 +53,9 @@ export async function playNight(stage: Stage): Promise<Played> {
   const sleepUntil = (atMs: number) => sleep(Math.max(0, atMs - Date.now()), undefined, { signal });
   const traders = new Traders(stage);
   await Promise.all([closed, open, professional, saver].map((account) => deposit(stage, account)));
-  await Promise.all([
+  const [lateSale, latePurchase] = await Promise.all([
+    traders.rest(closed, 'sell 19 UK100'),
+    traders.rest(open, 'buy 23 UK100'),
     traders.trade(closed, 'buy 90 UK100'),
     traders.trade(closed, 'sell 50 USDCHF'),
     traders.trade(open, 'sell 70 UK100'),
@@ -70,11 +74,7 @@ export async function playNight(stage: Stage): Promise<Played> {
   await ask(stage, `days/${closed}/${today.day}/close`, {});
   const { body: closedText } = await ask(stage, `days/${closed}/${today.day}`);
   // No price changes from here on, so only the accounts' own changes can revise the night.
-  await Promise.all([
-    traders.bust(),
-    traders.trade(closed, 'sell 19 UK100'),
-    traders.trade(open, 'buy 23 UK100'),
-  ]);
+  await Promise.all([traders.bust(), traders.tradeLate(lateSale), traders.tradeLate(latePurchase)]);
   return { given, closedText, backup };
 }
 
@@ -131,6 +131,13 @@ async function bookNight(stage: Stage): Promise<Price[]> {
   return given;
 }
 
+type Day = 'this day' | 'next day';
+
+interface Order {
+  readonly account: string;
+  readonly id: string;
+}
+
 class Traders {
   readonly #stage: Stage;
   /** The venue's ids of the orders that have traded before the day's end. */
@@ -142,33 +149,31 @@ class Traders {
   }
 
   /** Orders until Tekil has booked a fill of that day. */
-  async trade(account: string, terms: string, day: 'this day' | 'next day' = 'this day'): Promise<void> {
-    const { system, today } = this.#stage;
-    const isEarlier = day === 'this day';
-    if (isEarlier && Date.now() > today.endMs + MAX_CLOCK_LAG_MS)
-      throw new Error(
-        `the run is too slow for ${terms}: its fill would count from its booking, on the next day`,
-      );
-    const sent: string[] = [];
-    const findFill = async () => {
-      const { rows } = await system.database.pool.query<{ id: string }>(
-        'select client_order_id as id from fills where account_id = $1 and client_order_id = any ($2) and (executed_at < $3) = $4',
-        [account, sent, new Date(today.endMs), isEarlier],
+  async trade(account: string, terms: string, day: Day = 'this day'): Promise<void> {
+    const find = (ids: readonly string[]) => this.#findFill(account, ids, day);
+    const { id } = await this.#orderUntil(find, account, terms, day);
+    if (day === 'this day') this.#traded.push(idAtVenue(`${account}/${id}`));
+  }
+
+  /** Orders until the venue has one in its book. No trade of the day can belong to an order that is placed long after its end. */
+  rest(account: string, terms: string): Promise<Order> {
+    const find = async (ids: readonly string[]) => {
+      const { rows } = await this.#stage.system.database.pool.query<Order>(
+        `select account_id as account, client_order_id as id from orders
+         where account_id = $1 and client_order_id = any ($2) and status = 'NEW'`,
+        [account, ids],
       );
       return rows[0];
     };
-    const { id } = await insist(this.#stage, `${terms} for ${account}`, async () => {
-      const { clientOrderId, code } = await this.#order(
-        account,
-        terms,
-        today.endMs - (isEarlier ? 1 : 0),
-        sent.length,
-      );
-      sent.push(clientOrderId);
-      if (code !== undefined) await sleep(REFUSAL_PAUSE_MS);
-      return (await (code === undefined ? pollUntil(findFill, FILL) : findFill())) ?? false;
+    return this.#orderUntil(find, account, `${terms} limit`, 'this day');
+  }
+
+  /** Has the venue fill parts of a resting order, until Tekil has booked a fill of the ended day. */
+  async tradeLate({ account, id }: Order): Promise<void> {
+    await insist(this.#stage, `a late trade of ${account}/${id}`, async () => {
+      await this.#stage.venue.instruct('act', idAtVenue(`${account}/${id}`), 'partial-fill');
+      return (await pollUntil(() => this.#findFill(account, [id], 'this day'), FILL)) ?? false;
     });
-    if (isEarlier) this.#traded.push(idAtVenue(`${account}/${id}`));
   }
 
   /** Orders until it gets this refusal, or is accepted, which the checker then finds in the ledger. */
@@ -195,14 +200,52 @@ class Traders {
     });
   }
 
+  /** Repeats an order until `find` returns one of those that were sent. */
+  async #orderUntil(
+    find: (ids: readonly string[]) => Promise<Order | undefined>,
+    account: string,
+    terms: string,
+    day: Day,
+  ): Promise<Order> {
+    const { endMs } = this.#stage.today;
+    const isEarlier = day === 'this day';
+    if (isEarlier && Date.now() > endMs + MAX_CLOCK_LAG_MS)
+      throw new Error(
+        `the run is too slow for ${terms}: its fill would count from its booking, on the next day`,
+      );
+    const sent: string[] = [];
+    return insist(this.#stage, `${terms} for ${account}`, async () => {
+      const { clientOrderId, code } = await this.#order(
+        account,
+        terms,
+        endMs - (isEarlier ? 1 : 0),
+        sent.length,
+      );
+      sent.push(clientOrderId);
+      if (code !== undefined) await sleep(REFUSAL_PAUSE_MS);
+      return (await (code === undefined ? pollUntil(() => find(sent), FILL) : find(sent))) ?? false;
+    });
+  }
+
+  async #findFill(account: string, ids: readonly string[], day: Day): Promise<Order | undefined> {
+    const { system, today } = this.#stage;
+    const { rows } = await system.database.pool.query<Order>(
+      `select account_id as account, client_order_id as id from fills
+       where account_id = $1 and client_order_id = any ($2) and (executed_at < $3) = $4`,
+      [account, ids, new Date(today.endMs), day === 'this day'],
+    );
+    return rows[0];
+  }
+
   async #order(account: string, terms: string, latestMs: number, attempt: number) {
     const { system, venue, submit } = this.#stage;
-    const [side, quantity, symbol] = terms.split(' ');
+    const [side = '', quantity, symbol, type = 'market'] = terms.split(' ');
+    const limit = type === 'limit' ? { limitPrice: FAR_LIMITS[side] } : {};
     const clientOrderId = `order-${(this.#count += 1)}`;
     // One of two venues may stay halted.
     const route = 'VENUES' in system.env ? { venue: attempt % 2 === 0 ? 'main' : 'b' } : {};
     await venue.instruct('backdate', idAtVenue(`${account}/${clientOrderId}`), latestMs);
-    const body = { clientOrderId, symbol, side, quantity, type: 'market', timeInForce: 'gtc', ...route };
+    const body = { clientOrderId, symbol, side, quantity, type, timeInForce: 'gtc', ...limit, ...route };
     const answer = await submit(await system.client(account), body);
     return { clientOrderId, code: (JSON.parse(answer ?? '') as { code?: string }).code };
   }
