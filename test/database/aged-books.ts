@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { createApiKey } from '../../src/db/operators/api-keys';
 import type { Pool } from '../../src/db/pool';
 import type { importInstruments } from '../../src/db/trading/instruments';
@@ -59,8 +60,10 @@ async function post({ apiUrl }: Installation, key: string, path: string, body: o
       body: JSON.stringify(body),
     });
     const text = await response.text();
+    const retryAfter = response.headers.get('retry-after');
+    await sleep(Number(retryAfter) * 1_000);
     if (!response.ok) throw new Error(text);
-    return !response.headers.has('retry-after');
+    return retryAfter === null;
   });
 }
 

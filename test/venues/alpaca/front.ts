@@ -31,9 +31,11 @@ export class Front {
   readonly quotes = new Map<string, object>();
   /** The ids of the activities that aren't listed yet. */
   readonly delayed = new Set<string>();
+  /** The most orders that have arrived in one period. */
+  mostOrders = 0;
   readonly ledger: Ledger;
   readonly #handlers = new Map<RegExp, Handler>();
-  #period = { used: 0, endsAt: 0 };
+  #period = { used: 0, endsAt: 0, usedByOthers: 0, orders: 0 };
   #port = 0;
   readonly #server = createServer((request, response) => {
     this.#serve(request).then(
@@ -85,8 +87,9 @@ export class Front {
     this.#handlers.set(pattern, handler);
   }
 
+  /** @param used the requests that other programs make in this period, and in each later one */
   beginPeriod(used = 0): void {
-    this.#period = { used, endsAt: Math.floor(Date.now() / 1000) + 60 };
+    this.#period = { used, endsAt: Math.floor(Date.now() / 1000) + 60, usedByOthers: used, orders: 0 };
   }
 
   async read<T = Fields[]>(path: string, query: Fields = {}): Promise<T> {
@@ -127,7 +130,8 @@ export class Front {
 
   #count(call: Call): Fields {
     this.calls.push(call);
-    if (Date.now() >= this.#period.endsAt * 1000) this.beginPeriod();
+    if (Date.now() >= this.#period.endsAt * 1000) this.beginPeriod(this.#period.usedByOthers);
+    if (call.method === 'POST') this.mostOrders = Math.max(this.mostOrders, (this.#period.orders += 1));
     const left = LIMIT - (this.#period.used += 1);
     if (left < 0) this.faults.push(`${call.method} ${call.path} would get a 429`);
     return { 'x-ratelimit-remaining': String(left), 'x-ratelimit-reset': String(this.#period.endsAt) };

@@ -88,15 +88,19 @@ export async function passAdapterCheck({ front, system }: Stage) {
   expect(code).toBe(0);
 }
 
-/** @param used the requests that Alpaca has already counted. Returns the number of orders that it has got. */
+/** The last order of a burst gets its answer after all others, which can take several periods of Alpaca's limit. */
+export const BURST_TIMEOUT_MS = 300_000;
+
+/** @param used the requests that other programs make in each minute. Returns the most orders that Alpaca has got in one. */
 export async function sendBurst({ front, anOrder, restart }: Stage, used: number) {
   await front.ledger.setPrice('SPY', '500.25');
   await restart(used);
+  front.mostOrders = 0;
   const orders = Array.from({ length: 100 }, () => anOrder({ quantity: '1', limitPrice: '400' }));
   const [first, ...others] = orders;
   await first!.submit();
   await first!.reaches('NEW');
-  await Promise.all(others.map((order) => order.submit()));
+  await Promise.all(others.map((order) => order.submit(BURST_TIMEOUT_MS)));
   await first!.change('cancel');
   await first!.reaches('CANCELLED');
   const expected = [1];
@@ -108,5 +112,5 @@ export async function sendBurst({ front, anOrder, restart }: Stage, used: number
     expected,
   );
   expect(orders.map((order) => order.posts())).toEqual(expected);
-  return expected.filter(Boolean).length;
+  return front.mostOrders;
 }

@@ -13,6 +13,7 @@ import {
   expireAfterTimeout,
   passAdapterCheck,
   sendBurst,
+  BURST_TIMEOUT_MS,
   TRADES,
 } from './ledger-cases';
 import { startStage, tekil, type Stage } from './stage';
@@ -208,7 +209,11 @@ describe('the whole system with alpaca-adapter', () => {
 
   test('passes tekil adapter-check', () => passAdapterCheck(stage));
 
-  test('lets a cancel pass, and the rest of 100 orders expire, when the limit is nearly used up', async () => {
-    expect(await sendBurst(stage, 100)).toBeLessThan(72);
-  });
+  test(
+    'lets a cancel pass, and the rest of 100 orders expire, when the limit is nearly used up',
+    async () => {
+      expect(await sendBurst(stage, 100)).toBeLessThan(72);
+    },
+    2 * BURST_TIMEOUT_MS,
+  );
 });

@@ -99,7 +99,7 @@ export async function startStage(ledger: Ledger) {
       /** Matches its POST. */
       post: new RegExp(`^POST .*${id}`),
       /** Retries like a client, because a busy API turns a part of a burst away. */
-      submit: () => finalAnswer(owner, body),
+      submit: (timeoutMs?: number) => finalAnswer(owner, body, timeoutMs),
       change: (action: string, content?: object) => owner.request('POST', `${path}/${action}`, content),
       reaches: (...statuses: string[]) =>
         waitFor(statuses.join(' or '), async () => {
@@ -131,7 +131,7 @@ export async function startStage(ledger: Ledger) {
           `select fault from ${journal}.reports where fault is not null union all select detail from quarantined_events`,
         )
       ).rows,
-    /** Also renews the budget. @param used the requests that Alpaca has already counted in this minute */
+    /** Also renews the budget. @param used the requests that other programs make in each minute */
     restart: async (used = 0) => {
       await adapter.stop();
       front.beginPeriod(used);
