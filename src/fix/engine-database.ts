@@ -14,7 +14,8 @@ export interface EngineDatabase {
 
 /** The message with which a client asks PostgreSQL for TLS. */
 const SSL_REQUEST = Buffer.from('0000000804d2162f', 'hex');
-const STARTUP_TIMEOUT_MS = 5_000;
+/** As long as the engine's first login, which also loads its driver. */
+const STARTUP_TIMEOUT_MS = 30_000;
 /** The parameters of a URL that only the tunnel may act on. */
 const OF_TUNNEL = /^(?:ssl.*|channelBinding|host|port|user|password)$/;
 

@@ -20,8 +20,11 @@ export function readQuotes(config: GateConfig, filter: string): Promise<GateBoar
 }
 
 /** Reads all pages, up to a bound. */
-export async function readAllQuotes(config: GateConfig): Promise<Omit<GateBoard, 'matching'>> {
-  const signal = AbortSignal.timeout(TIMEOUT_MS);
+export async function readAllQuotes(
+  config: GateConfig,
+  timeoutMs = TIMEOUT_MS,
+): Promise<Omit<GateBoard, 'matching'>> {
+  const signal = AbortSignal.timeout(timeoutMs);
   const symbols: GateBoard['symbols'] = [];
   let feeds: GateBoard['feeds'] = [];
   let after: string | null = '';
@@ -40,8 +43,9 @@ export async function readAllQuotes(config: GateConfig): Promise<Omit<GateBoard,
 export async function checkQuotes(
   config: GateConfig,
   listMarkets: () => Promise<readonly Market[]>,
+  timeoutMs?: number,
 ): Promise<CheckResult> {
-  const { symbols, next } = await readAllQuotes(config).catch((cause: unknown) => {
+  const { symbols, next } = await readAllQuotes(config, timeoutMs).catch((cause: unknown) => {
     throw new Error(`${failureText(cause)}; start quote-health, or correct QUOTE_GATE_URL`, { cause });
   });
   const unusable = symbols.filter(({ verdict }) => verdict === 'closed');

@@ -56,10 +56,7 @@ const CLOSE_TIMEOUT_MS = 200;
  */
 export async function readStatus(settings: Config, backupAgeMs: number, patience = 1): Promise<StatusLine[]> {
   const timeoutMs = CHECK_TIMEOUT_MS * patience;
-  const config = {
-    ...settings,
-    DATABASE_CONNECT_TIMEOUT_MS: settings.DATABASE_CONNECT_TIMEOUT_MS * patience,
-  };
+  const config = withPatience(settings, patience);
   const logger = silentLogger();
   const lifecycle = new Lifecycle(logger, CLOSE_TIMEOUT_MS);
   const pool = openPool(lifecycle, config, logger, 'tekil status', { size: CONNECTIONS });
@@ -87,6 +84,16 @@ export async function readStatus(settings: Config, backupAgeMs: number, patience
     ...lines.map(({ state, name, detail }) => ({ state, name, detail })),
     lineOf(lightsOf(lines, states)),
   ];
+}
+
+function withPatience(config: Config, patience: number): Config {
+  return {
+    ...config,
+    DATABASE_CONNECT_TIMEOUT_MS: config.DATABASE_CONNECT_TIMEOUT_MS * patience,
+    DATABASE_STATEMENT_TIMEOUT_MS: config.DATABASE_STATEMENT_TIMEOUT_MS * patience,
+    KAFKA_REQUEST_TIMEOUT_MS: config.KAFKA_REQUEST_TIMEOUT_MS * patience,
+    TEMPORAL_RPC_TIMEOUT_MS: config.TEMPORAL_RPC_TIMEOUT_MS * patience,
+  };
 }
 
 /** The header of the console. A fault has its own line, and a halt is none, so this one fails nothing. */

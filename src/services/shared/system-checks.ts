@@ -46,7 +46,7 @@ export async function checkSystem(
   timeoutMs = CHECK_TIMEOUT_MS,
 ): Promise<NamedResult[]> {
   const checks: Readonly<Record<string, () => Promise<CheckResult>>> = {
-    'quote gate': () => checkQuotes(config, () => listMarkets(pool).catch(() => [])),
+    'quote gate': () => checkQuotes(config, () => listMarkets(pool).catch(() => []), timeoutMs),
     'fill-bridge': () => checkExecutions(config, pool, logger),
     'new orders': () => checkBackpressure(pool, config.API_MAX_ORDERS_WHILE_BEHIND),
     ...(config.FIX_ADAPTER_URLS.length === 0
