@@ -32,6 +32,7 @@ export interface RunningVenue {
       | ['bust', id: string]
       | ['harmless']
       | ['lag', ms: number]
+      | ['reach', id: string]
       | ['silence', id: string, silence: Silence]
       | ['act', id: string, act: Act]
   ) => Promise<boolean>;

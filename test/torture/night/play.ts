@@ -168,12 +168,16 @@ class Traders {
     return this.#orderUntil(find, account, `${terms} limit`, 'this day');
   }
 
-  /** Has the venue fill parts of a resting order, until Tekil has booked a fill of the ended day. */
+  /** Has the venue fill parts of a resting order, until Tekil has booked a fill of the ended day, and then the rest. */
   async tradeLate({ account, id }: Order): Promise<void> {
-    await insist(this.#stage, `a late trade of ${account}/${id}`, async () => {
-      await this.#stage.venue.instruct('act', idAtVenue(`${account}/${id}`), 'partial-fill');
+    const { venue } = this.#stage;
+    const name = `${account}/${id}`;
+    await insist(this.#stage, `a late trade of ${name}`, async () => {
+      await venue.instruct('act', idAtVenue(name), 'partial-fill');
       return (await pollUntil(() => this.#findFill(account, [id], 'this day'), FILL)) ?? false;
     });
+    await venue.instruct('reach', idAtVenue(name));
+    this.#traded.push(idAtVenue(name));
   }
 
   /** Orders until it gets this refusal, or is accepted, which the checker then finds in the ledger. */

@@ -190,8 +190,16 @@ export class Exchange {
     const rest = Big(order.quantity).minus(order.traded);
     if (act === 'end') this.#end(order, 'CANCELLED');
     else if (act === 'bust') this.#bust(order, order.trades.at(-1)!);
-    else this.#trade(order, (act === 'fill' ? rest : rest.times(PARTIAL_SHARE)).toFixed());
+    else
+      this.#trade(order, (act === 'fill' ? rest : rest.times(PARTIAL_SHARE).round(4, Big.roundUp)).toFixed());
     return true;
+  }
+
+  /** Fills the rest of a resting order as if the market had come to it, with all habits. */
+  reach(id: string): void {
+    this.#reportedOnce.delete(id);
+    const order = this.#byId.get(id);
+    if (order !== undefined) this.#reach(order);
   }
 
   silence(id: string, silence: Silence): void {

@@ -10,7 +10,7 @@ import { RestGateway } from './rest-gateway';
  * The process of the test venue: `main.ts PROTOCOL SEED PORT CONTROL-PORT`. It imports nothing from the product. The control
  * port answers with the ledger, and a POST to it ends the venue's bad habits. `PUT /harmless` leaves the harmless ones,
  * and `PUT /lag/MS` sets how long the answers about a replaced order lag.
- * `PUT /METHOD/ID/VALUE` calls the exchange's `backdate`, `bust`, `silence` or `act` for one order.
+ * `PUT /METHOD/ID/VALUE` calls the exchange's `backdate`, `bust`, `reach`, `silence` or `act` for one order.
  */
 
 const [protocol, seed, port, controlPort] = process.argv.slice(2) as [Protocol, string, string, string];
@@ -21,6 +21,7 @@ function instruct(action: string | undefined, id: string, value: string | undefi
   if (action === 'act') return exchange.act(id, value as Act);
   if (action === 'bust') return exchange.bust(id);
   if (action === 'backdate') exchange.backdate(id, Number(value));
+  if (action === 'reach') exchange.reach(id);
   if (action === 'silence') exchange.silence(id, value as Silence);
   if (action === 'harmless') exchange.habits.isHarmless = true;
   if (action === 'lag') exchange.lagMs = Number(id);
