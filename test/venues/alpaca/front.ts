@@ -20,6 +20,7 @@ export const LEDGER_PATHS =
   /^\/v2\/(account|account\/activities|orders|orders\/[\da-f-]{36}|orders:by_client_order_id)$/;
 const COIN = { min_order_size: '0.0001', min_trade_increment: '0.000000001', price_increment: '1' };
 const LIMIT = 200;
+export const PERIOD_MS = 60_000;
 
 /** Stands in for both of Alpaca's addresses. It checks each request, counts the limit, and causes faults. */
 export class Front {
@@ -68,6 +69,10 @@ export class Front {
     };
   }
 
+  get periodEndsMs(): number {
+    return this.#period.endsAt * 1000;
+  }
+
   settings(changes: Fields = {}) {
     return readAlpacaSettings(loadStandaloneConfig({ ...this.env, ...changes }));
   }
@@ -89,7 +94,12 @@ export class Front {
 
   /** @param used the requests that other programs make in this period, and in each later one */
   beginPeriod(used = 0): void {
-    this.#period = { used, endsAt: Math.floor(Date.now() / 1000) + 60, usedByOthers: used, orders: 0 };
+    this.#period = {
+      used,
+      endsAt: Math.floor((Date.now() + PERIOD_MS) / 1000),
+      usedByOthers: used,
+      orders: 0,
+    };
   }
 
   async read<T = Fields[]>(path: string, query: Fields = {}): Promise<T> {
@@ -130,7 +140,7 @@ export class Front {
 
   #count(call: Call): Fields {
     this.calls.push(call);
-    if (Date.now() >= this.#period.endsAt * 1000) this.beginPeriod(this.#period.usedByOthers);
+    if (Date.now() >= this.periodEndsMs) this.beginPeriod(this.#period.usedByOthers);
     if (call.method === 'POST') this.mostOrders = Math.max(this.mostOrders, (this.#period.orders += 1));
     const left = LIMIT - (this.#period.used += 1);
     if (left < 0) this.faults.push(`${call.method} ${call.path} would get a 429`);

@@ -1,8 +1,8 @@
 import { canonicalDecimal } from '../../../src/domain/decimal';
 import { waitFor } from '../../support/wait-for';
 import type { Fields } from './documents';
-import { SECRET } from './front';
-import { ENTRY_DELAY_MS, tekil, type Stage } from './stage';
+import { PERIOD_MS, SECRET } from './front';
+import { ENTRY_DELAY_MS, SEND_WITHIN_MS, tekil, type Stage } from './stage';
 
 /** The cases that work with any ledger. */
 
@@ -95,12 +95,14 @@ export const BURST_TIMEOUT_MS = 300_000;
 export async function sendBurst({ front, anOrder, restart }: Stage, used: number) {
   await front.ledger.setPrice('SPY', '500.25');
   await restart(used);
+  const firstPeriodEndsMs = front.periodEndsMs;
   front.mostOrders = 0;
   const orders = Array.from({ length: 100 }, () => anOrder({ quantity: '1', limitPrice: '400' }));
   const [first, ...others] = orders;
   await first!.submit();
   await first!.reaches('NEW');
   await Promise.all(others.map((order) => order.submit(BURST_TIMEOUT_MS)));
+  const laterPeriods = Math.ceil((Date.now() + SEND_WITHIN_MS - firstPeriodEndsMs) / PERIOD_MS);
   await first!.change('cancel');
   await first!.reaches('CANCELLED');
   const expected = [1];
@@ -112,5 +114,7 @@ export async function sendBurst({ front, anOrder, restart }: Stage, used: number
     expected,
   );
   expect(orders.map((order) => order.posts())).toEqual(expected);
+  // No order waits for the next period.
+  expect(expected.filter(Boolean).length).toBeLessThanOrEqual(front.mostOrders * (1 + laterPeriods));
   return front.mostOrders;
 }

@@ -28,6 +28,9 @@ const SETTINGS = {
   VENUE_ANSWER_TIMEOUT_MS: '3000',
 };
 
+/** No order may be sent later after its request. */
+export const SEND_WITHIN_MS = Number(SETTINGS.ORDER_ACCEPT_WINDOW_MS) + Number(SETTINGS.ORDER_SEND_WINDOW_MS);
+
 /** Runs `tekil`. Both of Alpaca's addresses are always the front's. */
 export function tekil(
   front: Front,
