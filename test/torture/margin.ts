@@ -71,6 +71,8 @@ export async function tradeOnMargin(parts: Omit<Stage, 'market' | 'requests' | '
     await Promise.all(stage.requests);
     holdGap(stage);
     const last = { ...stage, signal: new AbortController().signal };
+    // Otherwise the gap before the calm could be taken for this one.
+    await awaitSamples(last, SAMPLES.settle + 1);
     await confirm(last, market.symbol, 'gap');
     await confirm(last, market.hard, 'hardGap');
   };
