@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { Client, Pool } from 'pg';
 import { loadConfig } from '../../src/config/config';
 import { listMarkets, listSessions, readTermFacts } from '../../src/db/operators/safety-facts';
@@ -7,6 +10,8 @@ import type { Finding } from '../../src/domain/safety/finding';
 import { judgeQuotes, judgeVenue, type VenueFacts } from '../../src/domain/safety/market';
 import { judgeTerms } from '../../src/domain/safety/terms';
 import { judgeInstallation, judgeSettings } from '../../src/services/shared/safeguards';
+import { readStatus } from '../../src/services/shared/status';
+import { CHECK_TIMEOUT_MS } from '../../src/services/shared/system-checks';
 import { INSTRUMENTS } from '../margin/market';
 import { aClient, pool, succeed } from '../plans/plan-desk';
 import { TESTER } from '../support/author';
@@ -119,6 +124,22 @@ test("journals that don't answer fail the adapter's line, and hide no other", as
     { state: 'FAILED', name: 'adapter', detail: expect.stringContaining('VENUE_DATABASE_URL') as string },
   ]);
   expect(lines.map(({ name }) => name)).toContain('checks');
+});
+
+test('a patient status finds the simulated feed behind a slow gate', async () => {
+  const feeds = [{ feed: 'simulated', session: null, lost: '0', lines: [] }];
+  const board = JSON.stringify({ feeds, symbols: [], matching: 0, next: null });
+  const gate = createServer((_, response) => setTimeout(() => response.end(board), CHECK_TIMEOUT_MS + 200));
+  await once(gate.listen(0, '127.0.0.1'), 'listening');
+  const closed = `127.0.0.1:${await freeTestPort()}`;
+  const config = loadConfig({
+    DATABASE_URL: pool.options.connectionString,
+    KAFKA_BROKERS: closed,
+    TEMPORAL_ADDRESS: closed,
+    QUOTE_GATE_URL: `http://127.0.0.1:${(gate.address() as AddressInfo).port}`,
+  });
+  const lines = await readStatus(config, 0, 20).finally(() => gate.close());
+  expect(lines.filter(({ name }) => name === 'quotes')).toMatchObject([{ state: 'UNSAFE' }]);
 });
 
 test.each<[Record<string, string>, RegExp[]]>([

@@ -23,15 +23,23 @@ export function judgeSettings(config: Config, given = givenText): Finding[] {
   return [...linksOf(config, given).flatMap(judgeLink), ...judgeQuoteSenders(given('QUOTE_FEED_SENDERS'))];
 }
 
-/** Judges what is stored and what runs. If the gate or the journals' database doesn't answer, their own lines say so. */
-export async function judgeInstallation(config: Config, pool: Pool, journals: Pool): Promise<StatusLine[]> {
+/**
+ * Judges what is stored and what runs. If the gate or the journals' database doesn't answer, their own lines say so.
+ * @param gateTimeoutMs that of the gate's own check. With less, a slow gate would pass it and hide what is unsafe
+ */
+export async function judgeInstallation(
+  config: Config,
+  pool: Pool,
+  journals: Pool,
+  gateTimeoutMs?: number,
+): Promise<StatusLine[]> {
   const [terms, markets, venues, sessions, adapters, quotes] = await Promise.all([
     readTermFacts(pool),
     listMarkets(pool),
     judgeVenues(config, pool, journals),
     listSessions(pool),
     journals === pool ? [] : listSessions(journals).catch(() => []),
-    readAllQuotes(config).catch(() => ({ feeds: [], symbols: [] })),
+    readAllQuotes(config, gateTimeoutMs).catch(() => ({ feeds: [], symbols: [] })),
   ]);
   return [
     ...judgeTerms(terms),

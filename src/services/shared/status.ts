@@ -76,7 +76,7 @@ export async function readStatus(settings: Config, backupAgeMs: number, patience
     nameMassCancels(pool, timeoutMs),
   ]);
   const isReadable = postgres.some(({ state }) => state === 'ok');
-  const safeguards = isReadable ? await checkSafeguards(config, pool, journals) : [];
+  const safeguards = isReadable ? await checkSafeguards(config, pool, journals, timeoutMs) : [];
   const states = await answerInTime(readTradingStates(pool), timeoutMs).catch(() => undefined);
   await lifecycle.stop();
   const lines = [...postgres, ...others.flat(), ...safeguards];
@@ -103,14 +103,19 @@ function lineOf(lights: readonly Light[]): StatusLine {
 }
 
 /** A safeguard that can't be read may be missing, so that fails. */
-async function checkSafeguards(config: Config, pool: Pool, journals: Pool): Promise<StatusLine[]> {
+async function checkSafeguards(
+  config: Config,
+  pool: Pool,
+  journals: Pool,
+  timeoutMs: number,
+): Promise<StatusLine[]> {
   const failureOf =
     (name: string) =>
     (error: unknown): StatusLine[] => [
       { state: 'FAILED', name, detail: `could not be checked: ${failureText(error)}` },
     ];
   const lines = await Promise.all([
-    judgeInstallation(config, pool, journals).catch(failureOf('safeguards')),
+    judgeInstallation(config, pool, journals, timeoutMs).catch(failureOf('safeguards')),
     noteMissingPin(pool, config).then(
       (gaps) => gaps.flatMap((gap) => unsafeIf(true, 'pin', gap)),
       failureOf('pin'),
